@@ -1,7 +1,8 @@
 using System.CommandLine;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Local.Folders;
-using RestReplicas.Local.Services;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Systemd;
 
 namespace RestReplicas.Local;
 

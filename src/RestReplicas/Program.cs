@@ -1,13 +1,12 @@
 using RestReplicas.Api;
-using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Health;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Swagger;
 using RestReplicas.Backups;
+using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Recovery;
 using RestReplicas.Replication;
 using RestReplicas.Warmup;
 

@@ -1,6 +1,7 @@
 using System.IO.Compression;
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
 using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests;
 

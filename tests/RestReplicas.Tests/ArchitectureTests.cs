@@ -1,11 +1,12 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using ArchUnitNET.Loader;
 
 namespace RestReplicas.Tests;
 
 /// <summary>
-/// The order of the folders stands in docs/development.md, a line for each folder that has several. Files directly in a folder may use all of them
-/// and be used by all, unless the line names them, as it does <c>Program</c>.
+/// docs/development.md has the order of the folders in the service and in the tool, with a line for each folder whose parts use each other.
+/// A <c>*</c> stands for the files that lie directly in the folder, unless the line names them, as it does <c>Program</c>.
 /// </summary>
 public sealed partial class ArchitectureTests
 {
@@ -22,6 +23,10 @@ public sealed partial class ArchitectureTests
         var violations = CompiledUses().Concat(Usings()).Select(use => FindViolation(use.From, use.To)).OfType<string>().Distinct().Order().ToList();
         Assert.True(violations.Count == 0, $"{string.Join('\n', violations)}\n{Page} has the order.");
     }
+
+    [Fact]
+    public void The_layer_check_sees_the_types_of_the_tool() =>
+        Assert.Contains(("RestReplicas.Local.ToolCommand", "RestReplicas.Local.Import.ImportCommand"), CompiledUses());
 
     [Fact]
     public void The_Documents_namespace_does_not_depend_on_HTTP_types()
@@ -43,8 +48,15 @@ public sealed partial class ArchitectureTests
     [InlineData("RestReplicas.Api.Http.EntityTags", "RestReplicas.Api.Errors.Problem", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Api.Http.EntityTags", true)]
     [InlineData("RestReplicas.Api.Documents.DocumentDocs", "RestReplicas.Api.Batches.*", true)]
-    [InlineData("RestReplicas.Storage.DatabaseWriter", "RestReplicas.Api.Http.RawJson", true)]
-    [InlineData("RestReplicas.Storage.Disk.DurableFiles", "RestReplicas.Storage.DataDirectory", false)]
+    [InlineData("RestReplicas.Storage.Writer.DatabaseWriter", "RestReplicas.Api.Http.RawJson", true)]
+    [InlineData("RestReplicas.Storage.Disk.DurableFiles", "RestReplicas.Storage.DatabaseFormat", true)]
+    [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.Disk.DurableFiles", false)]
+    [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.Writer.DatabaseWriter", true)]
+    [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.NodeRow", false)]
+    [InlineData("RestReplicas.Replication.NodeClock", "RestReplicas.Replication.Node", true)]
+    [InlineData("RestReplicas.Local.Common.Waiting", "RestReplicas.Local.ToolCommand", true)]
+    [InlineData("RestReplicas.Local.Import.Cells.DateReader", "RestReplicas.Local.Import.Tables.Column", true)]
+    [InlineData("RestReplicas.Local.Backups.BackupCommand", "RestReplicas.Backups.Files.BackupFile", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Program", true)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.New.Type", true)]
     public void The_layer_check_flags_a_dependency_on_a_higher_layer_also_between_nested_folders(
@@ -56,41 +68,62 @@ public sealed partial class ArchitectureTests
 
     /// <summary>All but constants, which are copied into the types that use them.</summary>
     private static IEnumerable<(string From, string To)> ReadUses() =>
-        from type in new ArchLoader().LoadAssembly(typeof(Program).Assembly).Build().Types
+        from type in new ArchLoader().LoadAssemblies(typeof(Program).Assembly, Assembly.Load("RestReplicas.Local")).Build().Types
         from use in type.Dependencies
         where type.FullName.StartsWith("RestReplicas.", StringComparison.Ordinal)
         select (type.FullName, use.Target.FullName);
 
     private static IEnumerable<(string From, string To)> Usings() =>
-        from file in Directory.EnumerateFiles(InRepository("src/RestReplicas"), "*.cs", SearchOption.AllDirectories)
+        from project in (string[])["src/RestReplicas", "src/RestReplicas.Local"]
+        from file in Directory.EnumerateFiles(InRepository(project), "*.cs", SearchOption.AllDirectories)
         let text = File.ReadAllText(file)
+        where Namespace().IsMatch(text)
         from Match used in Using().Matches(text)
         select ($"{Namespace().Match(text).Groups["name"]}.{Path.GetFileName(file).Split('.')[0]}", $"{used.Groups["name"]}.*");
 
     private static string? FindViolation(string from, string to)
     {
-        var (user, used) = (from.Split('.'), to.Split('.'));
+        var user = PathOf(from);
+        var used = PathOf(to);
         var level = user.Zip(used).TakeWhile(pair => pair.First == pair.Second).Count();
-        if (level == user.Length || level == used.Length || PlaceOf(user, level) is not { } left || PlaceOf(used, level) is not { } right)
+
+        // The compiled uses show which files of its own folder, or of a folder around it, a file uses.
+        if (level == user.Length || used[level] == "*")
         {
             return null;
         }
 
-        return left < 0 || right < 0 ? $"{user[level]} or {used[level]} has no place in the order."
-            : left >= right ? $"{from} must not use {to}."
-            : null;
+        var left = PlaceOf(user, level);
+        var right = PlaceOf(used, level);
+        var areFilesOfOneFolder = user.Length == level + 1 && used.Length == level + 1;
+        if (areFilesOfOneFolder && left == right)
+        {
+            return null;
+        }
+
+        if (left < 0 || right < 0)
+        {
+            return $"{from} or {to} has no place in the order.";
+        }
+
+        return left >= right ? $"{from} must not use {to}." : null;
     }
 
-    /// <summary>Null for a file that is directly in the folder; -1 if there is no place.</summary>
-    private static int? PlaceOf(string[] name, int level)
+    /// <summary>Returns the folders below the root namespace, and then the outermost type.</summary>
+    private static string[] PathOf(string type) => type.Split('+', '/', '`', '<', '[', '&')[0].Split('.')[1..];
+
+    /// <summary>Returns the position of a path's part in its folder's line; -1 if it has none.</summary>
+    private static int PlaceOf(string[] path, int level)
     {
-        var place = Array.FindIndex(Order.GetValueOrDefault(name[level - 1]) ?? [], group => group.Contains(name[level]));
-        return place < 0 && level == name.Length - 1 ? null : place;
+        var line = Order.GetValueOrDefault(level == 0 ? "RestReplicas" : string.Join('/', path[..level])) ?? [];
+        var place = Array.FindIndex(line, group => group.Contains(path[level]));
+        var isFile = level == path.Length - 1;
+        return place < 0 && isFile ? Array.FindIndex(line, group => group.Contains("*")) : place;
     }
 
     private static string InRepository(string path, [CallerFilePath] string thisFile = "") => Path.Combine(Path.GetDirectoryName(thisFile)!, "../..", path);
 
-    [GeneratedRegex(@"^(?<folder>\w+): +(?<order>\w.* → .*)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?<folder>[\w/]+): +(?<order>[\w*].* → .*)$", RegexOptions.Multiline)]
     private static partial Regex Line();
 
     [GeneratedRegex(@"^using (static |\w+ = )?(?<name>RestReplicas\.[\w.]+);", RegexOptions.Multiline)]

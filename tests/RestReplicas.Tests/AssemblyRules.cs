@@ -1,5 +1,5 @@
 using RestReplicas.Tests;
-using RestReplicas.Tests.Backups;
+using RestReplicas.Tests.Backups.Locations;
 using RestReplicas.Tests.Storage.History;
 using Xunit.Sdk;
 using Xunit.v3;

@@ -1,7 +1,9 @@
 using System.CommandLine;
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Configuration;
-using RestReplicas.Local.Folders;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Administration;
 

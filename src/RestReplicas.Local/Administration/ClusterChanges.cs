@@ -1,3 +1,6 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+
 namespace RestReplicas.Local.Administration;
 
 /// <summary>Changes the voters, the leader and the level of a running cluster, and waits while the leader is not ready for that.</summary>

@@ -1,5 +1,7 @@
 using System.CommandLine;
-using RestReplicas.Local.Folders;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Administration;
 
@@ -24,7 +26,7 @@ internal static class ClusterCommand
           restreplicas cluster status --nodes https://10.0.0.1:8081 --key-file admin.key --authority authority.pem
         """;
 
-    private static readonly Option<Uri[]> Nodes = CommandLine.NodesOption("The public URL of a node, or several with commas");
+    private static readonly Option<Uri[]> Nodes = CommandOption.Nodes("The public URL of a node, or several with commas");
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table" };
     private static readonly Argument<string> Node = new("NAME") { Description = "The node's name" };
 

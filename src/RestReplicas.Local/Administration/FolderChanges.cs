@@ -1,4 +1,5 @@
-using RestReplicas.Local.Folders;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Administration;
 

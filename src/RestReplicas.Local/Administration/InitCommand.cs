@@ -1,7 +1,10 @@
 using System.CommandLine;
 using RestReplicas.Configuration;
-using RestReplicas.Local.Folders;
-using RestReplicas.Local.Services;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.LocalCluster;
+using RestReplicas.Local.Systemd;
 
 namespace RestReplicas.Local.Administration;
 

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using RestReplicas.Api.Access;
+using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
-using RestReplicas.Local.Folders;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Administration;
 

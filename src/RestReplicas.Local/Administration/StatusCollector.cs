@@ -1,7 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using RestReplicas.Recovery;
+using RestReplicas.Backups.Restore;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Administration;
 

@@ -1,4 +1,5 @@
-using RestReplicas.Api.Access;
+using RestReplicas.CommandLine;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Administration;
 

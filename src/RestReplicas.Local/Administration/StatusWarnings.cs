@@ -1,5 +1,6 @@
-using RestReplicas.Backups;
-using RestReplicas.Local.Folders;
+using RestReplicas.Backups.Restore;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Administration;
 

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Backups;
 
@@ -17,7 +19,7 @@ internal static class BackupCommand
         Writes continue during the backup. The node needs disk space for a copy of the data.
         """;
 
-    private static readonly Option<Uri> From = CommandLine.UrlOption("--from", "The address of any node");
+    private static readonly Option<Uri> From = CommandOption.Url("--from", "The address of any node");
 
     private static readonly Option<string> Output = new("--output")
     {

@@ -1,4 +1,6 @@
-using RestReplicas.Recovery;
+using RestReplicas.Backups.Files;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Backups;
 

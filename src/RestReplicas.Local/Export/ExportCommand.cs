@@ -1,4 +1,6 @@
 using System.CommandLine;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 using RestReplicas.Local.Import;
 
 namespace RestReplicas.Local.Export;
@@ -22,7 +24,7 @@ internal static class ExportCommand
         A key needs the scope 'read'.
         """;
 
-    private static readonly Option<Uri> Node = CommandLine.UrlOption("--from", "A node of the cluster");
+    private static readonly Option<Uri> Node = CommandOption.Url("--from", "A node of the cluster");
     private static readonly Option<string?> Collection = new("--collection") { Description = "Only this collection", HelpName = "NAME" };
 
     private static readonly Option<ExportFormat?> Format = new("--format")

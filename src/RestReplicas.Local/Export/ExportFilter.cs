@@ -1,5 +1,6 @@
 using RestReplicas.Client.Json;
 using RestReplicas.Documents.Json;
+using RestReplicas.Local.Common;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;

@@ -1,4 +1,6 @@
 using Microsoft.Data.Sqlite;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Export;
 

@@ -1,3 +1,4 @@
+using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Export;
@@ -67,7 +68,7 @@ internal sealed class ExportTable(
         _rows = definitions.Count + 1;
         foreach (var document in documents())
         {
-            using var json = JsonDocument.Parse(document.Body, JsonText.Document);
+            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
             foreach (var member in json.RootElement.EnumerateObject())
             {
                 _columns.TryAdd(member.Name, _columns.Count + 1);
@@ -108,7 +109,7 @@ internal sealed class ExportTable(
         {
             Array.Fill(cells, "");
             cells[0] = ofText(document.Id);
-            using var json = JsonDocument.Parse(document.Body, JsonText.Document);
+            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
             foreach (var member in json.RootElement.EnumerateObject())
             {
                 var cell = ofValue(member.Value);

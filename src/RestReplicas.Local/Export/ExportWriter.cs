@@ -1,3 +1,4 @@
+using RestReplicas.Local.Common;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;

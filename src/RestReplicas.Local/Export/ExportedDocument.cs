@@ -1,3 +1,5 @@
+using RestReplicas.Local.Definitions;
+
 namespace RestReplicas.Local.Export;
 
 /// <param name="Body">Null if the document was deleted.</param>

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;
@@ -138,7 +140,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         if (json is not null && !IsTaken(document.Body))
         {
             _asText[document.Collection] = _asText.GetValueOrDefault(document.Collection) + 1;
-            json = JsonSerializer.Serialize(json, JsonText.Serializer);
+            json = JsonSerializer.Serialize(json, ReadableJson.Serializer);
         }
 
         var text = json?.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\t", "\\t", StringComparison.Ordinal) ?? "\\N";

@@ -1,6 +1,8 @@
 using RestReplicas.Client;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Sending;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
 
 namespace RestReplicas.Local.Export;
 
@@ -236,5 +238,5 @@ internal sealed class StateReader(
     }
 
     private static byte[] OneLine(byte[] document) =>
-        document.AsSpan().ContainsAny((byte)'\n', (byte)'\r') ? JsonText.Compact(document) : document;
+        document.AsSpan().ContainsAny((byte)'\n', (byte)'\r') ? ReadableJson.Compact(document) : document;
 }

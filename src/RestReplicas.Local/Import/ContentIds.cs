@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+
 namespace RestReplicas.Local.Import;
 
 /// <summary>
@@ -16,8 +18,8 @@ internal sealed class ContentIds
     public string Next(ReadOnlyMemory<byte> document)
     {
         _canonical.ResetWrittenCount();
-        using (var json = new Utf8JsonWriter(_canonical, JsonText.Options))
-        using (var parsed = JsonDocument.Parse(document, JsonText.Document))
+        using (var json = new Utf8JsonWriter(_canonical, ReadableJson.Options))
+        using (var parsed = JsonDocument.Parse(document, ReadableJson.Document))
         {
             WriteSorted(parsed.RootElement, json);
         }

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Import;
@@ -35,7 +37,7 @@ internal sealed partial class IdSuggestion
             return;
         }
 
-        using var json = JsonDocument.Parse(document, JsonText.Document);
+        using var json = JsonDocument.Parse(document, ReadableJson.Document);
         _values ??= json.RootElement.EnumerateObject().DistinctBy(m => m.Name).ToDictionary(m => m.Name, _ => new HashSet<string>());
         _first ??= _values.Keys.FirstOrDefault("");
         foreach (var (name, values) in _values)

@@ -1,6 +1,10 @@
 using System.CommandLine;
 using RestReplicas.Api.Http;
-using RestReplicas.Local.Folders;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Import;
@@ -25,7 +29,7 @@ internal static class ImportCommand
     private static readonly Argument<string[]> Files =
         new("FILE") { Description = "Files to import; - is standard input", Arity = ArgumentArity.OneOrMore };
 
-    private static readonly Option<Uri> Node = CommandLine.UrlOption("--to", "A node of the cluster");
+    private static readonly Option<Uri> Node = CommandOption.Url("--to", "A node of the cluster");
 
     private static readonly Option<string?> Collection =
         Text("--collection", "NAME", "The target collection; for an export of several collections, the one to import");

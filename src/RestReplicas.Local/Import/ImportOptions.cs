@@ -1,3 +1,6 @@
+using RestReplicas.Local.Connections;
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import;
 
 /// <summary>The validated options of <c>import</c>.</summary>

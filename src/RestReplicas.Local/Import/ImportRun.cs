@@ -1,4 +1,7 @@
 using RestReplicas.Client;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Sending;
 
 namespace RestReplicas.Local.Import;

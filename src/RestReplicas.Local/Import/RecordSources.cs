@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Json;
 using RestReplicas.Local.Import.Tables;
 

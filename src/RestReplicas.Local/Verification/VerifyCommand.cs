@@ -1,4 +1,6 @@
 using System.CommandLine;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Verification;
 
@@ -16,19 +18,19 @@ internal static class VerifyCommand
         Exit code: 0 if no guarantee was violated and there is enough evidence, else 1.
         """;
 
-    private static readonly Option<Uri[]> Nodes = CommandLine.NodesOption("The nodes' public URLs, preferably all, separated by commas");
+    private static readonly Option<Uri[]> Nodes = CommandOption.Nodes("The nodes' public URLs, preferably all, separated by commas");
 
     private static readonly Option<int> Seconds =
-        CommandLine.IntegerOption("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
+        CommandOption.Integer("--seconds", "How long clients write and read", "N", 1, 86_400, 30);
 
-    private static readonly Option<int> Seed = CommandLine.IntegerOption(
+    private static readonly Option<int> Seed = CommandOption.Integer(
         "--seed", "Repeats the random choices of an earlier run; the cluster's responses may differ", "S", 0, int.MaxValue, null);
 
     private static readonly Option<int> Concurrency =
-        CommandLine.IntegerOption("--concurrency", "The number of concurrent clients", "N", 1, 256, 6);
+        CommandOption.Integer("--concurrency", "The number of concurrent clients", "N", 1, 256, 6);
 
     private static readonly Option<int> Keys =
-        CommandLine.IntegerOption("--keys", "Documents in use at a time", "N", 1, 10_000, null);
+        CommandOption.Integer("--keys", "Documents in use at a time", "N", 1, 10_000, null);
 
     public static Command Create()
     {

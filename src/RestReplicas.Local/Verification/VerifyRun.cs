@@ -1,4 +1,6 @@
 using RestReplicas.Client;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 using Request = RestReplicas.Client.Sending.Request;
 
 namespace RestReplicas.Local.Verification;

@@ -14,6 +14,8 @@ using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.History;
+using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication;
 using RestReplicas.Scheduling;

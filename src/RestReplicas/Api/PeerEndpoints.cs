@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Peers;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Api;
 

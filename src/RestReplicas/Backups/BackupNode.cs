@@ -1,8 +1,12 @@
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Files;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Backups;

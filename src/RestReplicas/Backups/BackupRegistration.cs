@@ -1,3 +1,7 @@
+using RestReplicas.Backups.Files;
+using RestReplicas.Backups.Restore;
+using RestReplicas.Backups.Schedule;
+
 namespace RestReplicas.Backups;
 
 public static class BackupRegistration

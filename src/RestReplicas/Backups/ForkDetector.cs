@@ -1,3 +1,4 @@
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;

@@ -1,3 +1,5 @@
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups;

@@ -1,3 +1,4 @@
+using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;

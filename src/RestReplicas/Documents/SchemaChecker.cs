@@ -1,9 +1,9 @@
+using RestReplicas.Common;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Schemas;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents;
 

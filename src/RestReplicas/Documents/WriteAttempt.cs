@@ -1,6 +1,6 @@
+using RestReplicas.Common;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Documents;
 

@@ -1,7 +1,7 @@
 using RedLockNet;
 using RedLockNet.SERedis;
 using RedLockNet.SERedis.Configuration;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using StackExchange.Redis;
 using static RestReplicas.Protocol.LeaseResponse;
 

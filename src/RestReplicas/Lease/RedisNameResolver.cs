@@ -1,4 +1,4 @@
-using RestReplicas.Naming;
+using RestReplicas.Common;
 using StackExchange.Redis.Configuration;
 
 namespace RestReplicas.Lease;

@@ -1,5 +1,5 @@
 using System.Net.Security;
-using RestReplicas.Naming;
+using RestReplicas.Common;
 
 namespace RestReplicas.Peers;
 

@@ -1,5 +1,5 @@
 using Polly.CircuitBreaker;
-using RestReplicas.Tracing;
+using RestReplicas.Common.Tracing;
 
 namespace RestReplicas.Peers;
 

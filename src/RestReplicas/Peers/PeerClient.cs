@@ -1,6 +1,6 @@
 using System.Net.Http.Headers;
-using RestReplicas.Credentials;
-using RestReplicas.Tracing;
+using RestReplicas.Common.Credentials;
+using RestReplicas.Common.Tracing;
 
 namespace RestReplicas.Peers;
 

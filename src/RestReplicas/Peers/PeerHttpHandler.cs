@@ -1,6 +1,6 @@
 using System.Net.Security;
-using RestReplicas.Credentials;
-using RestReplicas.Naming;
+using RestReplicas.Common;
+using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Peers;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Naming;
+using RestReplicas.Common;
 
 namespace RestReplicas.Peers;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Primitives;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Peers;
 

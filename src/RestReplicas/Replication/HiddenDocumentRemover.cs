@@ -1,6 +1,7 @@
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Replication;

@@ -1,5 +1,5 @@
-using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 

@@ -1,5 +1,7 @@
 using RestReplicas.Peers;
 using RestReplicas.Storage;
+using RestReplicas.Storage.State;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 

@@ -1,6 +1,7 @@
 using RestReplicas.Lease;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Replication;
 

@@ -1,9 +1,9 @@
 using RestReplicas.Peers;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Replication;
 
@@ -192,7 +192,8 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     private static bool NeedsSpace(Change change) =>
-        change is Change.Put or Change.PutIndex or ConstraintChange.PutUniqueIndex or ConstraintChange.CheckUniqueIndex or ConstraintChange.PutSchema;
+        change is Change.Put or Change.PutIndex
+            or ConstraintChange.PutUniqueIndex or ConstraintChange.CheckUniqueIndex or ConstraintChange.PutSchema;
 
     private WriteResult? Refuse(Command command)
     {

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Peers;
-using RestReplicas.Storage;
-using RestReplicas.Storage.Snapshots;
-using RestReplicas.Storage.State;
+using RestReplicas.Replication.Snapshots;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Replication;
 

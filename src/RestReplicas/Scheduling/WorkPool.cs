@@ -1,5 +1,5 @@
+using RestReplicas.Common;
 using RestReplicas.Json;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Scheduling;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
-using RestReplicas.Backups;
-using RestReplicas.Credentials;
-using RestReplicas.Documents;
+using RestReplicas.Backups.Schedule;
+using RestReplicas.Common.Credentials;
+using RestReplicas.Documents.History;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Telemetry;
 

@@ -2,7 +2,7 @@ using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
-using RestReplicas.Tracing;
+using RestReplicas.Common.Tracing;
 
 namespace RestReplicas.Telemetry;
 

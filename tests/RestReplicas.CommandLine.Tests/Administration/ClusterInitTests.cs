@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
-using RestReplicas.Local;
-using RestReplicas.Local.Folders;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

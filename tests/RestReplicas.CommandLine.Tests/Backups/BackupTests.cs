@@ -1,5 +1,5 @@
-using RestReplicas.Local;
 using RestReplicas.Local.Backups;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.CommandLine.Tests.Backups;
 

@@ -1,6 +1,6 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Definitions;
 using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

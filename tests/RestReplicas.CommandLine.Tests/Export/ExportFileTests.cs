@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using System.Net.Http.Json;
-using RestReplicas.Local;
 using RestReplicas.Local.Backups;
+using RestReplicas.Local.Common;
 using RestReplicas.Local.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;

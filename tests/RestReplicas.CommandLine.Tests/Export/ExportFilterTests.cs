@@ -1,4 +1,5 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 using RestReplicas.Local.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;

@@ -1,6 +1,7 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
 using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Sending;
 using RestReplicas.Local.Import.Tables;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Definitions;
 using RestReplicas.Local.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;

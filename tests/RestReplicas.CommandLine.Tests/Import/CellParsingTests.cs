@@ -1,4 +1,4 @@
-using RestReplicas.Local.Import.Tables;
+using RestReplicas.Local.Import.Cells;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,4 +1,5 @@
 using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

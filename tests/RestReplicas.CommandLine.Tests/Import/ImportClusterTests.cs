@@ -1,8 +1,9 @@
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using RestReplicas.Client;
-using RestReplicas.Local;
 using RestReplicas.Local.Backups;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
 using RestReplicas.Local.Verification;

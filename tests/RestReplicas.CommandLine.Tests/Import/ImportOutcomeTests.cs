@@ -1,7 +1,9 @@
 using System.Net.Http.Json;
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

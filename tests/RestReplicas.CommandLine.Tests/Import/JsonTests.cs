@@ -1,5 +1,6 @@
-using RestReplicas.Local;
+using RestReplicas.Local.Common;
 using RestReplicas.Local.Import;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Tables;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

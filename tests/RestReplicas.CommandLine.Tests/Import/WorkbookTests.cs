@@ -1,8 +1,9 @@
 using System.IO.Compression;
 using System.Security;
 using MiniExcelLibs;
-using RestReplicas.Local;
-using RestReplicas.Local.Import;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.CommandLine.Tests.Import;

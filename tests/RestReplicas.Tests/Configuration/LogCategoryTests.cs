@@ -1,6 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Replication.Snapshots;
 
 namespace RestReplicas.Tests.Configuration;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Configuration;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Tests.Harness;

@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage;
-using RestReplicas.Storage.Snapshots;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Tests.Harness;
 

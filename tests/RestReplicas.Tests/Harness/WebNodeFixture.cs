@@ -1,3 +1,5 @@
+using RestReplicas.Configuration.Loading;
+
 namespace RestReplicas.Tests.Harness;
 
 /// <summary>One node that is a cluster of its own, for all tests of a class: each uses collections of its own.</summary>

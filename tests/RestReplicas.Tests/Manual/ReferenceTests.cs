@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Configuration;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Telemetry;
 using RestReplicas.Tests.Api.Access;
 using RestReplicas.Tests.Api.Swagger;

@@ -1,4 +1,4 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Tests.Model;
 

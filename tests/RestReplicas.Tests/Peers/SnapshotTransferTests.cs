@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Peers;
-using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage;
-using RestReplicas.Storage.State;
+using RestReplicas.Replication.Snapshots;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Reader;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Peers;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Tests.Queries;

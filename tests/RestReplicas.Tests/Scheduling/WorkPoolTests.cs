@@ -1,6 +1,6 @@
+using RestReplicas.Common;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Scheduling;
 

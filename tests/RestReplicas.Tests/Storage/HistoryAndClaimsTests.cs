@@ -1,6 +1,6 @@
 using Dapper;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.State;
 using RestReplicas.Tests.Storage.Constraints;
 
 namespace RestReplicas.Tests.Storage;

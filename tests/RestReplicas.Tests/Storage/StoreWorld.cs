@@ -2,11 +2,15 @@ using System.Runtime.CompilerServices;
 using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
+using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Tests.Storage;
 

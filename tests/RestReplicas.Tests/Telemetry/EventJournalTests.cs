@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Telemetry;

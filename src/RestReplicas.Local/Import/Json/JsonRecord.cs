@@ -1,4 +1,6 @@
 using System.Text.Unicode;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Json;
 
@@ -25,13 +27,13 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         {
             try
             {
-                return Parse(line, record.Span.ContainsAny((byte)'\n', (byte)'\r') ? JsonText.Compact(record.Span) : record, name);
+                return Parse(line, record.Span.ContainsAny((byte)'\n', (byte)'\r') ? ReadableJson.Compact(record.Span) : record, name);
             }
             catch (JsonException)
             {
                 // Parse it again, and remove comments and trailing commas.
                 using var json = JsonDocument.Parse(record, Lenient);
-                return Parse(line, JsonSerializer.SerializeToUtf8Bytes(json.RootElement, JsonText.Serializer), name);
+                return Parse(line, JsonSerializer.SerializeToUtf8Bytes(json.RootElement, ReadableJson.Serializer), name);
             }
         }
         catch (JsonException error)
@@ -51,7 +53,7 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
     {
         var isExport = envelope == Envelope.Export;
         record = isExport ? record : ExtendedJson.Simplify(record);
-        using var json = JsonDocument.Parse(record, JsonText.Document);
+        using var json = JsonDocument.Parse(record, ReadableJson.Document);
         var root = json.RootElement;
         var document = envelope is null ? root : Member(root, envelope.Document);
         var collection = isExport ? TextOf(Member(root, "collection")) : null;

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+
 namespace RestReplicas.Local.Import.Json;
 
 /// <summary>A value in a JSON text, with its place.</summary>

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import.Json;
 
 /// <summary>Reads documents from a file with one JSON object per line (NDJSON, JSON Lines).</summary>

@@ -1,3 +1,6 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import.Json;
 
 /// <summary>

@@ -1,5 +1,7 @@
 using RestReplicas.Client;
 using RestReplicas.Json;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
 
 namespace RestReplicas.Local.Import.Sending;
 

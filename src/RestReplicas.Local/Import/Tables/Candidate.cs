@@ -1,4 +1,5 @@
 using System.Numerics;
+using RestReplicas.Local.Import.Cells;
 
 namespace RestReplicas.Local.Import.Tables;
 

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Import.Cells;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>The kind of a number, by the format of its cell in a workbook.</summary>

@@ -1,13 +1,7 @@
-namespace RestReplicas.Local.Import.Tables;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
 
-/// <summary>The type that the cells of a column have in documents.</summary>
-internal enum ColumnKind
-{
-    Text,
-    Number,
-    Boolean,
-    Date,
-}
+namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>A column, and how its cells are read.</summary>
 /// <param name="Name">The name of the column's member in documents.</param>
@@ -23,7 +17,7 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
     /// <summary>Words that programs, spreadsheets and people write for a missing value. In a column of texts, they are texts.</summary>
     public static readonly Utf8Words NoValue = new(NoValueWords.Split(' '), StringComparer.OrdinalIgnoreCase);
 
-    private readonly JsonEncodedText _member = JsonEncodedText.Encode(Name, JsonText.Encoder);
+    private readonly JsonEncodedText _member = JsonEncodedText.Encode(Name, ReadableJson.Encoder);
 
     public string? KindName => Kind?.ToString().ToLowerInvariant();
 
@@ -66,7 +60,7 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
         }
         else
         {
-            JsonText.WriteString(value, json);
+            ReadableJson.WriteString(value, json);
         }
     }
 

@@ -1,3 +1,7 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>Decides how each column is read, or asks the user if its cells can be read in several ways.</summary>

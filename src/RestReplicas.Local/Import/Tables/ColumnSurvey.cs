@@ -1,3 +1,5 @@
+using RestReplicas.Local.Import.Cells;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>Collects the properties of all cells of a column, so that its kind does not depend on the first cell alone.</summary>

@@ -1,3 +1,7 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Definitions;
+using RestReplicas.Local.Import.Cells;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>
@@ -74,7 +78,7 @@ internal static partial class ExportedCell
             return null;
         }
 
-        return JsonElement.Parse(text[IndexMark.Length..], JsonText.Document);
+        return JsonElement.Parse(text[IndexMark.Length..], ReadableJson.Document);
     }
 
     /// <summary>Reads the text of an id or of a column's name.</summary>
@@ -154,9 +158,9 @@ internal static partial class ExportedCell
     }
 
     private static string Raw(JsonElement value) =>
-        Printable.Lines(Encoding.UTF8.GetString(JsonText.Compact(JsonMarshal.GetRawUtf8Value(value))));
+        Printable.Lines(Encoding.UTF8.GetString(ReadableJson.Compact(JsonMarshal.GetRawUtf8Value(value))));
 
-    private static string Quoted(string text) => Printable.Lines($"\"{JsonEncodedText.Encode(text, JsonText.Encoder)}\"");
+    private static string Quoted(string text) => Printable.Lines($"\"{JsonEncodedText.Encode(text, ReadableJson.Encoder)}\"");
 
     /// <summary>
     /// Matches text that a spreadsheet may take for a date: digits and separators, with at most one month's name, such as <c>8-10</c>,

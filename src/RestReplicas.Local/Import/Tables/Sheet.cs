@@ -1,4 +1,5 @@
 using System.Xml;
+using RestReplicas.Local.Import.Cells;
 
 namespace RestReplicas.Local.Import.Tables;
 

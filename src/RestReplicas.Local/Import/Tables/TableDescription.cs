@@ -1,3 +1,6 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>Tells the user how a table is read: its form, the kind of each column with an example, and what its sheet hides.</summary>

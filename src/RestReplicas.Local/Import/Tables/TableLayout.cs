@@ -1,3 +1,7 @@
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
+
 namespace RestReplicas.Local.Import.Tables;
 
 /// <summary>The separator of a table, its column names, and where its records begin.</summary>

@@ -1,4 +1,7 @@
 using CsvHelper;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Tables;
 

@@ -1,4 +1,7 @@
 using System.Text.Unicode;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Cells;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Tables;
 
@@ -59,7 +62,7 @@ internal sealed class TableSource : IRecordSource
         // Step 6 of "The life of an import" (docs/development.md): each row becomes a document.
         using var rows = new TableRows(_file, _options.Separator);
         var buffer = new ArrayBufferWriter<byte>(4096);
-        using var json = new Utf8JsonWriter(buffer, JsonText.Options);
+        using var json = new Utf8JsonWriter(buffer, ReadableJson.Options);
         while (rows.Read())
         {
             if (!IsRecord(rows))

@@ -1,4 +1,6 @@
 using System.Xml;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Tables;
 

@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.Xml;
 using System.Xml.Linq;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Tables;
 

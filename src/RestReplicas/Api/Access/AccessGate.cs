@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Primitives;
 using RestReplicas.Api.Errors;
+using RestReplicas.Common;
 using RestReplicas.Replication;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Access;
 

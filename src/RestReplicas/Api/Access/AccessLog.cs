@@ -1,5 +1,5 @@
+using RestReplicas.Common;
 using RestReplicas.Telemetry;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Access;
 

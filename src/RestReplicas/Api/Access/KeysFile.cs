@@ -1,5 +1,5 @@
+using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Credentials;
 
 namespace RestReplicas.Api.Access;
 

@@ -2,11 +2,10 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Batches;
 

@@ -1,8 +1,8 @@
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
-using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 

@@ -2,6 +2,7 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 
 namespace RestReplicas.Api.BulkChanges;
 

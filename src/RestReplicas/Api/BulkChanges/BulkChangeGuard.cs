@@ -1,11 +1,11 @@
-using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.BulkChanges;
 

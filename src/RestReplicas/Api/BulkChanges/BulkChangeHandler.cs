@@ -4,10 +4,10 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
-using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.BulkChanges;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 
 namespace RestReplicas.Api.BulkChanges;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication.Pending;

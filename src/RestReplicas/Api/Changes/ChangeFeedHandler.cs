@@ -2,11 +2,11 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 using RestReplicas.Scheduling;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Changes;
 

@@ -1,8 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Replication;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Changes;
 

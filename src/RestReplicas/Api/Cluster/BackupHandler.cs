@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Backups;
+using RestReplicas.Backups.Files;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Api.Cluster;

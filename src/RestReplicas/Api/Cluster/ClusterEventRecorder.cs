@@ -1,6 +1,6 @@
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Telemetry;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Cluster;
 

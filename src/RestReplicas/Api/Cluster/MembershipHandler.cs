@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
+using RestReplicas.Common;
 using RestReplicas.Replication;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Cluster;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Credentials;
-using RestReplicas.Naming;
+using RestReplicas.Common;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Peers;
 
 namespace RestReplicas.Api.Cluster;

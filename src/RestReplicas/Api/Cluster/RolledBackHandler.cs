@@ -1,5 +1,5 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Api.Cluster;
 

@@ -1,14 +1,15 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
-using RestReplicas.Documents;
+using RestReplicas.Common;
+using RestReplicas.Documents.History;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.History;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Consistency;
 
@@ -43,7 +44,10 @@ public sealed class ReadCoordinator(
     /// <param name="read">Reads the state. Returns a <see cref="FallbackResponse"/> if a leader may know more.</param>
     /// <param name="inSession">Whether the client's <see cref="SessionCookie"/> is one of the requirements.</param>
     public async Task<IResult> Serve(
-        HttpContext context, ReadRequirements requirements, Func<ValueTask<(Position Applied, IResult Response)>> read, bool inSession = true)
+        HttpContext context,
+        ReadRequirements requirements,
+        Func<ValueTask<(Position Applied, IResult Response)>> read,
+        bool inSession = true)
     {
         if (inSession && session.Read(context.Request) is { } seen)
         {

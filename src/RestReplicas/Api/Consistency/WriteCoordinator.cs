@@ -3,10 +3,10 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
+using RestReplicas.Common;
 using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Consistency;
 

@@ -5,6 +5,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Constraints;

@@ -4,10 +4,11 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Schemas;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Constraints;
 

@@ -5,9 +5,9 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries.Hints;
-using RestReplicas.Storage;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Common;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Documents;
 

@@ -3,8 +3,8 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
-using RestReplicas.Storage;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Documents;
 

@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.History;

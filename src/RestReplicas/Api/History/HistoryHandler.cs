@@ -5,7 +5,8 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Queries;
-using RestReplicas.Timing;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 
 namespace RestReplicas.Api.History;
 

@@ -5,12 +5,13 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
-using RestReplicas.Documents;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.History;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.History;
 

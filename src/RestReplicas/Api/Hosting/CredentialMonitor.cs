@@ -1,5 +1,5 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Api.Hosting;

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Peers;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 

@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using RestReplicas.Api.Http;
+using RestReplicas.Common.Tracing;
 using RestReplicas.Telemetry;
-using RestReplicas.Tracing;
 
 namespace RestReplicas.Api.Hosting;
 

@@ -2,7 +2,7 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Errors;
 using RestReplicas.Replication;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Http;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
+using RestReplicas.Common;
 using RestReplicas.Scheduling;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Http;
 

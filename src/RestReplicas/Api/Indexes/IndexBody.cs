@@ -1,5 +1,5 @@
-using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.Indexes;
 
 namespace RestReplicas.Api.Indexes;
 

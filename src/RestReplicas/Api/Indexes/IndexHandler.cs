@@ -4,11 +4,11 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Common;
 using RestReplicas.Replication;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Indexes;
 

@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Http;
-using RestReplicas.Credentials;
-using RestReplicas.Naming;
+using RestReplicas.Common;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 

@@ -1,9 +1,9 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Common;
+using RestReplicas.Common.Tracing;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
-using RestReplicas.Timing;
-using RestReplicas.Tracing;
 
 namespace RestReplicas.Api.LeaderRouting;
 

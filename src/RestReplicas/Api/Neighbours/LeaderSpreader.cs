@@ -1,7 +1,7 @@
 using RestReplicas.Api.Cluster;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Telemetry;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Api.Neighbours;
 

@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Limits;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
+using RestReplicas.Common.Tracing;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
-using RestReplicas.Storage.Snapshots;
-using RestReplicas.Storage.State;
-using RestReplicas.Tracing;
+using RestReplicas.Replication.Snapshots;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Peers;
 

@@ -1,7 +1,7 @@
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
+using RestReplicas.Common.Tracing;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
-using RestReplicas.Tracing;
 
 namespace RestReplicas.Api.Peers;
 

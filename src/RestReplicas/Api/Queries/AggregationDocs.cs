@@ -1,5 +1,6 @@
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Queries;

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Queries;
@@ -103,7 +104,8 @@ public static class QueryDocs
         [
             Query(typeof(FindQuery), """{"where":{"$or":[{"pages":null},{"pages":{"$gte":100}}]},"sort":["title"],"limit":20}"""),
         ],
-        Responses = [.. List.Responses.Select(answer => answer with { Headers = [.. answer.Headers.Where(header => header.Name != "Link")] })],
+        Responses =
+            [.. List.Responses.Select(answer => answer with { Headers = [.. answer.Headers.Where(header => header.Name != "Link")] })],
         Problems = [.. List.Problems, .. QueryProblems],
     };
 }

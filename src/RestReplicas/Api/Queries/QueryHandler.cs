@@ -3,10 +3,11 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Queries;
 

@@ -10,6 +10,7 @@ using RestReplicas.Api.Health;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Constraints;
 

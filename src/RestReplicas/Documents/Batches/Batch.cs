@@ -1,7 +1,8 @@
+using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents.Batches;
 

@@ -1,12 +1,12 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,6 +1,6 @@
-using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,9 +1,10 @@
+using RestReplicas.Common;
+using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Documents.BulkChanges;
 

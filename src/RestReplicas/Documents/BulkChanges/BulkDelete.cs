@@ -1,6 +1,6 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
-using RestReplicas.Storage;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,8 +1,8 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

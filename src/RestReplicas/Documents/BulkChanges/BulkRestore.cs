@@ -1,11 +1,12 @@
+using RestReplicas.Common;
+using RestReplicas.Documents.History;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage;
 using RestReplicas.Storage.History;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Storage;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,9 +1,9 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
-using RestReplicas.Timing;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

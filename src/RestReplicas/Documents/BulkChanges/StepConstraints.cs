@@ -1,7 +1,7 @@
 using RestReplicas.Json;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 

@@ -1,8 +1,9 @@
+using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents.Patches;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Peers;
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Replication.Identity;

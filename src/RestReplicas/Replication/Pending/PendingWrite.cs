@@ -1,4 +1,4 @@
-using RestReplicas.Tracing;
+using RestReplicas.Common.Tracing;
 
 namespace RestReplicas.Replication.Pending;
 

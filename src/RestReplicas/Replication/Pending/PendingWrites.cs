@@ -1,4 +1,5 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.Log;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Replication.Pending;
 

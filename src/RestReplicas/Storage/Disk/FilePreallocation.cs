@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Disk;
 
 /// <summary>
 /// Preallocates space in the database file for every page in the WAL, before the commit. So on a full disk a write can fail, but never a
-/// checkpoint or a start. On other systems than Linux, and on file systems without preallocation, only <see cref="DiskReserve"/> helps.
+/// checkpoint or a start. On other systems than Linux, and on file systems without preallocation, only the disk reserve helps.
 /// </summary>
 internal sealed class FilePreallocation(string file) : IDisposable
 {

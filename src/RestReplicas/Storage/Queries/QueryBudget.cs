@@ -1,4 +1,4 @@
-using RestReplicas.Timing;
+using RestReplicas.Common;
 
 namespace RestReplicas.Storage.Queries;
 

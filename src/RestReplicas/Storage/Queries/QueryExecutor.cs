@@ -1,6 +1,6 @@
+using RestReplicas.Common;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Storage.Queries;
 

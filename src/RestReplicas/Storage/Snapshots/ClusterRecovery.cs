@@ -1,7 +1,7 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;
 

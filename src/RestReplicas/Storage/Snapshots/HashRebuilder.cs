@@ -2,6 +2,7 @@ using Dapper;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;

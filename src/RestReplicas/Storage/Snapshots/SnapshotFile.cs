@@ -1,5 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
 using static SQLitePCL.raw;

@@ -1,3 +1,5 @@
+using RestReplicas.Storage.Rows;
+
 namespace RestReplicas.Storage.State;
 
 /// <summary>

@@ -87,7 +87,8 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         var found = connection.Query<(string Collection, string Id, long Term, long Index, long Bytes)>(sql, values);
         var rows = RemovalStep.Take(found, row => WeightOf(constraints[row.Collection], row.Bytes));
         var due = rows.ConvertAll(row => new Change.RemoveHidden(row.Collection, row.Id, new Position(new Term(row.Term), row.Index)));
-        return (due, IsFull: rows.Count == most || rows.Sum(row => WeightOf(constraints[row.Collection], row.Bytes)) >= RemovalStep.MaxBytes);
+        var weight = rows.Sum(row => WeightOf(constraints[row.Collection], row.Bytes));
+        return (due, IsFull: rows.Count == most || weight >= RemovalStep.MaxBytes);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
 using static SQLitePCL.raw;

@@ -2,6 +2,7 @@ using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.History;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
@@ -66,10 +67,10 @@ internal sealed class StateMachine
     /// <summary>The digest of the state at <see cref="LastIndex"/>.</summary>
     public StateDigest Digest => new(LastIndex, _digest.Value);
 
-    /// <summary>See <see cref="DataDirectory.Hidden"/>.</summary>
+    /// <summary>The documents that are hidden although their rows still exist.</summary>
     public HiddenDocuments Hidden => _removals.Hidden;
 
-    /// <summary>See <see cref="DataDirectory.Constraints"/>. Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>The unique indexes and schemas. Throws <see cref="DamagedStateException"/>.</summary>
     public ConstraintSet Constraints => _constraints.Constraints;
 
     public IdempotencyKeys Keys { get; }

@@ -1,6 +1,7 @@
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Api.Access;
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Api.Access;

@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http;
-using RestReplicas.Api.Queries;
-using RestReplicas.Documents;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Consistency;
 using RestReplicas.Tests.Documents.Patches;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.BulkChanges;
 

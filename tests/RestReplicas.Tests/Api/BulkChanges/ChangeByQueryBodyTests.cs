@@ -1,3 +1,4 @@
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.BulkChanges;

@@ -1,4 +1,4 @@
-using RestReplicas.Recovery;
+using RestReplicas.CommandLine;
 
 namespace RestReplicas.Tests.Api.BulkChanges;
 

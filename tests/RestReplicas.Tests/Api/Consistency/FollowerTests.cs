@@ -3,7 +3,6 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Documents;
-using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Http;
 

@@ -1,13 +1,15 @@
 using Dapper;
 using Microsoft.Extensions.Hosting;
+using RestReplicas.Common;
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.History;
 using RestReplicas.Queries;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Tests.Api.History;
-using RestReplicas.Timing;
 
 namespace RestReplicas.Tests.Api.Constraints;
 

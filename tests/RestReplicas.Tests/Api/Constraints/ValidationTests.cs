@@ -1,3 +1,4 @@
+using RestReplicas.Configuration.Loading;
 using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Constraints;

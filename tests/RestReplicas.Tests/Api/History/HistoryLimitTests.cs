@@ -1,4 +1,4 @@
-using RestReplicas.Documents;
+using RestReplicas.Documents.History;
 
 namespace RestReplicas.Tests.Api.History;
 

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Tests.Api.Access;
 
 namespace RestReplicas.Tests.Api.Hosting;

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Api.Http;
 

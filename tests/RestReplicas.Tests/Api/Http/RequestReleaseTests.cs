@@ -1,3 +1,4 @@
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Api.Changes;
 
 namespace RestReplicas.Tests.Api.Http;

@@ -1,4 +1,4 @@
-using RestReplicas.Recovery;
+using RestReplicas.CommandLine;
 using RestReplicas.Tests.Api.Consistency;
 
 namespace RestReplicas.Tests.Api.Http;

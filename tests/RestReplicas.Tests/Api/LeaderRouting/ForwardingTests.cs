@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.LeaderRouting;
-using RestReplicas.Timing;
+using RestReplicas.Common;
 
 namespace RestReplicas.Tests.Api.LeaderRouting;
 

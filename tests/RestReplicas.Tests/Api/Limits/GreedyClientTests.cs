@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
 using RestReplicas.Tests.Api.Access;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Batches;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http;
-using RestReplicas.Documents;
+using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Api.Limits;
 

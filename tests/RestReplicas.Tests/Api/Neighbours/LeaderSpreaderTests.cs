@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Neighbours;
-using RestReplicas.Credentials;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;
 using RestReplicas.Telemetry;
 

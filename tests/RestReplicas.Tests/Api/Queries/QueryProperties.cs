@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Tests.Storage;

@@ -1,7 +1,8 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Recovery;
+using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine;
 
 namespace RestReplicas.Tests.Backups.Locations;
 

@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Planning;
+using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

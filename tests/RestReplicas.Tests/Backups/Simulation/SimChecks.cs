@@ -1,5 +1,8 @@
 using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Backups.Schedule;
+using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups.Simulation;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Tests.Backups.Simulation;

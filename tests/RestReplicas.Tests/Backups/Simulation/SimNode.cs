@@ -1,6 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Backups;
+using RestReplicas.Backups.Archiving;
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Backups.Schedule;
+using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

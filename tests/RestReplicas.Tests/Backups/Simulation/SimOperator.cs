@@ -1,5 +1,7 @@
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Backups.Restore;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

@@ -1,6 +1,6 @@
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

@@ -1,5 +1,6 @@
-using RestReplicas.Backups;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Simulation;
 

@@ -1,5 +1,5 @@
+using RestReplicas.CommandLine;
 using RestReplicas.Peers;
-using RestReplicas.Recovery;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Pending;
 

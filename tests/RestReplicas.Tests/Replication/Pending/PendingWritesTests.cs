@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage;
+using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Tests.Replication.Pending;
 

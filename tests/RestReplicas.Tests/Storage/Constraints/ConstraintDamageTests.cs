@@ -1,5 +1,6 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.State;

@@ -1,9 +1,10 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Writer;
 using static RestReplicas.Tests.Storage.StoreWorld;
 using static SQLitePCL.raw;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Writer;
 using static RestReplicas.Tests.Storage.StoreWorld;
 using static SQLitePCL.raw;
 

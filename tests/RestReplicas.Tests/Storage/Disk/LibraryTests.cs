@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using static SQLitePCL.raw;
 

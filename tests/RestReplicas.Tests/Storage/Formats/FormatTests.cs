@@ -3,9 +3,11 @@ using System.IO.Compression;
 using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.Recovery;
+using RestReplicas.CommandLine;
 using RestReplicas.Storage;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Idempotency;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Tests.Storage.Formats;
 

@@ -1,5 +1,6 @@
 using RestReplicas.Queries;
 using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Queries;
 using static RestReplicas.Tests.Storage.StoreWorld;

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;

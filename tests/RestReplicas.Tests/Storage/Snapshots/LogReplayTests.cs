@@ -1,6 +1,5 @@
-using RestReplicas.Backups;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Recovery;
-using RestReplicas.Storage;
+using RestReplicas.CommandLine;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;

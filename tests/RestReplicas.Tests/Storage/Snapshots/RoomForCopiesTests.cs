@@ -1,4 +1,5 @@
-using RestReplicas.Backups;
+using RestReplicas.Backups.Files;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;

@@ -1,7 +1,7 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Idempotency;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.State;

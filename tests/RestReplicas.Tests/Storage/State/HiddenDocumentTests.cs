@@ -1,4 +1,4 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.State;

@@ -1,7 +1,8 @@
 using System.Collections.Frozen;
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Queries.Hints;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Json;
-using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Queries.Hints;
 

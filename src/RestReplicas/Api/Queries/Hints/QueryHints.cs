@@ -1,7 +1,8 @@
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.State;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Queries.Hints;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Storage;
+using RestReplicas.Storage.Indexes;
 
 namespace RestReplicas.Api.Queries.Hints;
 

@@ -1,0 +1,27 @@
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Local.ClusterFolders;
+
+/// <summary>Writes files that only their owner can read. A reader sees the old content or the new, also after a crash.</summary>
+internal static class AtomicFile
+{
+    public static void Write(string path, string text, Action<string>? setAccess = null) =>
+        Write(path, Encoding.UTF8.GetBytes(text), setAccess);
+
+    public static void Copy(string source, string path, Action<string>? setAccess = null) =>
+        Write(path, File.ReadAllBytes(source), setAccess);
+
+    /// <param name="setAccess">Changes the new file's permissions before it gets its name.</param>
+    private static void Write(string path, byte[] content, Action<string>? setAccess)
+    {
+        var unfinished = $"{path}.unfinished";
+        using (var file = PrivateFile.Create(unfinished))
+        {
+            file.Write(content);
+            file.Flush(flushToDisk: true);
+        }
+
+        setAccess?.Invoke(unfinished);
+        DurableFiles.Commit(unfinished, path);
+    }
+}

@@ -1,0 +1,28 @@
+namespace RestReplicas.Local.ClusterFolders;
+
+/// <summary>The files of a cluster's folder, and of its nodes' folders.</summary>
+internal static class FileNames
+{
+    public const string Description = "cluster.json";
+    public const string Authority = "authority.pem";
+    public const string AuthorityKey = "authority.key";
+    public const string AdminKey = "admin.key";
+    public const string BackupKey = "backup.key";
+    public const string S3Secret = "s3.secret";
+    public const string Secret = "secret";
+    public const string Keys = "keys.json";
+    public const string Settings = "appsettings.json";
+    public const string Data = "data";
+    public const string Lock = ".lock";
+
+    /// <summary>The API key with which <c>service install</c> reads the cluster's status.</summary>
+    public const string MonitorKey = "monitor.key";
+
+    /// <summary>A node's certificate and its key. One file cannot be replaced by half.</summary>
+    public const string Certificate = "tls.pem";
+
+    /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>
+    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, Secret, Keys, MonitorKey];
+
+    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, .. Shared];
+}

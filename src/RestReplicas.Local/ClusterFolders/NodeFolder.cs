@@ -1,0 +1,111 @@
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Configuration;
+using RestReplicas.Api.Access;
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine;
+using RestReplicas.Common.Credentials;
+using RestReplicas.Configuration;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.Common;
+
+namespace RestReplicas.Local.ClusterFolders;
+
+/// <summary>The folder with all that one node needs: in the cluster's folder, copied to a machine, or installed there.</summary>
+internal sealed class NodeFolder(string root)
+{
+    public string Root { get; } = Path.GetFullPath(root);
+
+    public bool Exists => File.Exists(SettingsFile) && File.Exists(PathOf(FileNames.MonitorKey));
+
+    public string SettingsFile => PathOf(FileNames.Settings);
+
+    /// <summary>The node's settings, with absolute paths.</summary>
+    public Settings Settings => field ??= ParseSettings(File.ReadAllText(SettingsFile), SettingsFile, AbsolutePaths());
+
+    public BootstrapPermits Permits => new(PathOf(FileNames.Data));
+
+    /// <summary>Whether <c>serve</c> has run in this folder.</summary>
+    public bool HasData => File.Exists(Path.Combine(Root, FileNames.Data, "current"));
+
+    /// <summary>Whether somebody has changed the settings since <see cref="WriteSettings"/>.</summary>
+    public bool HasEditedSettings =>
+        File.Exists(SettingsFile)
+        && !(File.ReadAllText(SettingsFile).Split('\n', 2) is [var header, var json] && header.TrimEnd() == HeaderOf(json));
+
+    /// <param name="source">The beginning of an error's message.</param>
+    public static Settings ParseSettings(string json, string source, Dictionary<string, string?>? overrides = null) =>
+        Explain(source, () => Settings.Read(Load(json).AddInMemoryCollection(overrides).Build()));
+
+    public string PathOf(string file) => Path.Combine(Root, file);
+
+    public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, $"{HeaderOf(json)}\n{json}");
+
+    /// <summary>Returns null if the node has no certificate that can be read.</summary>
+    public X509Certificate2? ReadCertificate()
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(File.ReadAllText(PathOf(FileNames.Certificate)));
+        }
+        catch (Exception e) when (e is IOException or CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Refuses settings and files with which the node would not start.</summary>
+    public void Validate() => Explain(Root, () =>
+    {
+        if (Settings.Access.KeysFile is { } keys)
+        {
+            KeysFile.Parse(keys, File.ReadAllBytes(keys), Settings.Access.Keys);
+        }
+
+        foreach (var secret in new[] { Settings.Backups.KeyFile, Settings.Backups.S3SecretFile }.OfType<string>())
+        {
+            SecretFile.Read(secret);
+        }
+
+        return new NodeCredentials(Settings.Tls, Settings.Cluster);
+    });
+
+    /// <summary>Gives a command of the server this node's settings, wherever the command runs.</summary>
+    public Invocation Configure(Invocation invocation, string? dataDirectory = null)
+    {
+        var overrides = AbsolutePaths();
+        overrides["Node:DataDirectory"] = dataDirectory ?? Settings.Node.DataDirectory;
+        return invocation with { SettingsFile = SettingsFile, Overrides = overrides };
+    }
+
+    private static IConfigurationBuilder Load(string json) =>
+        new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
+
+    private static T Explain<T>(string source, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is StartupException or FormatException or JsonException or FileNotFoundException)
+        {
+            throw new UserErrorException($"{source} cannot be used, so nothing was changed:\n{e.Message}");
+        }
+    }
+
+    private static string HeaderOf(string json)
+    {
+        var checksum = KeyCommand.HashOf(json.ReplaceLineEndings("\n"))[..8];
+        return $"// Change settings in {FileNames.Description}, and run 'restreplicas cluster renew'. Checksum: {checksum}";
+    }
+
+    private static bool IsPath(string key) =>
+        key.StartsWith("Tls:", StringComparison.OrdinalIgnoreCase)
+        || key.EndsWith("File", StringComparison.OrdinalIgnoreCase)
+        || key.Equals("Node:DataDirectory", StringComparison.OrdinalIgnoreCase);
+
+    private Dictionary<string, string?> AbsolutePaths() => Explain(SettingsFile, () => Load(File.ReadAllText(SettingsFile)).Build())
+        .AsEnumerable()
+        .Where(setting => IsPath(setting.Key) && !string.IsNullOrEmpty(setting.Value))
+        .ToDictionary(setting => setting.Key, string? (setting) => PathOf(setting.Value!), StringComparer.OrdinalIgnoreCase);
+}

@@ -1,0 +1,131 @@
+using Microsoft.Win32.SafeHandles;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Local.Common;
+
+/// <summary>
+/// The output of a command. A file gets its name when it is complete; until then, it has a name that no other run uses. Symbolic links are
+/// followed. If the target is not a regular file, such as a pipe, the command writes into it and does not replace it.
+/// </summary>
+internal sealed class OutputFile : IDisposable
+{
+    private const string StandardOutput = "/dev/stdout";
+    private const int BufferSize = 64 * 1024;
+
+    /// <summary>The maximum age of an unfinished file. Older ones were left by runs that were killed, and are deleted.</summary>
+    private static readonly TimeSpan LongestRun = TimeSpan.FromDays(1);
+
+    private readonly string _target;
+    private readonly List<PosixSignalRegistration> _signals = [];
+
+    /// <param name="path">The file's path; null for standard output.</param>
+    public OutputFile(string? path)
+    {
+        _target = Follow(path ?? StandardOutput);
+        if (_target == Follow(StandardOutput))
+        {
+            Content = OpenStandardOutput();
+        }
+        else if (Path.Exists(_target) && (IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
+        {
+            var mode = FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open;
+            Content = new FileStream(_target, mode, FileAccess.Write, FileShare.ReadWrite, BufferSize);
+        }
+        else
+        {
+            var folder = Path.GetDirectoryName(_target)!;
+            if (!Directory.Exists(folder))
+            {
+                throw new UserErrorException($"There is no folder {folder}. Create it, or name another one.");
+            }
+
+            RemoveAbandoned(folder, Path.GetFileName(_target) + ".????????.???.partial");
+            Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
+            Content = PrivateFile.Create(Unfinished, FileShare.ReadWrite | FileShare.Delete);
+            _signals = DeleteOnSignals(Unfinished);
+        }
+    }
+
+    public Stream Content { get; }
+
+    /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>
+    public string? Unfinished { get; }
+
+    public void Complete()
+    {
+        (Content as FileStream)?.Flush(flushToDisk: true);
+        Content.Dispose();
+        if (Unfinished is not null)
+        {
+            File.Move(Unfinished, _target, overwrite: true);
+        }
+    }
+
+    public void Dispose()
+    {
+        _signals.ForEach(signal => signal.Dispose());
+        if (Unfinished is not null)
+        {
+            File.Delete(Unfinished);
+        }
+
+        Content.Dispose();
+    }
+
+    private static Stream OpenStandardOutput()
+    {
+        // For a pipe, use a FileStream: .NET's console stream hides that the reader has ended.
+        if (!OperatingSystem.IsWindows())
+        {
+            var stream = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, BufferSize);
+            if (!stream.CanSeek)
+            {
+                return stream;
+            }
+        }
+
+        // For a file, use the console stream: a FileStream would not move the position from which other programs continue.
+        return new BufferedStream(Console.OpenStandardOutput(), BufferSize);
+    }
+
+    private static List<PosixSignalRegistration> DeleteOnSignals(string file)
+    {
+        PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
+        return [.. signals.Select(signal => PosixSignalRegistration.Create(signal, _ => File.Delete(file)))];
+    }
+
+    private static void RemoveAbandoned(string folder, string names)
+    {
+        try
+        {
+            var abandoned = Directory.EnumerateFiles(folder, names)
+                .Where(file => File.GetLastWriteTimeUtc(file) < DateTime.UtcNow - LongestRun)
+                .ToList();
+            abandoned.ForEach(File.Delete);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // The files belong to another user.
+        }
+    }
+
+    /// <summary>Follows links one by one, even to a file that does not exist yet, but not those in /proc, which are open files.</summary>
+    private static string Follow(string path, int left = 40)
+    {
+        path = Path.GetFullPath(path);
+        if (left == 0 || Path.GetDirectoryName(path) is not { } folder || IsOpenFile(path))
+        {
+            return path;
+        }
+
+        path = Path.Combine(Follow(folder, left), Path.GetFileName(path));
+        if (IsOpenFile(path) || new FileInfo(path).LinkTarget is not { } target)
+        {
+            return path;
+        }
+
+        return Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1);
+    }
+
+    private static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);
+}

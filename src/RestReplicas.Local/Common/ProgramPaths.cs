@@ -1,0 +1,23 @@
+namespace RestReplicas.Local.Common;
+
+/// <summary>The commands with which this program and its users start it.</summary>
+internal static partial class ProgramPaths
+{
+    public const string Assembly = "RestReplicas.Local";
+
+    /// <summary>The command that starts this program again: its executable, or the dotnet host with the path of its assembly.</summary>
+    public static IReadOnlyList<string> Self { get; } = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, $"{Assembly}.dll")]
+        : [Environment.ProcessPath!];
+
+    /// <summary>The command with which the user runs this program: installed, or from its repository.</summary>
+    public static string Command { get; } = File.Exists(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", $"{Assembly}.csproj"))
+        ? $"dotnet run --project src/{Assembly} --"
+        : "restreplicas";
+
+    /// <summary>Replaces <c>restreplicas</c>, at the start of an indented line or after a pipe, by the user's command.</summary>
+    public static string Adapt(string examples) => ExampleStart().Replace(examples, Command);
+
+    [GeneratedRegex("(?<=^ +|\\| )restreplicas(?= )", RegexOptions.Multiline)]
+    private static partial Regex ExampleStart();
+}

@@ -1,0 +1,164 @@
+using System.Net.Http.Json;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+
+namespace RestReplicas.Local.Connections;
+
+/// <summary>The routes under <c>/cluster</c>, at whichever of the nodes answer.</summary>
+/// <param name="folder">The cluster's folder; null if the command runs elsewhere.</param>
+internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection connection, ClusterFolder? folder = null) : IDisposable
+{
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time limit of a change, which is longer than any that a node applies by default.</summary>
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(70);
+
+    private readonly HttpClient _http = connection.CreateClient(ChangeTimeout);
+
+    public ClusterFolder? Folder => folder;
+
+    public ClusterConnection Connection => connection;
+
+    public Task<NodeReply[]> AskAll(CancellationToken stop) => Task.WhenAll(urls.Select(url => Ask(url, stop)));
+
+    /// <summary>Returns the first reply of a ready node, or else of any node. A machine that is off delays nothing.</summary>
+    /// <exception cref="UserErrorException">No node answers.</exception>
+    public async Task<NodeReply> AskAny(CancellationToken stop)
+    {
+        var replies = new List<NodeReply>();
+        await foreach (var asked in Task.WhenEach(urls.Select(url => Ask(url, stop))))
+        {
+            var reply = await asked;
+            if (reply.State is { Own.IsReady: true })
+            {
+                return reply;
+            }
+
+            replies.Add(reply);
+        }
+
+        return replies.Find(reply => reply.State is not null)
+            ?? throw new UserErrorException(string.Join('\n', replies.Select(reply => reply.Error).Order()));
+    }
+
+    public async Task<ClusterState> Read(CancellationToken stop) => await PreferLeader((await AskAny(stop)).State!, stop);
+
+    /// <summary>Returns the leader's view if it answers, because only the leader knows all learners.</summary>
+    public async Task<ClusterState> PreferLeader(ClusterState state, CancellationToken stop) =>
+        state.LeaderUrl is { } url && state.Leader != state.Node ? (await Ask(url, stop)).State ?? state : state;
+
+    /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
+    /// <exception cref="UserErrorException">The key is refused, or the outcome is unknown.</exception>
+    public async Task<string?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop)
+    {
+        const string Unknown = "The change may have been made: 'restreplicas cluster status' shows it.";
+        if (state.LeaderUrl is not { } leader)
+        {
+            return "The cluster has no leader. 'restreplicas cluster status' says why.";
+        }
+
+        // The leader's own address may be out of reach, as behind a load balancer.
+        var url = state.Node == state.Leader && urls.Contains(leader) ? leader : (await AskAny(stop)).Url;
+        try
+        {
+            using var response = await SendFollowingRedirect(method, new Uri(url, path), stop);
+            return response.StatusCode switch
+            {
+                HttpStatusCode.OK => null,
+                HttpStatusCode.TemporaryRedirect => "The leader is changing.",
+                HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable => await ReadDetail(response, stop),
+                < HttpStatusCode.InternalServerError => throw new UserErrorException(await Explain(url, response, stop)),
+                _ => throw new UserErrorException($"{await ReadDetail(response, stop)} {Unknown}"),
+            };
+        }
+        catch (Exception e) when (IsNetworkFailure(e, stop))
+        {
+            throw new UserErrorException($"{ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static bool IsNetworkFailure(Exception e, CancellationToken stop) =>
+        e is HttpRequestException or IOException || (e is OperationCanceledException && !stop.IsCancellationRequested);
+
+    private static async Task<string> ReadDetail(HttpResponseMessage response, CancellationToken stop)
+    {
+        var isProblem = response.Content.Headers.ContentType?.MediaType == "application/problem+json";
+        var problem = isProblem ? await response.Content.ReadFromJsonAsync<JsonObject>(stop) : null;
+        return problem?["detail"]?.ToString() ?? $"The response has the status {(int)response.StatusCode}.";
+    }
+
+    private async Task<string> Explain(Uri url, HttpResponseMessage response, CancellationToken stop)
+    {
+        var address = url.GetLeftPart(UriPartial.Authority);
+        return response.StatusCode switch
+        {
+            HttpStatusCode.Unauthorized when connection.Key is null => $"{address} needs an API key: name its file with --key-file.",
+            HttpStatusCode.Unauthorized => $"{address} does not know the key in {connection.KeySource}.",
+            HttpStatusCode.Forbidden when connection.Key is not null =>
+                $"{address} refuses the key in {connection.KeySource}: {await ReadDetail(response, stop)}",
+            _ => $"{address} refuses the request: {await ReadDetail(response, stop)}",
+        };
+    }
+
+    private async Task<HttpResponseMessage> SendFollowingRedirect(HttpMethod method, Uri url, CancellationToken stop)
+    {
+        using var request = new HttpRequestMessage(method, url);
+        var response = await _http.SendAsync(request, stop);
+        if (response is not { StatusCode: HttpStatusCode.TemporaryRedirect, Headers.Location: { } location })
+        {
+            return response;
+        }
+
+        response.Dispose();
+        using var redirected = new HttpRequestMessage(method, new Uri(url, location));
+        return await _http.SendAsync(redirected, stop);
+    }
+
+    private async Task<NodeReply> Ask(Uri url, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(StatusTimeout);
+        try
+        {
+            using var response = await _http.GetAsync(new Uri(url, "cluster"), limit.Token);
+            if (!response.IsSuccessStatusCode)
+            {
+                return new NodeReply(url) { Error = await Explain(url, response, stop) };
+            }
+
+            if (await response.Content.ReadFromJsonAsync<ClusterState>(stop) is not { Nodes: not null, Own: not null } state)
+            {
+                throw new JsonException();
+            }
+
+            if (state.Cluster is not null)
+            {
+                folder?.RecordStarted();
+            }
+
+            return new NodeReply(url) { State = state };
+        }
+        catch (JsonException)
+        {
+            return new NodeReply(url) { Error = $"{url} answers, but not as a RestReplicas node does." };
+        }
+        catch (Exception e) when (IsNetworkFailure(e, stop))
+        {
+            var isDown = e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+            return new NodeReply(url) { Error = ClusterConnection.Explain(url, e, StatusTimeout), IsDown = isDown };
+        }
+    }
+}
+
+/// <summary>A node's view of the cluster, or the reason why there is none.</summary>
+internal sealed record NodeReply(Uri Url)
+{
+    public ClusterState? State { get; init; }
+
+    public string? Error { get; init; }
+
+    /// <summary>Whether nothing listens at the address.</summary>
+    public bool IsDown { get; init; }
+}

@@ -1,0 +1,64 @@
+namespace RestReplicas.Local.Connections;
+
+/// <summary>The fields of <c>GET /cluster</c> that the commands use.</summary>
+/// <param name="Cluster">The cluster's id; null if no node that answers has a cluster.</param>
+/// <param name="Node">The node that was asked.</param>
+internal sealed record ClusterState(string? Cluster, string Name, string Node, IReadOnlyList<NodeState> Nodes)
+{
+    public string? Leader { get; init; }
+
+    public Uri? LeaderUrl { get; init; }
+
+    public int Voters { get; init; }
+
+    public bool Quorum { get; init; }
+
+    public int Tolerates { get; init; }
+
+    public int Level { get; init; }
+
+    public int? NextLevel { get; init; }
+
+    public NodeState Own => Find(Node)!;
+
+    public bool HasMixedReleases => Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1;
+
+    public NodeState? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
+}
+
+internal sealed record NodeState(string Name)
+{
+    /// <summary>A healthy follower is a heartbeat behind.</summary>
+    private const double MaxLagMs = 10_000;
+
+    public bool Reachable { get; init; }
+
+    public bool Voter { get; init; }
+
+    public bool? Draining { get; init; }
+
+    public Uri? PublicUrl { get; init; }
+
+    /// <summary>The last index of its log that is on disk.</summary>
+    public long? Saved { get; init; }
+
+    public long? LagEntries { get; init; }
+
+    public double? LagMs { get; init; }
+
+    public string? Version { get; init; }
+
+    public string? Damage { get; init; }
+
+    public string? LastError { get; init; }
+
+    public BackupState? Backup { get; init; }
+
+    public IReadOnlyList<string>? ConfiguredVoters { get; init; }
+
+    public IReadOnlyList<string>? Warnings { get; init; }
+
+    public bool IsReady => this is { Reachable: true, Draining: not true, Damage: null, LagMs: < MaxLagMs };
+}
+
+internal sealed record BackupState(DateTime? At, DateTime? RestorableUntil);

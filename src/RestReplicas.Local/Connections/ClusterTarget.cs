@@ -1,0 +1,42 @@
+using System.CommandLine;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+
+namespace RestReplicas.Local.Connections;
+
+/// <summary>The cluster of a command: the one that its options name, or else the one in whose folder it runs.</summary>
+/// <param name="Folder">Null unless all addresses are of that folder's nodes, so that its key goes to no other server.</param>
+internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection Connection, ClusterFolder? Folder)
+{
+    public static ClusterTarget Of(ParseResult parsed, Option<Uri> option) =>
+        Of(parsed, option.Name, parsed.GetValue(option) is { } url ? [url] : []);
+
+    public static ClusterTarget Of(ParseResult parsed, Option<Uri[]> option) => Of(parsed, option.Name, parsed.GetValue(option) ?? []);
+
+    public ClusterApi OpenApi() => new(Urls, Connection, Folder);
+
+    /// <summary>Returns the address of a node that answers, and that is ready if any is.</summary>
+    public async Task<Uri> ChooseNode(CancellationToken stop = default)
+    {
+        if (Folder is null)
+        {
+            return Urls[0];
+        }
+
+        // The command's own key may lack the scope 'monitor'.
+        using var api = new ClusterApi(Urls, Connection.WithKeyFile(Folder.PathOf(FileNames.MonitorKey)), Folder);
+        return (await api.AskAny(stop)).Url;
+    }
+
+    private static ClusterTarget Of(ParseResult parsed, string option, Uri[] given)
+    {
+        if (ClusterFolder.Current is { } folder && given.All(folder.Urls.Contains))
+        {
+            return new ClusterTarget(given.Length > 0 ? given : folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+        }
+
+        return given.Length > 0
+            ? new ClusterTarget(given, ClusterConnection.Of(parsed), Folder: null)
+            : throw new UserErrorException($"Option '{option}' is required outside a cluster's folder. --help shows the options.");
+    }
+}

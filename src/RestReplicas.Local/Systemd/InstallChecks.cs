@@ -1,0 +1,109 @@
+using RestReplicas.Configuration;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+
+namespace RestReplicas.Local.Systemd;
+
+/// <summary>Refuses an installation before it has changed anything.</summary>
+internal static class InstallChecks
+{
+    public static void CheckMachine()
+    {
+        if (!Directory.Exists("/run/systemd/system"))
+        {
+            throw Refusal("This machine does not run systemd. Let your own supervisor run 'restreplicas serve' in the node's folder.");
+        }
+
+        if (!Environment.IsPrivilegedProcess)
+        {
+            throw Refusal("Only root can install a service: run this with sudo.");
+        }
+    }
+
+    public static void CheckFolder(NodeFolder source)
+    {
+        if (!source.Exists)
+        {
+            throw Refusal($"{source.Root} is not a node's folder. Copy one from the folder of 'cluster init' here, and name the copy.");
+        }
+
+        source.Validate();
+        CheckInstalledNode(source);
+        CheckAddress(source.Settings.Node);
+        CheckData(source);
+        var backups = BackupDirectory.Of(source.Settings);
+        backups?.Validate();
+        if (!SystemdService.IsInstalled && source.Permits.IsFirstStart && backups?.FindMissingMount() is { } mountPoint)
+        {
+            throw Refusal($"The disk for backups is in /etc/fstab, but not mounted. Run 'sudo mount {ShellWord.Of(mountPoint)}' first.");
+        }
+    }
+
+    /// <summary>Refuses a program that could not open the data of the running node.</summary>
+    public static void CheckLevel(ClusterState? state)
+    {
+        if (state?.Level > OfferedLevel.Value)
+        {
+            throw Refusal($"Release {ProductVersion.Version} is too old for this cluster's data. Use {state.Own.Version} or a newer one.");
+        }
+    }
+
+    private static void CheckInstalledNode(NodeFolder source)
+    {
+        var installed = SystemdService.Folder;
+        if (!File.Exists(installed.SettingsFile))
+        {
+            return;
+        }
+
+        // Each secret can be replaced, but a folder that shares none is from another 'cluster init'.
+        string[] secrets = [FileNames.Authority, FileNames.Secret, FileNames.BackupKey];
+        if (!SystemdService.IsInstalledFor(source.Settings) || !secrets.Any(IsSame))
+        {
+            throw Refusal(
+                $"{installed.Root} has another node, a node of another cluster, or one that was set up by hand. To replace that node, "
+                + $"run 'sudo systemctl stop restreplicas', and move {installed.Root} and {SystemdService.DataDirectory} aside.");
+        }
+
+        bool IsSame(string file) =>
+            File.Exists(installed.PathOf(file)) && File.ReadAllText(installed.PathOf(file)) == File.ReadAllText(source.PathOf(file));
+    }
+
+    /// <summary>Finds the folder of another machine, whose node could not listen here.</summary>
+    private static void CheckAddress(NodeOptions node)
+    {
+        foreach (var url in node.PublicListener.Addresses.Where(url => url.HostNameType != UriHostNameType.Dns))
+        {
+            try
+            {
+                var address = IPAddress.Parse(url.DnsSafeHost);
+                using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                socket.Bind(new IPEndPoint(address, port: 0));
+            }
+            catch (SocketException)
+            {
+                throw Refusal(
+                    $"{node.Name} has the address {url.Host}, and this machine does not. Install this machine's own folder, or run "
+                    + $"'restreplicas cluster renew {node.Name}=ADDRESS' in the cluster's folder. Behind NAT, use a host name.");
+            }
+        }
+    }
+
+    private static void CheckData(NodeFolder source)
+    {
+        const string Target = SystemdService.DataDirectory;
+        var data = source.PathOf(FileNames.Data);
+        if (source.Settings.Node.DataDirectory != data && source.Settings.Node.DataDirectory != Target)
+        {
+            throw Refusal($"A service keeps its data in {Target}. Mount your disk there, and take Node:DataDirectory out of cluster.json.");
+        }
+
+        if (source.HasData && !SystemdService.HasData)
+        {
+            throw Refusal($"The service would start without the data in {data}. Stop that node, and move that directory to {Target}.");
+        }
+    }
+
+    private static UserErrorException Refusal(string reason) => new($"{reason} Nothing was changed.");
+}

@@ -1,0 +1,100 @@
+using RestReplicas.Configuration;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+
+namespace RestReplicas.Local.Systemd;
+
+/// <summary>
+/// Makes the running program <c>/usr/local/bin/restreplicas</c>. The single file is copied there. Any other build is copied to a folder
+/// of its own, and gets a script there, so that no file changes under a running node.
+/// </summary>
+internal sealed class ProgramInstaller
+{
+    private const string Command = "/usr/local/bin/restreplicas";
+    private const string Builds = "/usr/local/lib/restreplicas";
+    private const string Unpacked = "/var/cache/restreplicas/restreplicas";
+
+    private readonly string _folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+    private readonly string _executable = Environment.ProcessPath!;
+
+    /// <summary>A hash of the program's files.</summary>
+    public string Fingerprint => field ??= ComputeFingerprint();
+
+    /// <summary>The runtime's folder is <c>shared/Microsoft.NETCore.App/VERSION</c> beside the host.</summary>
+    private static string DotNetHost => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
+
+    private bool IsSelfContained => File.Exists(Path.Combine(_folder, "System.Private.CoreLib.dll"));
+
+    private bool IsSingleFile => IsSelfContained && Path.GetDirectoryName(_executable) != _folder;
+
+    private string Target => Path.Combine(Builds, Fingerprint);
+
+    public void Validate()
+    {
+        if (!IsSelfContained && SystemdService.Hides(DotNetHost))
+        {
+            throw new UserErrorException(
+                $"This program needs {DotNetHost}, but the service cannot see home folders and temporary folders. Nothing was changed. "
+                + "Use the single file (docs/installation.md), or install .NET for all users.");
+        }
+    }
+
+    public void Install()
+    {
+        if (IsSingleFile)
+        {
+            AtomicFile.Copy(_executable, Command, MakeExecutable);
+            return;
+        }
+
+        if (!Directory.Exists(Target))
+        {
+            var unfinished = $"{Target}.unfinished";
+            SystemCommand.Run("install", "-d", unfinished);
+            SystemCommand.Run("cp", "--recursive", "--dereference", "--no-target-directory", _folder, unfinished);
+            SystemCommand.Run("chmod", "-R", "u=rwX,go=rX", unfinished);
+            SystemCommand.Run("sync", "--file-system", unfinished);
+            Directory.Move(unfinished, Target);
+        }
+
+        string[] words = IsSelfContained
+            ? [Path.Combine(Target, Path.GetFileName(_executable))]
+            : [DotNetHost, Path.Combine(Target, $"{ProgramPaths.Assembly}.dll")];
+        AtomicFile.Write(Command, $"#!/bin/sh\nexec {string.Join(' ', words.Select(ShellWord.Of))} \"$@\"\n", MakeExecutable);
+    }
+
+    /// <summary>Removes the files of other builds. The service must be stopped.</summary>
+    public void RemoveOthers()
+    {
+        if (SystemCommand.Read("systemctl", "list-units", "--no-legend", "--state=active", "restreplicas@*") != "")
+        {
+            return; // nodes of other clusters may still use them
+        }
+
+        string[] own = [Fingerprint, Path.GetFileName(_folder)];
+        var others = new[] { Builds, Unpacked }
+            .Select(parent => new DirectoryInfo(parent))
+            .Where(parent => parent is { Exists: true, LinkTarget: null })
+            .SelectMany(parent => parent.GetDirectories())
+            .Where(build => !own.Contains(build.Name));
+        foreach (var build in others)
+        {
+            build.Delete(recursive: true);
+        }
+    }
+
+    private static void MakeExecutable(string file) => SystemCommand.Run("chmod", "755", file);
+
+    private string ComputeFingerprint()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var files = IsSingleFile ? [_executable] : Directory.GetFiles(_folder);
+        foreach (var file in files.Order(StringComparer.Ordinal))
+        {
+            using var content = File.OpenRead(file);
+            hash.AppendData(SHA256.HashData(content));
+        }
+
+        return $"{ProductVersion.Version}-{Convert.ToHexStringLower(hash.GetCurrentHash(), 0, 8)}";
+    }
+}

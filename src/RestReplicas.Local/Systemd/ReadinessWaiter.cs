@@ -1,0 +1,91 @@
+using RestReplicas.Backups.Restore;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+
+namespace RestReplicas.Local.Systemd;
+
+/// <summary>Waits until the installed node is ready, or until it is clear that the node needs the operator's next step.</summary>
+/// <param name="hadMajority">Whether the cluster had a majority before the restart. Nothing but a ready node will do then.</param>
+internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
+{
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReadyLimit = TimeSpan.FromMinutes(10);
+
+    /// <summary>The time in which a node that has just started reaches the nodes that run.</summary>
+    private static readonly TimeSpan ContactTime = TimeSpan.FromSeconds(5);
+
+    private readonly Stopwatch _withoutOthers = new();
+    private ClusterState? _state;
+
+    public async Task Wait()
+    {
+        using var api = SystemdService.OpenApi();
+        var obstacle = await Waiting.Until(() => Ask(api), StartLimit, stop)
+            ?? await Waiting.Until(async () => await Ask(api) ?? FindObstacle(_state!), ReadyLimit, stop);
+        if (obstacle is not null)
+        {
+            throw new UserErrorException(
+                $"The service is installed, but not ready: {obstacle}\nRun this again to wait longer. Its log: journalctl -u restreplicas");
+        }
+
+        Report(_state!);
+    }
+
+    private static void Report(ClusterState state)
+    {
+        var node = state.Own;
+        var absent = string.Join(", ", state.Nodes.Where(other => !other.Reachable).Select(other => other.Name));
+        var awaited = absent == "" ? "a majority" : $"{absent}. If they run already, check that the peer ports are open";
+        Console.WriteLine(node.IsReady
+            ? $"{node.Name} is ready at {node.PublicUrl}, with release {node.Version}."
+            : $"{node.Name} runs, and waits for {awaited}.");
+        foreach (var warning in node.Warnings ?? [])
+        {
+            ProgressBar.Say($"Warning: {warning}");
+        }
+    }
+
+    private async Task<string?> Ask(ClusterApi api)
+    {
+        var reply = (await api.AskAll(stop))[0];
+        if (reply.State is null && !SystemdService.IsRunning)
+        {
+            var log = SystemCommand.Read("journalctl", "--unit", SystemdService.Name, "--lines", "8", "--output", "cat", "--no-pager");
+            throw new UserErrorException($"The service is installed, but its node does not start. The end of its log:\n{log}");
+        }
+
+        _state = reply.State;
+        return reply.IsDown ? "The node is starting." : reply.Error;
+    }
+
+    private string? FindObstacle(ClusterState state)
+    {
+        if (state.Own.IsReady)
+        {
+            return null;
+        }
+
+        if (state.Own.Warnings?.Contains(BootstrapGuard.Checks) == true)
+        {
+            return BootstrapGuard.Checks;
+        }
+
+        var guard = state.Nodes.Prepend(state.Own)
+            .SelectMany(node => node.Warnings?.Where(BootstrapGuard.IsWaiting) ?? [], (node, warning) => $"{node.Name} says: {warning}")
+            .FirstOrDefault();
+        var needsOthers = state.Cluster is null ? guard is not null || state.Nodes.Any(node => !node.Reachable) : !state.Quorum;
+        if (hadMajority || !needsOthers)
+        {
+            _withoutOthers.Reset();
+            return $"{state.Node} has not caught up with a leader yet. {state.Own.LastError}".TrimEnd();
+        }
+
+        _withoutOthers.Start();
+        if (_withoutOthers.Elapsed < ContactTime)
+        {
+            return $"{state.Node} looks for a cluster.";
+        }
+
+        return guard is null ? null : throw new UserErrorException($"The service is installed and runs, but is not ready. {guard}");
+    }
+}

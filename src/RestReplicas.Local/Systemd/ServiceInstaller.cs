@@ -1,0 +1,175 @@
+using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+
+namespace RestReplicas.Local.Systemd;
+
+/// <summary>Installs or updates this machine's node. Each step can be repeated, so a second run completes an interrupted one.</summary>
+/// <param name="isForced">Whether the node restarts even if that costs the majority.</param>
+internal sealed class ServiceInstaller(NodeFolder source, bool isForced, CancellationToken stop)
+{
+    private const string User = SystemdService.Name;
+
+    /// <summary>The file that identifies the program and the settings with which the service was last started here.</summary>
+    private const string StampFile = $"{SystemdService.SettingsDirectory}/.started";
+
+    /// <summary>A replaced disk gets its vote after 30 seconds.</summary>
+    private static readonly TimeSpan MajorityLimit = TimeSpan.FromSeconds(40);
+
+    /// <summary>The time in which a node reads changed keys and certificates.</summary>
+    private static readonly TimeSpan ReloadTime = TimeSpan.FromSeconds(1.5);
+
+    private readonly ProgramInstaller _program = new();
+    private readonly NodeFolder _installed = SystemdService.Folder;
+
+    /// <summary>The node's view before its restart; null if it gave none.</summary>
+    private ClusterState? _before;
+
+    private string Stamp => $"{_program.Fingerprint} {KeyCommand.HashOf(File.ReadAllText(source.SettingsFile))}\n";
+
+    public async Task Run()
+    {
+        InstallChecks.CheckMachine();
+        InstallChecks.CheckFolder(source);
+        _program.Validate();
+        SystemdService.CreateUser();
+        SystemCommand.Run("install", "-d", "-g", User, "-m", "750", _installed.Root);
+        using var folderLock = FolderLock.Acquire(_installed.Root);
+
+        var isRunning = _installed.Exists && SystemdService.IsRunning;
+        if (isRunning && File.Exists(StampFile) && File.ReadAllText(StampFile) == Stamp)
+        {
+            Console.WriteLine("The program and the settings are unchanged. The node takes its keys and certificates without a restart.");
+            CopyFolder();
+            await Task.Delay(ReloadTime, stop);
+        }
+        else
+        {
+            if (isRunning)
+            {
+                await WaitUntilDispensable();
+            }
+
+            InstallAndStart();
+        }
+
+        SystemdService.Control("enable");
+        await new ReadinessWaiter(hadMajority: _before is { Quorum: true }, stop).Wait();
+    }
+
+    private static void ShareWithService(string file)
+    {
+        SystemCommand.Run("chgrp", User, file);
+        SystemCommand.Run("chmod", "640", file);
+    }
+
+    private async Task WaitUntilDispensable()
+    {
+        using var api = SystemdService.OpenApi();
+        if (await Waiting.Until(Check, MajorityLimit, stop) is { } obstacle)
+        {
+            var advice = _before is null
+                ? "If 'cluster status' shows that the other voters are ready, or that none is, add --force."
+                : "Run this again when the other voters are ready. --force restarts the node anyway, and writes pause meanwhile.";
+            throw new UserErrorException($"{obstacle} Nothing was changed.\n{advice}");
+        }
+
+        async Task<string?> Check()
+        {
+            var reply = (await api.AskAll(stop))[0];
+            _before = reply.State;
+            InstallChecks.CheckLevel(_before);
+
+            // A follower does not reach a node that has moved until it has the new settings. The leader does.
+            if (_before is not null && await api.PreferLeader(_before, stop) is var view && view.Find(_before.Node) is not null)
+            {
+                reply = reply with { State = view with { Node = _before.Node } };
+            }
+
+            var check = RestartCheck.Of(reply, _installed.Settings.Cluster.Voters.Count);
+            if (check.Note is { } note)
+            {
+                Console.WriteLine(note);
+            }
+
+            return isForced ? null : check.Obstacle;
+        }
+    }
+
+    private void InstallAndStart()
+    {
+        var replaced = _before?.Own.Version is { } version && version != ProductVersion.Version ? $" in place of {version}" : "";
+        Console.WriteLine(
+            $"Installing {source.Settings.Node.Name} with release {ProductVersion.Version}{replaced}: "
+            + $"settings in {_installed.Root}, data in {SystemdService.DataDirectory}.");
+        File.Delete(StampFile);
+
+        // The node stops right after the check of the majority, so that the same check on another machine sees it.
+        if (SystemdService.HasUnit)
+        {
+            SystemdService.Control("stop");
+        }
+
+        try
+        {
+            InstallFiles();
+        }
+        finally
+        {
+            if (_installed.Exists)
+            {
+                SystemdService.Control("start");
+            }
+        }
+
+        AtomicFile.Write(StampFile, Stamp);
+    }
+
+    private void InstallFiles()
+    {
+        // A known directory is left alone. If it is missing now, its disk is not mounted, and backups must not fill another one.
+        var backups = BackupDirectory.Of(source.Settings);
+        if (backups is not null && !(_installed.Exists && SystemdService.CanWrite(backups)))
+        {
+            backups.Prepare();
+        }
+
+        PrepareData();
+        SystemdService.WriteUnit(source.Settings, backups);
+        _program.Install();
+        CopyFolder();
+        _program.RemoveOthers();
+    }
+
+    private void PrepareData()
+    {
+        SystemdService.CreateOwnDirectory(SystemdService.DataDirectory);
+        if (!_installed.Exists)
+        {
+            if (source.Permits.IsFirstStart)
+            {
+                AtomicFile.Copy(source.Permits.FirstStart, new BootstrapPermits(SystemdService.DataDirectory).FirstStart);
+            }
+
+            SystemCommand.Run("chown", "-R", $"{User}:", $"{SystemdService.DataDirectory}/");
+        }
+
+        source.Permits.Revoke();
+    }
+
+    /// <summary>The settings are copied last, because they mark the folder as installed.</summary>
+    private void CopyFolder()
+    {
+        var names = new DirectoryInfo(source.Root).GetFiles()
+            .Where(file => !file.Name.StartsWith('.') && file.FullName != Environment.ProcessPath)
+            .Select(file => file.Name)
+            .OrderBy(name => name == FileNames.Settings);
+        foreach (var name in names)
+        {
+            AtomicFile.Copy(source.PathOf(name), _installed.PathOf(name), ShareWithService);
+        }
+    }
+}

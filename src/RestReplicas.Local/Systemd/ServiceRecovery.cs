@@ -1,0 +1,57 @@
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+
+namespace RestReplicas.Local.Systemd;
+
+/// <summary>Runs <c>recover</c> for the installed service.</summary>
+internal static class ServiceRecovery
+{
+    /// <summary>
+    /// Whether a command in the working directory means the installed service: there are no settings, or those of the service's node.
+    /// </summary>
+    public static bool IsMeant()
+    {
+        var here = new NodeFolder(".");
+        return File.Exists(here.SettingsFile)
+            ? here is { Exists: true, HasData: false } && SystemdService.IsInstalledFor(here.Settings)
+            : SystemdService.IsInstalled;
+    }
+
+    /// <param name="recover">Runs the command, and returns its exit code.</param>
+    public static async Task<int> Run(Func<int> recover, bool isDryRun)
+    {
+        var isRunning = SystemdService.IsRunning;
+        var isWaiting = isRunning && await IsWithoutCluster();
+        if (isRunning && !isWaiting && !isDryRun)
+        {
+            throw new UserErrorException(
+                "This machine's node runs, and may have a cluster. Nothing was changed. If that cluster is lost, first run "
+                + "'sudo systemctl stop restreplicas' here and on all machines that still have data.");
+        }
+
+        // A service that fails at its start is stopped too, because systemd keeps starting it.
+        if (isWaiting || !isDryRun)
+        {
+            SystemdService.Control("stop");
+            SystemdService.CreateOwnDirectory(SystemdService.DataDirectory);
+        }
+
+        var code = recover();
+        if (code != 1 && !isDryRun)
+        {
+            Console.WriteLine("Recover on no other machine. This node is stopped; to start a node: sudo systemctl start restreplicas");
+        }
+        else if (isWaiting)
+        {
+            SystemdService.Control("start");
+        }
+
+        return code;
+    }
+
+    private static async Task<bool> IsWithoutCluster()
+    {
+        using var api = SystemdService.OpenApi();
+        return await api.AskAll(CancellationToken.None) is [{ State.Own.Saved: 0 }];
+    }
+}

@@ -1,0 +1,75 @@
+using System.Buffers.Text;
+using RestReplicas.Api.Http;
+
+namespace RestReplicas.Api.Queries.Requests;
+
+/// <summary>
+/// An opaque cursor: the position of the last document that was read, and a checksum of that position and the query. The
+/// checksum is not a secret. It detects a cursor that was edited or belongs to another query, which would silently return
+/// wrong pages.
+/// </summary>
+public static class Cursor
+{
+    private const byte Format = 2;
+
+    /// <summary>The same format, for a position with <see cref="QueryPosition.HasShortOffsets"/>.</summary>
+    private const byte FormatWithShortOffsets = 3;
+
+    private const int ChecksumLength = 8;
+
+    private const int MaxLength = 4096;
+
+    /// <param name="queryKey">The parts of the query that all its pages share.</param>
+    public static string After(QueryPosition position, ReadOnlySpan<byte> queryKey)
+    {
+        var packed = new ByteWriter(256);
+        packed.Byte(position.HasShortOffsets ? FormatWithShortOffsets : Format);
+        packed.Int(position.Keys.Count);
+        foreach (var key in position.Keys)
+        {
+            packed.Blob(key);
+        }
+
+        packed.Text(position.Id);
+        return Base64Url.EncodeToString([.. Checksum(packed.Written.Span, queryKey), .. packed.Written.Span]);
+    }
+
+    /// <summary>Returns null if the text is not a cursor of this query.</summary>
+    public static QueryPosition? Read(string text, ReadOnlySpan<byte> queryKey)
+    {
+        if (text.Length > MaxLength || !Base64Url.IsValid(text) || Base64Url.DecodeFromChars(text) is not { Length: > ChecksumLength } bytes
+            || !bytes.AsSpan(0, ChecksumLength).SequenceEqual(Checksum(bytes.AsSpan(ChecksumLength), queryKey)))
+        {
+            return null;
+        }
+
+        try
+        {
+            var packed = new ByteReader(bytes.AsMemory(ChecksumLength));
+            var format = packed.Byte();
+            if (format is not (Format or FormatWithShortOffsets))
+            {
+                return null;
+            }
+
+            var keys = new byte[packed.Count()][];
+            for (var i = 0; i < keys.Length; i++)
+            {
+                keys[i] = packed.Blob().ToArray();
+            }
+
+            var id = packed.Text();
+            return packed.AtEnd && keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
+                ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets }
+                : null;
+        }
+        catch (InvariantBrokenException)
+        {
+            // The checksum matches, but the content is malformed: a client has computed the checksum itself.
+            return null;
+        }
+    }
+
+    private static byte[] Checksum(ReadOnlySpan<byte> position, ReadOnlySpan<byte> queryKey) =>
+        SHA256.HashData([.. SHA256.HashData(queryKey), .. position])[..ChecksumLength];
+}

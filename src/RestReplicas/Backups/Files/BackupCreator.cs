@@ -1,0 +1,125 @@
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
+using RestReplicas.Backups.Planning;
+using RestReplicas.Replication;
+using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
+
+namespace RestReplicas.Backups.Files;
+
+/// <summary>The result of copying the state.</summary>
+public abstract record BackupCopy
+{
+    /// <summary>The copy is a file in <see cref="DataDirectory.Snapshots"/>, which the caller deletes.</summary>
+    public sealed record Made(string File, Position At) : BackupCopy;
+
+    public sealed record Damaged : BackupCopy;
+
+    public sealed record DiskFull : BackupCopy;
+}
+
+/// <summary>
+/// Copies the committed state to a file without this node's identity, for <c>recover --from</c> ("Restored clusters" in PROTOCOL.md). Makes
+/// one copy at a time, for clients and for the schedule. Also reads backups back, to check them.
+/// </summary>
+public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage) : IDisposable
+{
+    private readonly SemaphoreSlim _making = new(1);
+
+    /// <param name="files">The disk must have room for this many files of the copy's size.</param>
+    public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
+    {
+        if (node.Status.Damage is not null)
+        {
+            return new BackupCopy.Damaged();
+        }
+
+        await _making.WaitAsync(cancellation);
+        try
+        {
+            return await LowPriorityThread.Run("backup", () => Copy(files, cancellation));
+        }
+        finally
+        {
+            _making.Release();
+        }
+    }
+
+    /// <summary>Reads a backup back from its storage, and checks it as <c>recover</c> does.</summary>
+    /// <exception cref="IOException">The backup cannot be read.</exception>
+    /// <exception cref="InvalidDataException">The backup cannot be restored.</exception>
+    internal async Task<BackupContent> Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
+    {
+        if (!await LowPriorityThread.Run("backup", () => HasRoom(files: 1)))
+        {
+            throw new IOException("Its disk has no space for the check. Free as much space as the backup takes.");
+        }
+
+        var file = Path.Combine(directory.Snapshots, $"check-{Guid.NewGuid():N}.db");
+        try
+        {
+            await using var source = await store.Open(name, cancellation);
+            return await LowPriorityThread.Run("backup", () =>
+            {
+                using (var target = PrivateFile.Create(file))
+                {
+                    BackupEncryption.Decrypt(source, key, target, cancellation);
+                }
+
+                SnapshotFile.Check(file);
+                return BackupContents.Read(file);
+            }).WaitAsync(cancellation); // the backup may be on a network disk that never responds
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    public void Dispose() => _making.Dispose();
+
+    private bool HasRoom(int files)
+    {
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        return CopySize.FitsWithoutHistory(connection, (directory.FreeBytes() - storage.Reserve) / files);
+    }
+
+    private BackupCopy Copy(int files, CancellationToken cancellation)
+    {
+        var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
+        try
+        {
+            if (!HasRoom(files))
+            {
+                return new BackupCopy.DiskFull();
+            }
+
+            cancellation.ThrowIfCancellationRequested();
+            using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
+            {
+                SnapshotFile.CopyForBackup(connection, file, cancellation.ThrowIfCancellationRequested);
+            }
+
+            return new BackupCopy.Made(file, SnapshotFile.Check(file).Applied);
+        }
+        catch (Exception e)
+        {
+            File.Delete(file);
+            var cause = e is InvalidDataException { InnerException: { } inner } ? inner : e;
+            if (DamageEvidence.Evidence(cause) is { } why)
+            {
+                node.ReportDamage(why);
+                return new BackupCopy.Damaged();
+            }
+
+            if (!DiskErrors.IsRefusedCopy(cause))
+            {
+                throw;
+            }
+
+            return new BackupCopy.DiskFull();
+        }
+    }
+}

@@ -1,0 +1,159 @@
+using RestReplicas.Backups.Locations;
+using RestReplicas.Backups.Planning;
+using RestReplicas.Peers;
+using RestReplicas.Replication;
+using RestReplicas.Storage.DataDirectories;
+
+namespace RestReplicas.Backups.Restore;
+
+/// <summary>
+/// Keeps nodes that have lost all disks from starting an empty cluster (<c>Backups:GuardBootstrap</c>). The node only does not campaign,
+/// so it still joins a cluster that exists. It also still votes, so no node campaigns while any voter has one of this class's warnings.
+/// </summary>
+internal sealed class BootstrapGuard : BackgroundService
+{
+    private const string Waits = "This node has no data, and starts no empty cluster";
+
+    /// <summary>The warning until the first check has ended.</summary>
+    public const string Checks = "This node has no data, and is checking whether its backup location has any.";
+
+    private const string Topic = "bootstrap";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly BackupOptions _options;
+    private readonly ClusterOptions _cluster;
+    private readonly Node _node;
+    private readonly PeerClient _peers;
+    private readonly BootstrapPermits _permits;
+
+    /// <summary>The listing under way. A mount that hangs blocks a thread for each, so there is only one.</summary>
+    private Task<Catalog>? _listing;
+
+    /// <summary>The host creates all its services before it starts the node, so the node cannot campaign before the first check.</summary>
+    public BootstrapGuard(BackupOptions options, ClusterOptions cluster, Node node, PeerClient peers, DataDirectory directory)
+    {
+        _options = options;
+        _cluster = cluster;
+        _node = node;
+        _peers = peers;
+        _permits = new BootstrapPermits(directory.Root);
+        node.StartsWithBootstrapHeld = options.GuardBootstrap;
+    }
+
+    public static bool IsWaiting(string warning) => warning.StartsWith(Waits, StringComparison.Ordinal);
+
+    /// <summary>Runs after the node has started, and before peers can ask for its status.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_options.GuardBootstrap && _node.Status.View.Configuration is null)
+        {
+            _node.Warnings.Set(Topic, Checks);
+        }
+
+        return base.StartAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!_options.GuardBootstrap)
+        {
+            return;
+        }
+
+        using var joined = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        var checking = CheckRepeatedly(joined.Token);
+        while (_node.Status.View.Configuration is null && !stoppingToken.IsCancellationRequested && !checking.IsFaulted)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None);
+        }
+
+        await joined.CancelAsync();
+        await checking;
+        if (_node.Status.View.Configuration is not null)
+        {
+            _node.HoldBootstrap(false);
+            _node.Warnings.Set(Topic, null);
+            _permits.Revoke();
+        }
+    }
+
+    private async Task CheckRepeatedly(CancellationToken stop)
+    {
+        try
+        {
+            while (_node.Status.View.Configuration is null)
+            {
+                _node.HoldBootstrap(!await MayBootstrap(stop));
+                await Task.Delay(Interval, stop);
+            }
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            // The node has a cluster, or stops.
+        }
+    }
+
+    private async Task<bool> MayBootstrap(CancellationToken stop)
+    {
+        var own = _node.Status.Name;
+        var others = _cluster.VoterNames.Where(name => name != own);
+        var replies = await Task.WhenAll(others.Select(name => _peers.GetStatus(name, PeerTimeout, stop)));
+        var isJoining = !_cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
+        if (isJoining || File.Exists(_permits.StartEmpty))
+        {
+            _node.Warnings.Set(Topic, null);
+            return !isJoining;
+        }
+
+        var obstacle = await FindObstacle(stop);
+        _node.Warnings.Set(Topic, obstacle is null ? null : Warning(obstacle));
+        return obstacle is null && replies.All(reply => reply?.Warnings.Any(warning => warning == Checks || IsWaiting(warning)) == false);
+    }
+
+    /// <summary>Returns why an empty cluster might hide documents, as what follows the location's name; null if it cannot.</summary>
+    private async Task<string?> FindObstacle(CancellationToken stop)
+    {
+        if (_listing is not { IsCompleted: false })
+        {
+            _listing = List(stop);
+        }
+
+        try
+        {
+            var catalog = await _listing.WaitAsync(ListingTimeout, stop);
+            if (catalog.Unidentified.Count > 0 || !catalog.Clusters.All(cluster => cluster.IsKnownToBeEmpty))
+            {
+                const string OfAnother = " If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
+                    + "location or name.";
+                return $"has backups of '{_cluster.Name}'.{(_permits.IsFirstStart ? OfAnother : "")}";
+            }
+
+            return catalog.Clusters.Count > 0 || _permits.IsFirstStart
+                ? null
+                : $"has no backups of '{_cluster.Name}', although this node is not new. Check the location, and that its disk is mounted.";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or StartupException or TimeoutException)
+        {
+            return $"cannot be read: {e.Message.TrimEnd('.')}. The node keeps trying.";
+        }
+    }
+
+    private async Task<Catalog> List(CancellationToken stop)
+    {
+        using var store = BackupStores.Open(_options.To!, _options);
+        var catalog = new Catalog(await store.ListBackupsAndRecords(_cluster.Name, stop), DateTime.UtcNow);
+
+        // The log can have a hundred thousand files, so it is listed only if the backups leave the question open.
+        return catalog.Clusters.Any(cluster => cluster.IsKnownToHaveDocuments)
+            ? catalog
+            : new Catalog(await store.ListAll(_cluster.Name, stop), DateTime.UtcNow);
+    }
+
+    private string Warning(string obstacle) =>
+        $"{Waits}, because {_options.To} {obstacle} If other nodes still have their data, start them. "
+        + "To restore the backups, run 'restreplicas recover' for one node: with sudo for a service, or else in the stopped node's folder. "
+        + $"To start empty this once, run as root or as the node's user: touch {ShellWord.Of(_permits.StartEmpty)}";
+}

@@ -1,0 +1,234 @@
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Backups.Schedule;
+
+/// <summary>
+/// Makes a backup in every period in which the cluster has none yet. The files in <see cref="BackupOptions.To"/> alone show whether one is
+/// due, so nodes need not remember or coordinate their backups. Followers take turns, and the leader comes last.
+/// </summary>
+[LogCategory("RestReplicas.Backups.BackupSchedule")]
+internal sealed partial class BackupSchedule(
+    BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
+{
+    public const string Topic = "backup";
+
+    /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
+    private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
+
+    /// <summary>The minimum time after a backup before a gap in the archived log causes another backup.</summary>
+    private static readonly TimeSpan MinPause = TimeSpan.FromHours(1);
+
+    /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
+    private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
+
+    private readonly OtherClusters _others = new(options, node, location);
+    private readonly BackupIdentifier _identifier = new(options, node, location, time);
+    private readonly BackupCleaner _cleaner = new(options, node, location);
+    private readonly ForkDetector _forks = new(options, node, location);
+    private long? _refreshedAt;
+    private HashSet<BackupName> _knownBackups = [];
+    private long? _newBackupAt;
+    private long? _dueSince;
+    private long? _failedAt;
+    private long _failures;
+    private bool _isLocationUnreachable;
+
+    /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
+    public long Failures => Interlocked.Read(ref _failures);
+
+    private DateTime Now => time.GetUtcNow().UtcDateTime;
+
+    private TimeSpan RefreshEvery => Shorter(options.Every / 10, TimeSpan.FromMinutes(2));
+
+    /// <summary>Lists the location if that is due, and does what the files there call for. It is cheap to call this often.</summary>
+    public async Task Poll(CancellationToken stop)
+    {
+        var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery);
+        if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
+        {
+            return;
+        }
+
+        try
+        {
+            var key = node.ReadKey();
+            if (IsTurn(state, key) || isRefreshDue)
+            {
+                _refreshedAt = time.GetTimestamp();
+                await RunCycle(key, stop);
+            }
+
+            _isLocationUnreachable = false;
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested) // no failure of a backup may stop the node
+        {
+            _refreshedAt = time.GetTimestamp();
+            _isLocationUnreachable = true;
+            Fail(e);
+        }
+    }
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private bool HasPassed(long? since, TimeSpan duration) => since is not { } start || time.GetElapsedTime(start) >= duration;
+
+    private async Task RunCycle(BackupKey key, CancellationToken stop)
+    {
+        using var store = node.OpenStore();
+        await location.Refresh(store, stop);
+        await _identifier.Identify(store, key, name => name.Period(options.Every) == PeriodNow, stop);
+        if (node.State is not { } state)
+        {
+            return;
+        }
+
+        Report(state);
+        await _others.RecordOwnState(store, state, stop);
+        await _forks.Check(store, state, stop);
+        if (IsTurn(state, key))
+        {
+            await TryBackup(store, state, key, stop);
+        }
+        else if (_failedAt is null)
+        {
+            node.Warn(Topic, null);
+        }
+
+        await _identifier.Identify(store, key, _ => true, stop);
+        if (await _cleaner.Clean(store, state.Id, key, stop))
+        {
+            _failedAt = null; // the location may have been full
+        }
+
+        await _others.Flush(store, stop);
+        Report(state);
+    }
+
+    private long PeriodNow => Now.Ticks / options.Every.Ticks;
+
+    private bool IsTurn(BackupNodeState state, BackupKey key)
+    {
+        if (DelayOfDueBackup(state.Id, key) is not { } delay)
+        {
+            _dueSince = null;
+            _failedAt = null;
+            return false;
+        }
+
+        // A node whose state stays too old leaves the backup to others.
+        if (!(state.Staleness < MaxStaleness))
+        {
+            return false;
+        }
+
+        _dueSince ??= time.GetTimestamp();
+        return HasPassed(_dueSince, delay * state.Turn) && HasPassed(_failedAt, options.Turn);
+    }
+
+    /// <summary>Returns the time between the turns of two nodes if a backup is due, and null otherwise.</summary>
+    private TimeSpan? DelayOfDueBackup(ClusterId id, BackupKey key)
+    {
+        var catalog = location.Backups;
+        if (catalog.Find(id) is not { Backups.Count: > 0 } own)
+        {
+            return options.Turn;
+        }
+
+        // After a change of the key, one key alone restores only from a backup that the log follows in that key.
+        var backups = own.Backups.Where(backup => backup.Record.Key == key.Fingerprint).ToList();
+        var hasGap = location.GapAt > backups.Find(backup => catalog.CanRead(backup.Name))?.Index;
+        if (backups is not [var newest, ..] || (hasGap && own.ChangedToKeyAfter(newest.Index + 1, key.Fingerprint)))
+        {
+            return Shorter(options.Turn, QuickTurn);
+        }
+
+        var isBroken = hasGap || !backups.Exists(backup => catalog.CanRead(backup.Name));
+        var mayRepair = isBroken && !(newest.Made + MinPause > Now);
+        var hasPeriod = backups.Exists(backup => backup.Name.Period(options.Every) == PeriodNow);
+
+        // After clocks were set back, the coming periods have backups already.
+        var isOverdue = HasPassed(_newBackupAt, options.Every + options.Turn);
+        return !hasPeriod || mayRepair || isOverdue ? options.Turn : null;
+    }
+
+    private async Task TryBackup(IBackupStore store, BackupNodeState state, BackupKey key, CancellationToken stop)
+    {
+        var begun = Now;
+        var earlier = location.Backups.Find(state.Id)?.Backups ?? [];
+        var isFirstOfPeriod = earlier.All(backup => backup.Name.Period(options.Every) != PeriodNow);
+        try
+        {
+            var made = await Make(store, begun, key, stop);
+            LogMade(log, made, options.To!, Now - begun);
+            _dueSince = null;
+            _failedAt = null;
+            node.Warn(Topic, null);
+            Report(state);
+            _cleaner.Request(made);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            _failedAt = time.GetTimestamp();
+            Fail(e);
+            _cleaner.Request(made: null);
+            return;
+        }
+
+        if (isFirstOfPeriod)
+        {
+            await _others.RecordInactivity(store, state.Id, stop);
+        }
+    }
+
+    /// <exception cref="IOException">No backup was made, for the reason in the message.</exception>
+    private async Task<BackupName> Make(IBackupStore store, DateTime begun, BackupKey key, CancellationToken stop)
+    {
+        using var copy = await node.CopyState(key, stop);
+        var content = copy.Content;
+        var name = new BackupName(location.Name, begun, content.Position, key.Secret is not null);
+        while (location.Backups.Listing.Backups.Any(backup => backup.Name == name))
+        {
+            name = new(name.Cluster, name.At.AddSeconds(1), name.Position, name.IsEncrypted); // another key, or another new cluster
+        }
+
+        var record = new BackupRecord(name, content.Id, content.LastWrite, key.Fingerprint, content.HasDocuments);
+        await location.Add(store, record, stop);
+        try
+        {
+            await location.Add(store, name, copy.File, stop);
+            return name;
+        }
+        catch (LocationFullException)
+        {
+            await store.Remove(record, stop); // otherwise each attempt would leave one
+            throw;
+        }
+    }
+
+    private void Fail(Exception e)
+    {
+        Interlocked.Increment(ref _failures);
+        var advice = e is LocationFullException && node.State is { } state ? _others.AdviceForSpace(state.Id) : "";
+        node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}{advice}");
+    }
+
+    private void Report(BackupNodeState state)
+    {
+        var catalog = location.Backups;
+        var backups = catalog.Find(state.Id)?.Backups ?? [];
+        var names = backups.Select(backup => backup.Name).ToHashSet();
+        if (!names.IsSubsetOf(_knownBackups))
+        {
+            _newBackupAt = time.GetTimestamp();
+        }
+
+        _knownBackups = names;
+        node.ReportNewest(backups.FirstOrDefault(backup => catalog.CanRead(backup.Name)));
+        _others.Warn(state.Id);
+    }
+
+    [LoggerMessage(LogLevel.Information, "Made the backup {Name} in {Location}, in {Duration}")]
+    private static partial void LogMade(ILogger log, BackupName name, string location, TimeSpan duration);
+}

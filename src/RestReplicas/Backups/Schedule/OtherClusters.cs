@@ -1,0 +1,113 @@
+using RestReplicas.Backups.Locations;
+using RestReplicas.Backups.Planning;
+
+namespace RestReplicas.Backups.Schedule;
+
+/// <summary>
+/// Deals with other clusters that have this cluster's name and location: its parent, a copy, or an earlier trial. Writes the records from
+/// which <see cref="Succession"/> decides, and warns if a restore would have to ask.
+/// </summary>
+internal sealed class OtherClusters(BackupOptions options, IBackupNode node, LocationCache location)
+{
+    private const string Topic = "other clusters", RecordsTopic = "backup records";
+
+    /// <summary>Records where the cluster comes from, and that it is alive if another one has seen it.</summary>
+    public Task RecordOwnState(IBackupStore store, BackupNodeState state, CancellationToken stop) => Try(
+        async () =>
+        {
+            await location.AddOrigin(store, node, state, stop);
+            var catalog = location.Backups;
+            var own = state.HasLeader ? catalog.Find(state.Id) : null;
+            if (own is not null && Succession.DueHeartbeat(catalog, own, location.Name) is { } heartbeat)
+            {
+                await location.Add(store, heartbeat, stop);
+            }
+        },
+        stop);
+
+    /// <summary>
+    /// Records for each other cluster during how many backups it has written nothing. Called after the backup of a period.
+    /// </summary>
+    public Task RecordInactivity(IBackupStore store, ClusterId id, CancellationToken stop) => Try(
+        async () =>
+        {
+            var catalog = await location.ListAll(store, stop);
+            var own = catalog.Find(id)!;
+            foreach (var other in catalog.Clusters.Where(other => other != own))
+            {
+                var backups = Succession.InactivityAfterBackup(own, other, catalog.Now);
+                if (backups <= Retention.MaxInactivity(options))
+                {
+                    await location.Enqueue(new InactivityRecord(location.Name, id, other.Id, other.Progress, backups), stop);
+                }
+            }
+        },
+        stop);
+
+    public Task Flush(IBackupStore store, CancellationToken stop) =>
+        location.HasQueued ? Try(() => location.Flush(store, stop), stop) : Task.CompletedTask;
+
+    public void Warn(ClusterId id)
+    {
+        var catalog = location.Backups;
+        node.Warn(Topic, catalog.Find(id) is { } own ? Warning(catalog, own) : null);
+    }
+
+    /// <summary>After a restore, the parent's backups take room that <c>Backups:Keep</c> does not free.</summary>
+    public string AdviceForSpace(ClusterId id)
+    {
+        var catalog = location.Backups;
+        var others = catalog.Clusters.Where(other => other.Id != id).ToList();
+        var ended = catalog.Find(id) is { } own ? Succession.Predecessors(catalog, own) : [];
+        List<BackupName> older = [.. ended.SelectMany(other => other.Backups.Skip(1)).Select(backup => backup.Name)];
+        if (older.Count > 0)
+        {
+            return " Backups:Keep does not count the backups of the clusters before this one. If their newest states are enough: "
+                + RemovalCommand.For(options, [], older);
+        }
+
+        var count = others.Sum(other => other.Backups.Count);
+        return count == 0 ? "" : $" {count} of the backups there are other clusters', and Backups:Keep does not count them.";
+    }
+
+    private string? Warning(Catalog catalog, ArchivedCluster own)
+    {
+        var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
+        if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault() is { } rival)
+        {
+            // No command that removes its files: this cluster may be the copy.
+            var advice = own.IsRestored || own.IsKnownToHaveDocuments
+                ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
+                    + $"{Succession.InactiveBackups + 1} periods."
+                : "This cluster began empty: if its nodes have lost their disks, stop them, move their data directories aside, and "
+                    + $"restore the other one with 'recover --from {options.To} --line {rival.Id}'.";
+            return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
+                + $"--line {own.Id}. {advice}";
+        }
+
+        return others.Find(other => Succession.Inactivity(own, other) >= Retention.MaxInactivity(options)) is { } inactive
+            ? $"The cluster {inactive.Id} has written nothing to {options.To} during {Retention.MaxInactivity(options)} backups of "
+                + "this one. Its newest backup and the log after it are kept, because it may be alive. If you do not need them: "
+                + Removal(inactive)
+            : null;
+    }
+
+    private string Removal(ArchivedCluster cluster) => RemovalCommand.For(
+        options,
+        [LogFile.FolderOf(location.Name, cluster.Id), $"{CatalogRecord.FolderOf(location.Name)}{cluster.Id}/"],
+        [.. cluster.Backups.Select(backup => backup.Name)]);
+
+    /// <summary>A record that cannot be written must not prevent a backup, or the removal that makes room.</summary>
+    private async Task Try(Func<Task> write, CancellationToken stop)
+    {
+        try
+        {
+            await write();
+            node.Warn(RecordsTopic, null);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            node.Warn(RecordsTopic, $"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using Microsoft.AspNetCore.Connections;
+using RestReplicas.Api.Hosting;
+using RestReplicas.Backups.Restore;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Replication;
+using RestReplicas.Storage.DataDirectories;
+
+namespace RestReplicas.CommandLine;
+
+/// <summary>
+/// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. The
+/// replica's time is frozen, so documents that have expired since then are still visible.
+/// </summary>
+internal static class OpenCommand
+{
+    /// <summary>The name of the replica and of its cluster, which its pages show.</summary>
+    private const string Name = "opened";
+
+    private const string Help = """
+        open: shows the state before a time, from a backup and the log after it, as a read-only replica on 127.0.0.1 until Ctrl-C.
+
+        No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
+        files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.
+
+          dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
+
+        --from, --at, --line, --of, --dry-run, the settings and the exit codes are those of 'recover', whose --help explains them.
+        """;
+
+    /// <summary>Throws <see cref="Configuration.StartupException"/> with a sentence for the operator if it refuses.</summary>
+    /// <param name="compose">Builds a replica from its settings.</param>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> Run(
+        IReadOnlyList<string> args, Invocation invocation, Func<WebApplicationBuilder, WebApplication> compose)
+    {
+        if (args.Contains("--help"))
+        {
+            Console.WriteLine(invocation.Adapt(Help));
+            return 0;
+        }
+
+        using var temporary = new TemporaryData();
+        temporary.RemoveAbandoned();
+        var arguments = RecoverArguments.Read([.. args, "--data", temporary.Data, "--name", Name], invocation);
+        if (arguments.From is null)
+        {
+            throw new StartupException("--from is required: a backup, or the directory or bucket with the backups.");
+        }
+
+        var restorer = new Restorer(arguments) { IsForReading = true };
+        if (arguments.IsDryRun)
+        {
+            var (planned, _) = await restorer.DryRun(disk: null, temporary.CreateData);
+            RecoverCommand.PrintPlan(planned);
+            return planned.ExitCode;
+        }
+
+        var (state, plan) = await Restore(restorer, temporary.Data);
+        foreach (var note in plan.Notes)
+        {
+            Console.WriteLine(note);
+        }
+
+        if (plan.Missing is { } missing)
+        {
+            await Console.Error.WriteLineAsync($"The state is incomplete: it ends at {state.Last}. {missing}");
+        }
+
+        if (StandardOutput.IsClosed())
+        {
+            throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
+        }
+
+        await using var app = await Start(compose, temporary);
+        var node = app.Services.GetRequiredService<Node>();
+        await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
+        var url = node.Status.Address.PublicUrl;
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
+        await app.WaitForShutdownAsync();
+        return plan.ExitCode;
+    }
+
+    private static async Task<Restored> Restore(Restorer restorer, string data)
+    {
+        using var directory = DataDirectory.Recovery.IntoEmpty(data);
+        directory.Begin();
+        return await restorer.Restore(directory, new(Name, new(Name)));
+    }
+
+    /// <summary>Another program can take a free port before the replica binds it. The replica then tries other ports.</summary>
+    private static async Task<WebApplication> Start(Func<WebApplicationBuilder, WebApplication> compose, TemporaryData temporary)
+    {
+        const int Attempts = 5;
+        for (var attempt = 1; ; attempt++)
+        {
+            var app = Create(compose, temporary.Data);
+            try
+            {
+                app.Services.GetRequiredService<Node>().StopsTime = true;
+                app.Use(ReadOnlyMiddleware.Serve);
+                ShutdownTimeout.Start(app);
+                temporary.StopOnSignal(app.Lifetime.StopApplication);
+                await app.StartAsync();
+                return app;
+            }
+            catch (Exception e)
+            {
+                await app.DisposeAsync();
+                if (attempt == Attempts || e is not IOException { InnerException: AddressInUseException })
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)
+    {
+        var url = FreeUrl();
+        var peerUrl = FreeUrl();
+        var options = new WebApplicationOptions { Args = [SettingsRegistration.ReadOnce], ContentRootPath = AppContext.BaseDirectory };
+        var builder = WebApplication.CreateBuilder(options);
+        builder.Configuration.Sources.Clear(); // these sources configure a node of the real cluster
+        builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
+        {
+            ["Cluster:Name"] = Name,
+            [$"Cluster:Voters:{Name}"] = peerUrl,
+            ["Node:Name"] = Name,
+            ["Node:PublicUrl"] = url,
+            ["Node:PeerUrl"] = peerUrl,
+            ["Node:DataDirectory"] = data,
+            ["Logging:LogLevel:Default"] = "Warning",
+        });
+        return compose(builder);
+    }
+
+    private static string FreeUrl()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return $"http://{listener.LocalEndpoint}";
+    }
+}

@@ -1,0 +1,134 @@
+using RestReplicas.Backups.Files;
+using RestReplicas.Backups.Planning;
+using RestReplicas.Backups.Restore;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
+
+namespace RestReplicas.CommandLine;
+
+/// <summary>
+/// <c>RestReplicas recover</c> (PROTOCOL.md, Restored clusters): creates a new cluster from one disk or from a backup. It never
+/// prompts, and changes nothing if it fails.
+/// </summary>
+internal static class RecoverCommand
+{
+    /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if it refuses.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> Run(IReadOnlyList<string> args, Invocation? invocation = null)
+    {
+        invocation ??= Invocation.Direct;
+        if (args.Contains("--help"))
+        {
+            Console.WriteLine(invocation.Adapt(RecoverArguments.Help));
+            return 0;
+        }
+
+        var arguments = RecoverArguments.Read(args, invocation);
+        if (arguments is { From: null, Fallback: { } location } && !HasCluster(arguments.Data))
+        {
+            Console.WriteLine($"'{arguments.Data}' has no cluster, so the source is {location}.");
+            arguments = arguments with { From = location };
+        }
+
+        if (arguments.IsDryRun)
+        {
+            return await DryRun(arguments, invocation);
+        }
+
+        var (data, plan) = await Restore(arguments, invocation);
+        foreach (var line in RecoveryReport.Lines(arguments, data, invocation).Concat(plan.Notes))
+        {
+            Console.WriteLine(line.TrimEnd());
+        }
+
+        if (plan.Missing is { } missing)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The restore is incomplete: it ends at {data.Last}. {missing.TrimEnd()}\nStart the node only if that state will do. "
+                + $"Otherwise move '{arguments.Data}' aside before you recover again.");
+        }
+
+        return plan.ExitCode;
+    }
+
+    public static async Task<Restored> Restore(RecoverArguments arguments, Invocation invocation)
+    {
+        var voters = new VoterCheck(arguments, invocation);
+        await voters.RefuseResponding();
+        using var directory = arguments.From is null
+            ? DataDirectory.Recovery.OfDisk(arguments.Data)
+            : DataDirectory.Recovery.IntoEmpty(arguments.Data, arguments.Backups.GuardBootstrap ? IsWithoutCluster : null);
+        using var signals = new EndingSignals(signal => Interrupt(directory, signal));
+        directory.Begin();
+        var options = new RecoveryOptions(arguments.Cluster.Name, arguments.Name)
+        {
+            Approve = voters.RefuseUnknown,
+            ExpectsOtherVoters = !arguments.IsCopy,
+        };
+        return await new Restorer(arguments).Restore(directory, options);
+    }
+
+    /// <summary>Prints the plan before it looks at the nodes and the directory, so that it is of use while the cluster runs.</summary>
+    public static async Task<int> DryRun(RecoverArguments arguments, Invocation invocation)
+    {
+        using var temporary = new TemporaryData();
+        temporary.RemoveAbandoned();
+        using var disk = arguments.From is null ? DataDirectory.Recovery.OfDisk(arguments.Data) : null;
+        var (plan, inForce) = await new Restorer(arguments).DryRun(disk, temporary.CreateData);
+        PrintPlan(plan);
+
+        var voters = new VoterCheck(arguments, invocation);
+        await voters.RefuseResponding();
+        voters.RefuseUnknown(inForce);
+        if (disk is null && (!arguments.Backups.GuardBootstrap || HasCluster(arguments.Data)))
+        {
+            DataDirectory.RefuseData(Path.GetFullPath(arguments.Data));
+        }
+
+        Console.WriteLine("Nothing was changed, because of --dry-run.");
+        return plan.ExitCode;
+    }
+
+    public static void PrintPlan(RestorePlan plan)
+    {
+        Console.WriteLine($"The restored state would end at {plan.Reached}.");
+        foreach (var note in plan.Notes)
+        {
+            Console.WriteLine(note.TrimEnd());
+        }
+
+        Console.WriteLine(plan.Missing is { } missing ? $"The plan is incomplete. {missing.TrimEnd()}" : "The plan is complete.");
+    }
+
+    private static bool HasCluster(string data)
+    {
+        using var disk = Directory.Exists(data) ? DataDirectory.Recovery.OfDisk(data) : null;
+        return disk?.Database is { } database && !IsWithoutCluster(database);
+    }
+
+    private static bool IsWithoutCluster(string database)
+    {
+        try
+        {
+            return BackupContents.TryRead(database) is null;
+        }
+        catch (InvalidDataException)
+        {
+            return false; // a damaged disk may have the only copy of some writes
+        }
+    }
+
+    private static void Interrupt(DataDirectory.Recovery directory, PosixSignalContext signal)
+    {
+        DataFolders.StopCreating();
+        if (!directory.Interrupt())
+        {
+            signal.Cancel = true; // only the report is left
+            return;
+        }
+
+        Console.Error.WriteLine($"Interrupted: nothing was restored. No node starts on '{directory.Root}' until you run this again.");
+    }
+}

@@ -1,0 +1,70 @@
+using RestReplicas.Backups.Restore;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Storage.Snapshots;
+
+namespace RestReplicas.CommandLine;
+
+/// <summary>Describes what <c>recover</c> has created, and the operator's next step.</summary>
+internal static class RecoveryReport
+{
+    public static IEnumerable<string> Lines(RecoverArguments arguments, RecoveryResult recovered, Invocation invocation)
+    {
+        yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), "
+            + $"at term {recovered.Term}.";
+        yield return DescribeLog(recovered);
+        yield return DescribeLastEntry(arguments, recovered);
+        if (recovered.Expired > 0)
+        {
+            yield return $"Documents that have expired since then, and so are deleted when it starts: {recovered.Expired}.";
+        }
+
+        if (arguments.IsCopy)
+        {
+            yield return HowToServeCopy(arguments, invocation);
+        }
+        else if (recovered.Expected.Count > 0)
+        {
+            yield return HowToAddVoters(arguments, recovered.Expected);
+        }
+    }
+
+    private static string HowToServeCopy(RecoverArguments arguments, Invocation invocation)
+    {
+        const string PeerUrl = "http://127.0.0.1:9181";
+        var where = File.Exists(invocation.SettingsFile) ? ", in a folder without an appsettings.json" : "";
+        var data = ShellWord.Of(Path.GetFullPath(arguments.Data));
+        return $"To run this copy{where}:\n"
+            + $"  {invocation.Start} --Cluster:Name={arguments.Cluster.Name} --Node:Name={arguments.Name} --Node:DataDirectory={data} "
+            + $"--Node:PublicUrl=http://127.0.0.1:8181 --Node:PeerUrl={PeerUrl} --Cluster:Voters:{arguments.Name}={PeerUrl}";
+    }
+
+    private static string HowToAddVoters(RecoverArguments arguments, IReadOnlyList<NodeName> others)
+    {
+        var votes = arguments.Cluster.ReplaceDisks == DiskReplacement.Automatic
+            ? "Each gets its vote when it has caught up."
+            : $"Then give each its vote: PUT /cluster/voters/{others[0]}.";
+        var exception = arguments.Backups.GuardBootstrap ? " if they still have the old cluster" : "";
+        return $"Next, move the data directories of {string.Join(" and ", others)} aside{exception}, and start all nodes. {votes}";
+    }
+
+    private static string DescribeLog(RecoveryResult recovered)
+    {
+        var positions = $"Its log goes through {recovered.Last}; applied is {recovered.Applied}.";
+        var unapplied = recovered.Last.Index - recovered.Applied.Index;
+        if (unapplied == 0)
+        {
+            return positions;
+        }
+
+        return $"{positions} The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.";
+    }
+
+    private static string DescribeLastEntry(RecoverArguments arguments, RecoveryResult recovered)
+    {
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(recovered.LastTimestamp);
+        var age = DateTimeOffset.UtcNow - time;
+        var when = string.Create(CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd HH:mm:ss.fff} UTC, {age.TotalHours:F1} hours ago");
+        var loss = arguments is { IsCopy: false, At: null } ? " Whatever was acknowledged after it, by other disks, is lost." : "";
+        return $"Its last entry is of {when}.{loss}";
+    }
+}

@@ -1,0 +1,207 @@
+using RestReplicas.Storage;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
+
+namespace RestReplicas.Replication.Snapshots;
+
+/// <summary>
+/// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. Only the last complete
+/// snapshot can be read.
+/// </summary>
+[LogCategory("RestReplicas.Storage.Snapshots.SnapshotCreator")]
+public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
+{
+    private readonly Lock _lock = new();
+    private CancellationTokenSource _cancel = new();
+    private Thread? _thread;
+    private Guid? _current;
+
+    /// <summary>Called with the index of a damaged entry that prevents snapshots.</summary>
+    public Action<long>? EntryDamaged { get; set; }
+
+    /// <summary>
+    /// Starts to create a snapshot, without waiting. <paramref name="answer"/> is called on another thread with
+    /// <see cref="SnapshotTaken"/> or <see cref="SnapshotNotTaken"/>. A snapshot that is still being created is cancelled.
+    /// </summary>
+    public void Take(Action<Input> answer)
+    {
+        _cancel.Cancel();
+        _cancel = new();
+        var before = _thread;
+        var cancellation = _cancel.Token;
+        _thread = new(() =>
+        {
+            before?.Join();
+            var snapshot = Create(cancellation);
+            answer(snapshot is null ? new SnapshotNotTaken() : new SnapshotTaken(snapshot));
+        })
+        { IsBackground = true, Name = "snapshot" };
+        _thread.Start();
+    }
+
+    /// <summary>Null if there is no such snapshot. An open file can be read to its end even if a newer snapshot replaces it.</summary>
+    public FileStream? Open(Guid id)
+    {
+        lock (_lock)
+        {
+            return _current == id ? new(FileOf(id), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete) : null;
+        }
+    }
+
+    /// <summary>Called when the node has stopped.</summary>
+    public void Dispose()
+    {
+        _cancel.Cancel();
+        _thread?.Join();
+    }
+
+    /// <summary>Null on failure. The previous snapshot is kept until the new one is complete.</summary>
+    private Snapshot? Create(CancellationToken cancellation)
+    {
+        var id = Guid.NewGuid();
+        var file = FileOf(id);
+        var watch = Stopwatch.StartNew();
+        try
+        {
+            var snapshot = Create(id, file, cancellation);
+            Replace(id);
+            LogCreated(logger, snapshot.At, snapshot.Bytes, watch.ElapsedMilliseconds);
+            return snapshot;
+        }
+        catch (Exception e)
+        {
+            // Snapshots are optional for this node, so no failure may stop it.
+            Remove(file);
+            if (e.InnerException is DamagedEntryException damaged)
+            {
+                EntryDamaged?.Invoke(damaged.Index);
+            }
+
+            if (e is not OperationCanceledException)
+            {
+                LogFailed(logger, e.Message);
+            }
+
+            return null;
+        }
+    }
+
+    private Snapshot Create(Guid id, string file, CancellationToken cancellation)
+    {
+        using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
+        {
+            Copy(connection, file, cancellation);
+        }
+
+        SnapshotFile.Strip(file);
+        cancellation.ThrowIfCancellationRequested();
+        var content = SnapshotFile.Check(file);
+        DurableFiles.SyncFile(file);
+        var bytes = new FileInfo(file).Length;
+        var checksum = SnapshotFile.Checksum(file, cancellation);
+        return new Snapshot(id, content.Applied, bytes, checksum, content.Digest);
+    }
+
+    /// <summary>
+    /// Copies a single state. The WAL cannot restart meanwhile, so the copy is cancelled if the WAL outgrows both the database and four
+    /// times <see cref="StorageOptions.MaxWalBytes"/>.
+    /// </summary>
+    private void Copy(SqliteConnection connection, string file, CancellationToken cancellation)
+    {
+        var wal = new FileInfo(connection.DataSource + "-wal");
+        var maxWal = Math.Max(new FileInfo(connection.DataSource).Length, 4 * options.MaxWalBytes);
+        if (HasRoomForHistory(connection))
+        {
+            SnapshotFile.Copy(connection, file, Check);
+        }
+        else
+        {
+            CheckFreeSpace(CopySize.WithoutHistory(connection));
+            SnapshotFile.CopyWithoutHistory(connection, file, Check);
+            LogWithoutHistory(logger);
+        }
+
+        void Check()
+        {
+            cancellation.ThrowIfCancellationRequested();
+            CheckFreeSpace(0);
+            wal.Refresh();
+            if (wal.Exists && wal.Length > maxWal)
+            {
+                throw new IOException($"the WAL grew to {wal.Length} bytes during the copy");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a
+    /// backup, if a snapshot without the history would.
+    /// </summary>
+    private bool HasRoomForHistory(SqliteConnection connection)
+    {
+        var room = directory.FreeBytes() - options.Reserve;
+        var withHistory = DatabaseSize.Of(connection).Used;
+        if (withHistory > room)
+        {
+            return false;
+        }
+
+        var leavesRoomForBackups = CopySize.FitsWithoutHistory(connection, (room - withHistory) / options.BackupCopies);
+        if (leavesRoomForBackups)
+        {
+            return true;
+        }
+
+        var omittingHistoryHelps = CopySize.FitsWithoutHistory(connection, room / (options.BackupCopies + 1));
+        return !omittingHistoryHelps;
+    }
+
+    /// <summary>A snapshot must not use the space reserved for other writes.</summary>
+    private void CheckFreeSpace(long bytes)
+    {
+        var free = directory.FreeBytes();
+        if (free < bytes + options.Reserve)
+        {
+            throw new IOException($"it needs {bytes} bytes; {free} bytes are free, of which {options.Reserve} are reserved");
+        }
+    }
+
+    private void Replace(Guid id)
+    {
+        Guid? before;
+        lock (_lock)
+        {
+            before = _current;
+            _current = id;
+        }
+
+        if (before is { } old)
+        {
+            Remove(FileOf(old));
+        }
+    }
+
+    private void Remove(string file)
+    {
+        try
+        {
+            File.Delete(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogFailed(logger, e.Message);
+        }
+    }
+
+    private string FileOf(Guid id) => Path.Combine(directory.Snapshots, $"{id:N}.db");
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Created a snapshot at {Position}: {Bytes} bytes, {Milliseconds} ms")]
+    private static partial void LogCreated(ILogger logger, Position position, long bytes, long milliseconds);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The snapshot omits the history, because the disk has no space for it")]
+    private static partial void LogWithoutHistory(ILogger logger);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not create a snapshot: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+}

@@ -1,0 +1,126 @@
+using RestReplicas.Peers;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Replication.Snapshots;
+
+/// <summary>
+/// Downloads a snapshot from a peer, one at a time (PROTOCOL.md, Trimming and snapshots). A partial download is kept across
+/// broken connections and restarts, and is deleted when another snapshot is fetched.
+/// </summary>
+[LogCategory("RestReplicas.Replication.SnapshotFetcher")]
+public sealed class SnapshotFetcher(
+    PeerClient peers, DataDirectory directory, StorageOptions options, TimeProvider time, ILogger<SnapshotFetcher> log) : IDisposable
+{
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(2);
+
+    private CancellationTokenSource _cancel = new();
+    private Task _fetching = Task.CompletedTask;
+    private bool _lacksSpace;
+
+    /// <summary>
+    /// Starts a download without waiting, and cancels one that is in progress. Reports <see cref="SnapshotFetched"/> or
+    /// <see cref="SnapshotNotFetched"/> on another thread.
+    /// </summary>
+    public void Fetch(FetchSnapshot order, Action<Input> answer)
+    {
+        _cancel.Cancel();
+        _cancel = new CancellationTokenSource();
+        var previous = _fetching;
+        var cancellation = _cancel.Token;
+        _fetching = Task.Run(
+            async () =>
+            {
+                await previous;
+                var isFetched = await Fetch(order, cancellation);
+                answer(isFetched ? new SnapshotFetched(order.Snapshot) : new SnapshotNotFetched(order.Snapshot.Id));
+            },
+            CancellationToken.None);
+    }
+
+    /// <summary>Cancels the download and waits for its end. Called when the node has stopped.</summary>
+    public void Dispose()
+    {
+        _cancel.Cancel();
+        _fetching.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Returns false if the download failed. The reason is logged, and a partial download that can be continued is kept.</summary>
+    private async Task<bool> Fetch(FetchSnapshot order, CancellationToken cancellation)
+    {
+        var (from, snapshot) = order;
+        var file = directory.IncomingFile(snapshot.Id);
+        try
+        {
+            var started = time.GetTimestamp();
+            foreach (var other in Directory.EnumerateFiles(directory.Incoming).Where(other => other != file))
+            {
+                File.Delete(other);
+            }
+
+            if (!HasSpaceFor(order, file))
+            {
+                return false;
+            }
+
+            await Receive(from, snapshot, file, cancellation);
+            log.SnapshotReceived(snapshot.At, from, snapshot.Bytes, (long)time.GetElapsedTime(started).TotalMilliseconds);
+            directory.Verify(snapshot, cancellation);
+            return true;
+        }
+        catch (InvalidDataException e)
+        {
+            log.SnapshotDamaged(snapshot.At, from, e.Message);
+            File.Delete(file);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+        }
+        catch (Exception e)
+        {
+            log.SnapshotNotReceived(snapshot.At, from, e.Message);
+        }
+
+        return false;
+    }
+
+    /// <summary>Logs a lack of space only when it begins, because the snapshot is offered again every few seconds.</summary>
+    private bool HasSpaceFor(FetchSnapshot order, string file)
+    {
+        var missing = order.Snapshot.Bytes - (File.Exists(file) ? new FileInfo(file).Length : 0);
+        var free = directory.FreeBytes();
+        var hasSpace = free >= missing + options.Reserve;
+        if (!hasSpace && !_lacksSpace)
+        {
+            var why = $"{missing} bytes are missing, but only {free} are free, of which {options.Reserve} are reserved";
+            log.SnapshotNotReceived(order.Snapshot.At, order.From, why);
+        }
+
+        _lacksSpace = !hasSpace;
+        return hasSpace;
+    }
+
+    private async Task Receive(NodeName from, Snapshot snapshot, string file, CancellationToken cancellation)
+    {
+        await using var part = new FileStream(
+            file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.Asynchronous);
+        if (part.Length > snapshot.Bytes)
+        {
+            part.SetLength(0);
+        }
+
+        var loggedAt = time.GetTimestamp();
+        await peers.FetchSnapshot(from, snapshot, part, LogProgress, cancellation);
+        part.Flush(flushToDisk: true);
+        DurableFiles.SyncDirectory(directory.Incoming);
+
+        void LogProgress(long present)
+        {
+            if (time.GetElapsedTime(loggedAt) >= LogInterval)
+            {
+                loggedAt = time.GetTimestamp();
+                log.SnapshotProgress(snapshot.At, from, present, snapshot.Bytes);
+            }
+        }
+    }
+}

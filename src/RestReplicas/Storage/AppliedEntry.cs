@@ -1,4 +1,0 @@
-namespace RestReplicas.Storage;
-
-/// <param name="Outcome">Null for entries that are not commands.</param>
-public sealed record AppliedEntry(Position Position, EntryKind Kind, Outcome? Outcome);

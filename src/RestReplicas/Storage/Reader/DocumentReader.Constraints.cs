@@ -1,0 +1,89 @@
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Reader;
+
+// Unique indexes and schemas.
+public sealed partial class DocumentReader
+{
+    private readonly SchemaCache _schemas = new();
+
+    /// <inheritdoc cref="DataDirectory.Constraints"/>
+    internal ConstraintSet Constraints => directory.Constraints;
+
+    /// <summary>Returns the schema of a collection as a document; null if it has none.</summary>
+    public (Position Applied, StoredDocument? Schema) GetSchema(string collection) => Read((reader, applied) =>
+    {
+        var row = ConstraintRow.Find(reader.Connection, collection, ConstraintChange.SchemaId);
+        return (applied, row is null ? null : new StoredDocument(row.Name, row.Version, row.UpdatedAt, row.Definition));
+    });
+
+    /// <summary>Returns null unless the schema with that number is compiled.</summary>
+    internal StoredSchema? FindCompiledSchema(string collection, long number) => _schemas.Find(collection, number);
+
+    /// <summary>Returns the schema of a collection on a leader; null if it has none. Compiling it may take half a second.</summary>
+    internal StoredSchema? CompileSchema(string collection)
+    {
+        var number = Constraints[collection].Schema;
+        if (number == 0)
+        {
+            return null;
+        }
+
+        return _schemas.Find(collection, number) ?? Use(reader => CompileSchema(reader.Connection, collection));
+    }
+
+    /// <inheritdoc cref="Conflict.ToLeaveOut"/>
+    internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) =>
+        Read((reader, _) => Conflict.ToLeaveOut(claimants, NewHolderFinder(reader.Connection)));
+
+    /// <summary>Returns the ids of the other documents that hold the values of a document.</summary>
+    internal List<string> FindHolders(Claimant claimant) => Read((reader, _) =>
+    {
+        var holders = NewHolderFinder(reader.Connection);
+        return claimant.Claims.Select(each => holders.OtherHolder(claimant, each.Claim)).OfType<string>().Distinct().ToList();
+    });
+
+    /// <summary>Whether a document has a value of the unique index with this number.</summary>
+    internal bool HasClaims(long constraint) =>
+        Read((reader, _) => ClaimRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);
+
+    /// <summary>Returns the number of a constraint that has claims although it is not enforced; null if there is none.</summary>
+    internal long? FindAbandonedClaims() => Read((reader, _) =>
+    {
+        var constraint = ClaimRow.NextConstraint(reader.Connection, after: 0);
+        var enforced = Constraints.Indexes.Where(index => index.State != ConstraintState.Failed).Select(index => index.Number).ToHashSet();
+        while (constraint is { } number && enforced.Contains(number))
+        {
+            constraint = ClaimRow.NextConstraint(reader.Connection, number);
+        }
+
+        return constraint;
+    });
+
+    /// <param name="size">The number of documents in the collection.</param>
+    private static StoredIndex Describe(SqliteConnection connection, LocalIndex index, long size)
+    {
+        if (ConstraintRow.Find(connection, index.Definition.Collection, index.Definition.Name) is not { } constraint)
+        {
+            return index.ToStored(size);
+        }
+
+        var progress = Math.Min(0.99, (double)constraint.Documents / Math.Max(1, size));
+        return index.ToStored(
+            size) with { Unique = new(UniqueIndex.Of(constraint).Definition, constraint.State, progress, constraint.BrokenBy) };
+    }
+
+    private HolderFinder NewHolderFinder(SqliteConnection connection) => new(connection, () => directory.Hidden) { MayBeOutdated = true };
+
+    private StoredSchema? CompileSchema(SqliteConnection connection, string collection) =>
+        ConstraintRow.Find(connection, collection, ConstraintChange.SchemaId) is { } row ? _schemas.Compile(row) : null;
+
+    /// <summary>Returns the query with the schema that its filters on <see cref="FieldPath.Valid"/> ask about.</summary>
+    private DocumentQuery WithSchema(SqliteConnection connection, DocumentQuery query) =>
+        query.UsesSchema && CompileSchema(connection, query.Collection) is { } schema
+            ? query with { FitsSchema = schema.Fits }
+            : query;
+}

@@ -1,0 +1,116 @@
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Reader;
+
+// Questions about the history. Most are lists at a restore point.
+public sealed partial class DocumentReader
+{
+    private static readonly QueryLimits OneDocument = new(Documents: 1, Rows: 1, Bytes: 1);
+    private static readonly QueryLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
+
+    /// <summary>Returns a document as it was at a restore point.</summary>
+    public (Position Applied, RestorePoint At, StoredDocument? Document) Get(
+        string collection, string id, PointInTime at, CancellationToken cancelled)
+    {
+        var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id), cancelled);
+        return (applied, found.At!, found is QueryResult.Page { Items: [var document] } ? document : null);
+    }
+
+    /// <summary>Returns the document with an id if a query has it, on any of its pages.</summary>
+    public StoredDocument? FindMatch(DocumentQuery query, string id) =>
+        List(OnlyId(query, id), CancellationToken.None).Result is QueryResult.Page { Items: [var document] } ? document : null;
+
+    /// <inheritdoc cref="RestorePoint.Find"/>
+    /// <param name="collection">Empty for no collection in particular.</param>
+    public RestorePoint FindRestorePoint(string collection, PointInTime at) =>
+        Read((reader, _) => RestorePoint.Find(reader.Connection, at, collection));
+
+    /// <summary>Whether this node can read a collection at a restore point.</summary>
+    public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, _) =>
+        DatabaseFormat.LevelOf(reader.Connection) >= ClusterLevel.History
+            && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
+
+    /// <inheritdoc cref="HistoryStatus.Read"/>
+    public HistoryStatus ReadHistoryStatus(long since) =>
+        Read((reader, _) => HistoryStatus.Read(reader.Connection, since, lastEntry: directory.Hidden.Now));
+
+    /// <summary>
+    /// Returns the time of a bound. For a position, that is the first millisecond after the last restore point before it.
+    /// </summary>
+    public long TimeOf(PointInTime at) => at.Position is null ? at.Time : FindRestorePoint(collection: "", at).Time + 1;
+
+    /// <inheritdoc cref="HistoryReader.FindEnd"/>
+    public DocumentEnd? FindEnd(string collection, string id, Position version) => Read((reader, _) =>
+    {
+        using var history = new HistoryReader(reader.Connection, collection);
+        return history.FindEnd(id, version, directory.Hidden.Now);
+    });
+
+    /// <summary>
+    /// Returns the collections that had documents at a restore point, ordered by name. A count is null if it is no longer known, or if
+    /// counting would exceed the limits.
+    /// </summary>
+    public (Position Applied, RestorePoint At, IReadOnlyList<(string Collection, long? Count)> Collections) Collections(
+        PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, applied) =>
+    {
+        var point = RestorePoint.Find(reader.Connection, at, collection: "");
+        var rowsLeft = limits.Rows;
+        var found = new List<(string, long?)>();
+        foreach (var (name, first) in HistoryReader.Collections(reader.Connection))
+        {
+            if (first > point.Before.Index)
+            {
+                found.Add((name, null));
+                continue;
+            }
+
+            var query = ListAt(name, at, limits with { Documents = 1, Rows = Math.Max(1, rowsLeft) }) with { IsCounted = true };
+            var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
+            using var executor = new QueryExecutor(
+                reader.Connection, query, view, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
+            var page = (QueryResult.Page)executor.Read();
+            rowsLeft -= (int)page.Cost.Rows;
+            if (page.Count is not { Documents: 0, IsExact: true })
+            {
+                found.Add((name, page.Count is { IsExact: true } exact ? exact.Documents : null));
+            }
+        }
+
+        return (applied, point, found);
+    });
+
+    /// <summary>
+    /// Returns the known indexes that a collection had at a restore point and does not have at present. The id of each is its name, and its
+    /// body is its path.
+    /// </summary>
+    public IEnumerable<StoredDocument> FormerIndexes(string collection, PointInTime at)
+    {
+        try
+        {
+            var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
+            var former = (QueryResult.Page)List(ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
+            return former.Items.Where(index => !present.Contains(index.Id));
+        }
+        catch (HistoryGoneException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>An emptying stores its author once, and not in each version that it ended.</summary>
+    private static List<StoredDocument> WithEmptiers(SqliteConnection connection, IReadOnlyList<StoredDocument> versions) =>
+    [
+        .. versions.Select(version => version is { DeletedBy: null, End.Index: var end }
+            ? version with { DeletedBy = HistoryReader.EmptierAt(connection, end) }
+            : version),
+    ];
+
+    private static DocumentQuery OnlyId(DocumentQuery query, string id) =>
+        query with { Filters = [UrlFilter.Parse(".id", $"\"{id}\"", out _)!, .. query.Filters], After = null, Limits = OneDocument };
+
+    private static DocumentQuery ListAt(string collection, PointInTime at, QueryLimits limits) =>
+        new(collection, Filters: [], new QueryOrder([]), After: null) { At = at, Limits = limits };
+}

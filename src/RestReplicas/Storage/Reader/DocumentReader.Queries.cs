@@ -1,0 +1,77 @@
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.Queries;
+
+namespace RestReplicas.Storage.Reader;
+
+// Lists and aggregations, of the present or of a restore point.
+public sealed partial class DocumentReader
+{
+    /// <summary>Called on the reading thread with the number of an index that does not match the documents.</summary>
+    public Action<long>? IndexDamaged { get; init; }
+
+    /// <summary>
+    /// Called on the reading thread if a former version is damaged, with its collection and the index of the entry that ended it.
+    /// </summary>
+    public Action<string, long>? VersionDamaged { get; init; }
+
+    /// <summary>
+    /// Reads one page of a list. If the bodies would exceed <see cref="StorageOptions.MaxPageBytes"/>, the page has fewer documents than
+    /// its limit, but at least one.
+    /// </summary>
+    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
+    public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled)
+    {
+        var (applied, at, result) = Execute(query, executor => executor.Read(), cancelled);
+        if (query.VersionsOf is not null && result is QueryResult.Page page)
+        {
+            return (applied, page with { Items = Read((reader, _) => WithEmptiers(reader.Connection, page.Items)) });
+        }
+
+        return (applied, result with { At = at });
+    }
+
+    /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
+    /// <param name="create">Creates an empty aggregation.</param>
+    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
+    public (Position Applied, RestorePoint? At, AggregationPage<T> Result) Aggregate<T>(
+        DocumentQuery query, Func<T> create, CancellationToken cancelled)
+        where T : IAggregation =>
+        Execute(query, executor => executor.Aggregate(create), cancelled);
+
+    private (Position Applied, RestorePoint? At, T Result) Execute<T>(
+        DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled) =>
+        Read((reader, applied) =>
+        {
+            var comparesValues = query is not { Filters: [], Order.Paths: [] };
+            var atLevel = comparesValues ? query.WithInstants(reader.Instants) : query;
+            var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
+            var withSchema = WithSchema(reader.Connection, atLevel);
+            return (applied, view?.RestorePoint, AvoidDamage(reader.Connection, withSchema, view, execute, cancelled));
+        });
+
+    /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
+    private T AvoidDamage<T>(
+        SqliteConnection connection, DocumentQuery query, HistoryView? view, Func<QueryExecutor, T> execute, CancellationToken cancelled)
+    {
+        var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
+        var distrusted = new HashSet<long>();
+        while (true)
+        {
+            try
+            {
+                using var executor = new QueryExecutor(connection, query, view, directory.Hidden, distrusted, pageBytes, cancelled);
+                return execute(executor);
+            }
+            catch (DamagedVersionException e)
+            {
+                VersionDamaged?.Invoke(query.Collection, e.Through);
+                throw new HistoryGoneException(first: null);
+            }
+            catch (DamagedIndexException e)
+            {
+                distrusted.Add(e.Number);
+                IndexDamaged?.Invoke(e.Number);
+            }
+        }
+    }
+}

@@ -1,0 +1,167 @@
+using Dapper;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Storage.Reader;
+
+/// <summary>
+/// Reads committed state. Can be used from any thread, concurrently with writes. Each method reads a single state and returns its applied
+/// position. Throws <see cref="DamagedStateException"/> if data is damaged or cannot be read.
+/// </summary>
+public sealed partial class DocumentReader(DataDirectory directory, StorageOptions options) : IDisposable
+{
+    private readonly ReadConnectionPool _pool = new(directory, options.PooledReaders);
+
+    /// <summary>The last entry that readers see.</summary>
+    public Position Applied => Read((_, applied) => applied);
+
+    /// <summary>The timestamp of the last entry that readers see. The states of all earlier restore points are final.</summary>
+    public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
+
+    /// <inheritdoc cref="DataDirectory.LastErasure"/>
+    public long LastErasure => directory.LastErasure;
+
+    public (Position Applied, StoredDocument? Document) Get(string collection, string id)
+    {
+        var state = directory.Cache.Current;
+        if (directory.Cache.Find(state, collection, id) is { } cached)
+        {
+            return (state!.Position, Visible(collection, cached));
+        }
+
+        var (applied, document) = Use(reader => reader.FindDocument(collection, id));
+        if (document is not null)
+        {
+            directory.Cache.Add(state, applied, collection, document);
+        }
+
+        return (applied, Visible(collection, document));
+    }
+
+    /// <summary>Returns a document as long as it has a row, also if it has expired or its collection was emptied.</summary>
+    public StoredDocument? GetEvenIfHidden(string collection, string id) => Use(reader => reader.FindDocument(collection, id)).Document;
+
+    /// <summary>Returns the versions of documents in a single state; null for a document that does not exist.</summary>
+    public (Position Applied, IReadOnlyList<Position?> Versions) Versions(IEnumerable<(string Collection, string Id)> names) =>
+        Read((reader, applied) => (applied, ReadVersions(reader.Connection, names)));
+
+    /// <summary>Collections that have documents, indexes or a schema, ordered by name.</summary>
+    public (Position Applied, IReadOnlyList<(string Collection, long Count)> Collections) Collections() =>
+        Read((reader, applied) => (applied, ReadCollections(reader.Connection)));
+
+    /// <summary>The indexes of a collection, ordered by name, with the progress of building them on this node.</summary>
+    public (Position Applied, IReadOnlyList<StoredIndex> Indexes) Indexes(string collection) => Read((reader, applied) =>
+    {
+        var size = CollectionCounts.Read(reader.Connection, collection);
+        return (applied, LocalIndex.ReadAll(reader.Connection, collection).ConvertAll(index => Describe(reader.Connection, index, size)));
+    });
+
+    /// <summary>Emptied collections that still have rows: the change feed reports these as deleted after the applied position.</summary>
+    public (Position Applied, IEnumerable<string> Collections) Emptied() =>
+        Read((reader, applied) => (applied, HiddenDocuments.Read(reader.Connection).Emptied.Keys));
+
+    /// <inheritdoc cref="DueRemovals.Read"/>
+    public DueRemovals ReadDue(long now, DueRemovals? before, int most) =>
+        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most, Constraints));
+
+    /// <inheritdoc cref="PositionReader.MayHaveTerm"/>
+    public bool MayHaveTerm(Term term) => Read((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
+
+    /// <summary>Whether so many expired documents still have rows that counting documents takes long.</summary>
+    public bool HasManyExpired() => Read((reader, _) => directory.Hidden.HasManyExpired(reader.Connection));
+
+    public PositionState StateOf(Position position) => ReadState(position).State;
+
+    public (Position Applied, PositionState State) ReadState(Position position) =>
+        Read((reader, applied) => (applied, PositionReader.StateOf(reader.Connection, applied, position)));
+
+    /// <summary>Reads an entry for a peer whose copy is damaged. Null if this node has not applied it, or has no intact copy.</summary>
+    public Entry? AppliedEntry(Position position)
+    {
+        if (StateOf(position) is not PositionState.Committed)
+        {
+            return null;
+        }
+
+        var entry = Use(reader => reader.Entries.ReadIntact(position.Index));
+        return entry?.Position == position ? entry : null;
+    }
+
+    /// <summary>Whether the log has an applied entry at this position that empties a collection.</summary>
+    public bool IsEmptying(Position position) =>
+        AppliedEntry(position) is { Kind: EntryKind.Command } entry && CommandCodec.Decode(entry.Payload).Changes is [Change.DeleteAll];
+
+    /// <summary>
+    /// Reads the changes after a position: at most <paramref name="most"/> entries and <paramref name="maxBytes"/>, but at least one entry
+    /// if there is one.
+    /// </summary>
+    public ChangeLogPage ReadChanges(Position since, int most, int maxBytes) => Use(reader =>
+    {
+        using var transaction = reader.Connection.BeginTransaction(deferred: true);
+        var changes = reader.Changes.Read(since, most, maxBytes);
+        transaction.Commit();
+        return changes;
+    });
+
+    public void Dispose() => _pool.Dispose();
+
+    private List<Position?> ReadVersions(SqliteConnection connection, IEnumerable<(string Collection, string Id)> names)
+    {
+        using var find = new SqliteStatement(
+            connection, $"SELECT {DocumentRow.Header.Columns} FROM documents WHERE collection = ?1 AND id = ?2");
+        var versions = new List<Position?>();
+        foreach (var (collection, id) in names)
+        {
+            var found = DocumentRow.Header.Find(find.Bind(1, collection).Bind(2, id));
+            versions.Add(found is { } row && !directory.Hidden.Contains(collection, row.Version, row.ExpiresAt) ? row.Version : null);
+        }
+
+        return versions;
+    }
+
+    private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
+    {
+        var ofConstraints = DatabaseFormat.LevelOf(connection) >= ClusterLevel.Constraints ? "UNION SELECT collection FROM rules" : "";
+        var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
+            $"""
+            WITH defined AS (SELECT DISTINCT collection FROM indexes {ofConstraints})
+            SELECT name, documents, name IN defined FROM collections
+            UNION ALL SELECT collection, 0, 1 FROM defined WHERE collection NOT IN (SELECT name FROM collections)
+            ORDER BY 1
+            """);
+        var expired = directory.Hidden.CountExpired(connection);
+        var collections = new List<(string, long)>();
+        foreach (var (name, rows, isDefined) in stored)
+        {
+            var count = rows - expired.GetValueOrDefault(name);
+            if (count > 0 || isDefined)
+            {
+                collections.Add((name, count));
+            }
+        }
+
+        return collections;
+    }
+
+    private T Read<T>(Func<ReadConnection, Position, T> read) => Use(reader => reader.InTransaction(read));
+
+    private T Use<T>(Func<ReadConnection, T> read)
+    {
+        try
+        {
+            return _pool.Use(read);
+        }
+        catch (SqliteException e) when (DamageEvidence.Evidence(e) is { } reason)
+        {
+            throw new DamagedStateException(reason, e);
+        }
+    }
+
+    /// <summary>Returns null for a hidden document. Must be called after the database was read.</summary>
+    private StoredDocument? Visible(string collection, StoredDocument? document) =>
+        document is not null && directory.Hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
+}

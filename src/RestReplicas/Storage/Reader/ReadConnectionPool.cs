@@ -1,0 +1,95 @@
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.Reader;
+
+/// <summary>
+/// A pool of read-only connections. Each reading thread uses one, so there are never more connections in use than threads. The number of
+/// idle connections is limited. When another generation becomes current, running reads finish on the old one.
+/// </summary>
+internal sealed class ReadConnectionPool : IDisposable
+{
+    private readonly ConcurrentStack<ReadConnection> _idle = [];
+    private readonly DataDirectory _directory;
+    private readonly int _maxIdle;
+    private volatile bool _disposed;
+
+    public ReadConnectionPool(DataDirectory directory, int kept)
+    {
+        _directory = directory;
+        _maxIdle = kept;
+        _directory.Switched += CloseIdle;
+    }
+
+    public T Use<T>(Func<ReadConnection, T> read)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        var connection = TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file));
+
+        var usable = false;
+        try
+        {
+            var result = read(connection);
+            usable = true;
+            return result;
+        }
+        catch (SqliteException e) when (AsReadFailure(e, connection) is { } unread)
+        {
+            throw unread;
+        }
+        finally
+        {
+            // A failed connection may still be inside a transaction, so it is not used again.
+            if (usable && !_disposed && _idle.Count < _maxIdle && connection.File == _directory.Database)
+            {
+                _idle.Push(connection);
+            }
+            else
+            {
+                connection.Dispose();
+            }
+
+            if (_disposed)
+            {
+                CloseIdle();
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _disposed = true;
+        _directory.Switched -= CloseIdle;
+        CloseIdle();
+    }
+
+    /// <summary>Converts the exception of a failed read. Returns null if it has another cause, or is already converted.</summary>
+    private static ReadFailureException? AsReadFailure(SqliteException failure, ReadConnection connection)
+    {
+        var converted = ReadFailureException.Convert(failure, connection.Connection.Handle);
+        return converted == failure ? null : converted as ReadFailureException;
+    }
+
+    private ReadConnection? TakeIdle()
+    {
+        while (_idle.TryPop(out var connection))
+        {
+            if (connection.File == _directory.Database)
+            {
+                return connection;
+            }
+
+            connection.Dispose();
+        }
+
+        return null;
+    }
+
+    private void CloseIdle()
+    {
+        while (_idle.TryPop(out var connection))
+        {
+            connection.Dispose();
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using RestReplicas.Storage.State;
+using static SQLitePCL.raw;
+
+namespace RestReplicas.Storage.Writer;
+
+// Applies committed entries on the writer thread, until the state turns out to be damaged.
+public sealed partial class DatabaseWriter
+{
+    /// <summary>The time limit for applying entries in a transaction. It is short, because a vote may be waiting to be saved.</summary>
+    private static readonly TimeSpan ApplyLimit = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The shorter limit for a transaction that also saves entries, because clients wait for these.</summary>
+    private static readonly TimeSpan ApplyLimitBesideSaves = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>
+    /// The size from which one entry may take far longer than these limits, for example with thousands of unique values. Saves and small
+    /// entries are committed before such an entry begins, so that their clients do not wait for it.
+    /// </summary>
+    private const int LargeEntryBytes = 32 * 1024;
+
+    private const int ReadAheadBytes = 1 << 20;
+
+    private StoreCallbacks _callbacks = null!; // until the start
+    private int _damaged;
+
+    private bool IsDamaged => Volatile.Read(ref _damaged) != 0;
+
+    private bool IsNextEntryLarge => _unapplied.Find(_stateMachine.LastIndex + 1) is { } next && IsLarge(next);
+
+    private static bool IsLarge(Entry entry) => entry.Payload.Length >= LargeEntryBytes;
+
+    /// <summary>Applies committed entries inside a transaction: at least one, and more until the time limit.</summary>
+    private AppliedRun ApplyEntries(long through, TimeSpan limit)
+    {
+        var run = new AppliedRun(Entries: [], Bytes: [], Digests: []);
+        var started = _time.GetTimestamp();
+        Entry? first = null;
+        _stateMachine.Begin();
+        foreach (var entry in ReadCommitted(_stateMachine.LastIndex + 1, through))
+        {
+            first ??= entry;
+            if (IsLarge(entry) && !IsLarge(first))
+            {
+                break;
+            }
+
+            run.Entries.Add(_stateMachine.Apply(entry));
+            run.Bytes.Add(entry.Payload.Length + _stateMachine.OutcomeBytes);
+            _unapplied.Remove(entry.Index);
+            if (entry.Index % _callbacks.DigestEvery == 0)
+            {
+                run.Digests.Add(_stateMachine.Digest);
+            }
+
+            if (_time.GetElapsedTime(started) >= limit)
+            {
+                break;
+            }
+        }
+
+        _stateMachine.Finish();
+        _directory.Cache.Change(_stateMachine.Changed);
+        _directory.Hidden = _stateMachine.Hidden;
+        _directory.Constraints = _stateMachine.Constraints;
+        _directory.LastErasure = _stateMachine.Erasures.LastIndex;
+        if (run.Digests.Count == 0 || run.Digests[^1] != _stateMachine.Digest)
+        {
+            run.Digests.Add(_stateMachine.Digest);
+        }
+
+        return run;
+    }
+
+    private void ReportApplied(AppliedRun run)
+    {
+        _diskFull = false;
+        _directory.Cache.Publish(_stateMachine.Last);
+        _callbacks.Applied(run.Entries, run.Digests);
+        var changed = false;
+        for (var i = 0; i < run.Entries.Count; i++)
+        {
+            changed |= _logSizes.Add(run.Entries[i].Position.Index, run.Bytes[i]);
+        }
+
+        if (changed)
+        {
+            _callbacks.Report(_logSizes.Bounds);
+        }
+    }
+
+    private IEnumerable<Entry> ReadCommitted(long first, long through)
+    {
+        for (var index = first; index <= through;)
+        {
+            var entries = _unapplied.Find(index) is { } entry ? [entry] : _entryReader.Read(index, through, ReadAheadBytes);
+            foreach (var next in entries)
+            {
+                index++;
+                yield return next;
+            }
+
+            if (entries.Count == 0)
+            {
+                throw new InvalidDataException($"The log entry at index {index} is missing.");
+            }
+        }
+    }
+
+    private bool IsRolledBack => sqlite3_get_autocommit(_connection.Handle) != 0;
+
+    /// <summary>
+    /// Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.
+    /// </summary>
+    private void OnDamaged(string reason)
+    {
+        if (Interlocked.Exchange(ref _damaged, 1) == 0)
+        {
+            _callbacks.Report(new StateDamaged(reason));
+        }
+    }
+
+    /// <summary>The entries that one transaction has applied.</summary>
+    /// <param name="Bytes">The size of each entry with its outcome.</param>
+    private sealed record AppliedRun(List<AppliedEntry> Entries, List<long> Bytes, List<StateDigest> Digests);
+}

@@ -1,0 +1,38 @@
+namespace RestReplicas.Storage.Writer;
+
+// Trims the history, in short transactions between saves.
+public sealed partial class DatabaseWriter
+{
+    private long _fileBytes;
+
+    private bool TrimsHistory => _stateMachine.History.IsDue && !_diskFull && !IsDamaged;
+
+    /// <summary>Removes a damaged version of a document, and all earlier versions in its collection.</summary>
+    /// <param name="through">The index of the entry that replaced or deleted the version.</param>
+    public void DropHistory(string collection, long through) => Request($"history {collection}", () =>
+    {
+        if (!IsDamaged)
+        {
+            RunTransaction(syncs: false, () => _stateMachine.History.Drop(collection, through));
+        }
+    });
+
+    private void TrimHistory()
+    {
+        if (!TrimsHistory)
+        {
+            return;
+        }
+
+        var started = _time.GetTimestamp();
+        var history = _stateMachine.History;
+        RunOptional(() => RunTransaction(syncs: false, () =>
+        {
+            do
+            {
+                history.Trim(_time.GetUtcNow().ToUnixTimeMilliseconds(), _fileBytes - history.Bytes);
+            }
+            while (history.IsDue && _time.GetElapsedTime(started) < TrimLimit);
+        }));
+    }
+}

@@ -1,0 +1,300 @@
+using RestReplicas.Storage.Idempotency;
+using RestReplicas.Storage.Log;
+
+namespace RestReplicas.Storage.Writer;
+
+// The writer thread. All queued saves go into one synced transaction, which also applies committed entries
+// (DatabaseWriter.Applying.cs).
+public sealed partial class DatabaseWriter
+{
+    private readonly object _lock = new();
+    private List<QueuedSave> _queue = [];
+    private long _applyThrough;
+    private bool _stopping;
+    private Thread? _writer;
+
+    /// <summary>
+    /// The ticket of the last save whose removed commands were written to <c>rolled-back/</c>. A save runs again if it found no space, and
+    /// must not write the commands twice.
+    /// </summary>
+    private long _rolledBackTicket;
+
+    /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
+    private bool IsCommitDue => _outOfSpace ? !WaitsForSpace : HasEntriesToApply;
+
+    private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
+
+    private bool HasWork =>
+        _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue || _checkpointer.IsDue;
+
+    /// <summary>Starts the writer thread and the state checker.</summary>
+    public void Start(StoreCallbacks callbacks)
+    {
+        _callbacks = callbacks;
+        _writer = new(Write) { IsBackground = true, Name = "storage" };
+        _directory.Cache.Publish(_stateMachine.Last);
+        _writer.Start();
+        if (_directory.Damage is null)
+        {
+            _stateChecker.Start();
+        }
+
+        _reserve.Watch(
+            Sizes,
+            low =>
+            {
+                callbacks.Report(new DiskSpace(low));
+                Wake(() => _storageLow = low);
+            },
+            (isShort, room) => Wake(() =>
+            {
+                _stateMachine.History.IsShort = isShort;
+                _stateMachine.History.Room = room;
+            }));
+    }
+
+    /// <summary>
+    /// Queues a save, without waiting. The caller limits how much is queued, and must not change the payloads. After a failure, saves are
+    /// ignored.
+    /// </summary>
+    /// <param name="waitsForSpace">
+    /// What happens if the save finds no space. True: the save is tried again until there is space. False: the store fails.
+    /// </param>
+    public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() =>
+    {
+        if (!_stopping)
+        {
+            _queue.Add(new QueuedSave(save, waitsForSpace));
+        }
+    });
+
+    /// <summary>Requests, without waiting, that committed entries up to this index are applied once they are saved.</summary>
+    public void Apply(long through) => Wake(() => _applyThrough = Math.Max(_applyThrough, through));
+
+    /// <summary>Changes what the writer thread has to do, and wakes it. A borrower does that when it is done.</summary>
+    private void Wake(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+            if (_user == ConnectionUser.Nobody)
+            {
+                Monitor.Pulse(_lock);
+            }
+        }
+    }
+
+    private void Write()
+    {
+        try
+        {
+            _callbacks.Report(_logSizes.Bounds);
+            RunOptional(() => SavedKeys.Check(_connection));
+            CheckIndexWork();
+            while (WaitForWork() is { } work)
+            {
+                SaveAndApply(work.Commit);
+                if (work.TrimThrough > _log.Base && !IsDamaged)
+                {
+                    TrimEntries(work.TrimThrough);
+                }
+
+                foreach (var request in work.Requests)
+                {
+                    request();
+                }
+
+                TrimHistory();
+                BuildIndexes();
+                CheckIndexWork();
+                _checkpointer.AfterCommit();
+            }
+        }
+        catch (Exception e)
+        {
+            Fail(e);
+        }
+    }
+
+    private void SaveAndApply(CommitWork work)
+    {
+        if (IsNextEntryLarge && !_outOfSpace)
+        {
+            CommitWhatFits(work.Saves, applyThrough: 0);
+            CommitWhatFits([], work.ApplyThrough);
+        }
+        else
+        {
+            CommitWhatFits(work.Saves, work.ApplyThrough);
+        }
+    }
+
+    private void Fail(Exception cause)
+    {
+        lock (_lock)
+        {
+            _stopping = true;
+            _queue = [];
+        }
+
+        _callbacks.Failed(cause);
+    }
+
+    /// <summary>
+    /// Waits for work; returns null when the store stops. All parts are read under one lock, so that saves requested before
+    /// an apply are written before it.
+    /// </summary>
+    private Work? WaitForWork()
+    {
+        lock (_lock)
+        {
+            _user = ConnectionUser.Nobody;
+            while (_user == ConnectionUser.Borrower || (!_stopping && !HasWork))
+            {
+                Monitor.Wait(_lock, _outOfSpace ? SpaceRetryMilliseconds : Timeout.Infinite);
+            }
+
+            _user = ConnectionUser.WriterThread;
+            if (_stopping)
+            {
+                return null;
+            }
+
+            var trimThrough = TrimsLog ? Trimmable : 0;
+            var work = new Work(TakeCommitWork(), trimThrough, _requests.Values);
+            _requests = [];
+            return work;
+        }
+    }
+
+    /// <summary>Must be called under the lock.</summary>
+    private CommitWork TakeCommitWork()
+    {
+        var applies = _applyThrough > _stateMachine.LastIndex && !IsDamaged;
+        var work = new CommitWork(_queue, applies ? _applyThrough : 0);
+        _queue = [];
+        return work;
+    }
+
+    // Step 4 of a write (PROTOCOL.md, The life of a write): all queued entries become durable in one transaction. The same transaction also
+    // applies committed entries, so that no second one is needed.
+    /// <param name="applyThrough">The last committed index; 0 to apply nothing.</param>
+    private void Commit(List<Save> saves, long applyThrough)
+    {
+        if (saves.Count == 0 && Math.Min(applyThrough, _log.LastIndex) <= _stateMachine.LastIndex)
+        {
+            return;
+        }
+
+        var before = _stateMachine.Last;
+        AppliedRun? run = null;
+        var started = Stopwatch.GetTimestamp();
+        try
+        {
+            RunTransaction(syncs: saves.Count > 0, () =>
+            {
+                saves.ForEach(Save);
+                var through = Math.Min(applyThrough, _log.LastIndex);
+                var limit = saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit;
+                run = through > _stateMachine.LastIndex ? ApplyEntries(through, limit) : null;
+            });
+        }
+        catch (Exception e) when (applyThrough > 0 && DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
+        {
+            // Only the state is damaged. The log is intact, so saving continues.
+            _stateMachine.StopAt(before);
+            _log.Load();
+            _unapplied.RemoveAfter(_log.LastIndex);
+            Commit(saves, applyThrough: 0);
+            OnDamaged(reason);
+            return;
+        }
+
+        if (saves.Count > 0)
+        {
+            _callbacks.Report(new Saved(saves[^1].Ticket));
+            _callbacks.SaveTook(Stopwatch.GetElapsedTime(started));
+        }
+
+        if (run is not null)
+        {
+            ReportApplied(run);
+        }
+    }
+
+    private void Save(Save save)
+    {
+        if (save.Hard is { } hard)
+        {
+            NodeRow.SaveHardState(_connection, hard);
+        }
+
+        if (save.RemoveFrom is { } from && from <= _log.LastIndex)
+        {
+            Ensure.That(from > _stateMachine.LastIndex, "what is applied is never removed (invariant 3)");
+            if (save.Ticket > _rolledBackTicket)
+            {
+                _rolledBackTicket = save.Ticket;
+                SaveRolledBack(from);
+            }
+
+            _unapplied.RemoveAfter(from - 1);
+            _log.RemoveFrom(from);
+        }
+
+        foreach (var entry in save.Entries)
+        {
+            _log.Append(entry);
+            _unapplied.Add(entry);
+        }
+    }
+
+    /// <summary>
+    /// Saves the removed commands before the removal commits, so that a crash cannot lose them. A failure is only logged.
+    /// </summary>
+    private void SaveRolledBack(long from)
+    {
+        try
+        {
+            var commands = RolledBackFile.Write(_directory.RolledBack, _entryReader.Read(from, _log.LastIndex));
+            if (commands > 0)
+            {
+                LogRolledBack(_logger, commands, from, _log.LastIndex);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            LogRolledBackNotSaved(_logger, from, _log.LastIndex, e);
+        }
+    }
+
+    private void StopWriting()
+    {
+        Wake(() => _stopping = true);
+        _writer?.Join();
+        lock (_lock)
+        {
+            // Record damage now, because the next start must know about it. Other waiting requests are dropped, and made again when their
+            // causes are found again.
+            _requests.GetValueOrDefault(DamageSubject)?.Invoke();
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Rolled back {Count} writes in entries {First} to {Last}, which are not in the leader's log. "
+            + "They were never committed. GET /cluster/rolled-back shows them.")]
+    private static partial void LogRolledBack(ILogger logger, long count, long first, long last);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Entries {First} to {Last} are replaced by those of another leader, and could not be saved in rolled-back/.")]
+    private static partial void LogRolledBackNotSaved(ILogger logger, long first, long last, Exception exception);
+
+    /// <summary>What the writer thread does in one round.</summary>
+    /// <param name="TrimThrough">The last index to trim; 0 to trim nothing.</param>
+    private readonly record struct Work(CommitWork Commit, long TrimThrough, IEnumerable<Action> Requests);
+
+    /// <param name="ApplyThrough">The last committed index; 0 to apply nothing.</param>
+    private readonly record struct CommitWork(List<QueuedSave> Saves, long ApplyThrough);
+}

@@ -1,0 +1,90 @@
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.Writer;
+
+// What the writer thread does if even the reserve is used up (PROTOCOL.md, Disks that fail). Such a transaction is rolled back
+// completely, so the store stays open and tries again.
+public sealed partial class DatabaseWriter
+{
+    private const int SpaceRetryMilliseconds = 1000;
+
+    /// <summary>The saves that are taken from the queue and not done yet, in order.</summary>
+    private readonly List<QueuedSave> _unsaved = [];
+    private bool _outOfSpace;
+    private long _commitAgainAt;
+
+    private bool WaitsForSpace => _outOfSpace && Environment.TickCount64 < _commitAgainAt;
+
+    /// <summary>Saves and applies in one transaction, or separately if there is no space for that.</summary>
+    private void CommitWhatFits(List<QueuedSave> saves, long applyThrough)
+    {
+        if (!_outOfSpace)
+        {
+            if (TryCommit(saves.ConvertAll(queued => queued.Save), applyThrough) is null)
+            {
+                return;
+            }
+
+            _checkpointer.Truncate();
+        }
+
+        _unsaved.AddRange(saves);
+        if (saves.Count > 0 || !WaitsForSpace)
+        {
+            _reserve.StaysReleased = true;
+            var allSaved = SaveOneByOne();
+            var applied = TryCommit([], applyThrough) is null;
+            SetOutOfSpace(!allSaved || !applied);
+        }
+    }
+
+    /// <summary>Returns false if a save found no space. Throws instead if that save, or one behind it, must not wait.</summary>
+    private bool SaveOneByOne()
+    {
+        while (_unsaved.Count > 0)
+        {
+            if (TryCommit([_unsaved[0].Save], applyThrough: 0) is { } full)
+            {
+                if (!_unsaved.TrueForAll(queued => queued.WaitsForSpace))
+                {
+                    throw full;
+                }
+
+                return false;
+            }
+
+            _unsaved.RemoveAt(0);
+        }
+
+        return true;
+    }
+
+    /// <returns>The error if there was no space, and nothing was changed; otherwise null.</returns>
+    private SqliteException? TryCommit(List<Save> saves, long applyThrough)
+    {
+        try
+        {
+            Commit(saves, applyThrough);
+            return null;
+        }
+        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
+        {
+            Reload();
+            return e;
+        }
+    }
+
+    private void SetOutOfSpace(bool outOfSpace)
+    {
+        _commitAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
+        _reserve.StaysReleased = outOfSpace;
+        _diskFull = false; // the history is trimmed again, which may make room
+        if (outOfSpace != _outOfSpace)
+        {
+            _outOfSpace = outOfSpace;
+            _callbacks.Report(new OutOfSpace(outOfSpace));
+        }
+    }
+
+    private readonly record struct QueuedSave(Save Save, bool WaitsForSpace);
+}

@@ -1,0 +1,204 @@
+using Dapper;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Idempotency;
+using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Storage.Writer;
+
+/// <summary>
+/// The only connection that writes to a node's database, and the thread that uses it. Callers request saves and applies
+/// without waiting; callbacks report when these are done.
+/// </summary>
+[LogCategory("RestReplicas.Storage.DatabaseWriter")]
+public sealed partial class DatabaseWriter : IDisposable
+{
+    private readonly DataDirectory _directory;
+    private readonly TimeProvider _time;
+    private readonly ILogger<DatabaseWriter> _logger;
+    private readonly SqliteConnection _connection;
+    private readonly LogTable _log;
+    private readonly EntryReader _entryReader;
+    private readonly StateMachine _stateMachine;
+    private readonly WalCheckpointer _checkpointer;
+    private readonly SqliteStatement _begin;
+    private readonly SqliteStatement _commit;
+    private readonly SqliteStatement _pages;
+    private readonly FilePreallocation _preallocation;
+    private readonly WalWriteBuffer? _walBuffer;
+    private readonly ReadConnectionPool _readers;
+    private readonly UnappliedEntries _unapplied;
+    private readonly LogSizeTracker _logSizes;
+    private readonly StateChecker _stateChecker;
+    private readonly DiskReserve _reserve;
+    private readonly long _pageSize;
+    private bool _disposed;
+
+    private DatabaseWriter(
+        DataDirectory directory,
+        StorageOptions options,
+        TimeProvider time,
+        ILogger<DatabaseWriter> logger,
+        SqliteConnection connection,
+        DiskReserve reserve)
+    {
+        _reserve = reserve;
+        _pageSize = connection.QuerySingle<long>("PRAGMA page_size");
+        _directory = directory;
+        _time = time;
+        _logger = logger;
+        _connection = connection;
+        _log = new(connection);
+        _entryReader = new(connection);
+        _stateMachine = new(connection, options.History);
+        _begin = connection.Prepare("BEGIN IMMEDIATE");
+        _commit = connection.Prepare("COMMIT");
+        _pages = connection.Prepare("PRAGMA page_count");
+        _preallocation = new(directory.Database);
+        _walBuffer = options.JoinWalWrites ? new(connection) : null;
+        _readers = new(directory, options.PooledReaders);
+        _unapplied = new(options.UnappliedBytes);
+        _logSizes = LogSizeTracker.Read(connection, options, _log.Base, _stateMachine.LastIndex);
+        _checkpointer = new(directory.Database, connection, options, _preallocation, () => _reserve.Release());
+        _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
+        _stateMachine.Attach(_stateChecker.Changes);
+        directory.Hidden = _stateMachine.Hidden;
+        directory.LastErasure = _stateMachine.Erasures.LastIndex;
+    }
+
+    /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>
+    public bool Knows(IdempotencyKey key) => _stateMachine.Keys.Knows(key);
+
+    /// <inheritdoc cref="IdempotencyKeys.OnlySeemsForgotten"/>
+    public bool OnlySeemsForgotten(IdempotencyKey key) => _stateMachine.Keys.OnlySeemsForgotten(key);
+
+    /// <summary>Whether entries need only the hash of a key. Can be called from any thread.</summary>
+    public bool HashesKeys => _stateMachine.Keys.AreInMemory;
+
+    /// <summary>
+    /// Opens the database. Starts with a full checkpoint, so that all data is known to be synced (PROTOCOL.md, Disks that
+    /// fail). Throws <see cref="StartupException"/> if that fails.
+    /// </summary>
+    public static DatabaseWriter Open(DataDirectory directory, StorageOptions options, TimeProvider time, ILogger<DatabaseWriter> log)
+    {
+        SqliteConnection? connection = null;
+        DiskReserve? reserve = null;
+        try
+        {
+            reserve = new(directory, options, log);
+            connection = SqliteConnections.OpenWriter(directory.Database, create: false);
+            try
+            {
+                CheckpointAtStart(connection);
+            }
+            catch (SqliteException e) when (DiskErrors.IsFull(e))
+            {
+                // The file has preallocated space for the content of the WAL, so a checkpoint works on a full disk, and
+                // frees space.
+                reserve.Release();
+                WalCheckpointer.CheckpointFully(connection);
+                CheckpointAtStart(connection);
+            }
+
+            // Only the end of a checkpoint waits for readers. Saves are delayed meanwhile, so limit the wait.
+            Run(connection, "PRAGMA busy_timeout = 20");
+            return new(directory, options, time, log, connection, reserve);
+        }
+        catch (Exception e)
+        {
+            // The cause is read from the connection, so the connection must still be open.
+            var isStorageError = e is SqliteException or IOException;
+            var refusal = isStorageError ? DamageEvidence.Refusal(directory.Database, e, connection?.Handle) : null;
+            connection?.Dispose();
+            reserve?.Dispose();
+            if (refusal is not null)
+            {
+                throw refusal;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Reads the state that the node starts from. Must be called before <see cref="Start"/>. Throws <see cref="DamagedDiskException"/>, and
+    /// closes the file, if a part of the log that is still needed is damaged.
+    /// </summary>
+    /// <param name="founds">True if the node bootstraps a cluster: the disk is then no longer marked as a replacement.</param>
+    public StartState Load(bool founds = false)
+    {
+        try
+        {
+            if (founds)
+            {
+                NodeRow.Change(_connection, node => node with { Replacement = 0 });
+            }
+
+            return StoreLoader.Read(_connection) with { Damaged = _directory.Damage };
+        }
+        catch (Exception e) when (e is SqliteException or InvalidDataException or DamagedEntryException or JsonException)
+        {
+            var refusal = DamageEvidence.Refusal(_directory.Database, e, _connection.Handle);
+            Dispose();
+            throw refusal;
+        }
+    }
+
+    /// <summary>
+    /// Reads consecutive entries from <paramref name="first"/> to <paramref name="last"/>: as many as fit in
+    /// <paramref name="maxBytes"/> of payload, but at least one if it exists. Can be called from any thread. Throws
+    /// <see cref="DamagedEntryException"/> for an entry that does not match its checksum.
+    /// </summary>
+    public IReadOnlyList<Entry> ReadEntries(long first, long last, int maxBytes) =>
+        _readers.Use(reader => reader.Entries.Read(first, last, maxBytes));
+
+    /// <summary>
+    /// Stops after the current transaction. Drops queued saves, which were never reported as durable. Waits even if the disk hangs, and
+    /// must not be called from a callback.
+    /// </summary>
+    public void Dispose()
+    {
+        if (_disposed)
+        {
+            return;
+        }
+
+        _disposed = true;
+        StopWriting();
+        _directory.Cache.Clear(); // another generation may be current before the next store opens
+        _reserve.Dispose();
+        _stateChecker.Dispose();
+        _checkpointer.Dispose();
+        _readers.Dispose();
+        _walBuffer?.Dispose();
+        _connection.Dispose();
+        _preallocation.Dispose();
+    }
+
+    private static void CheckpointAtStart(SqliteConnection connection)
+    {
+        // This commit writes a page to the WAL, so that the checkpoint syncs the file even after a clean stop.
+        Run(connection, "UPDATE node SET starts = starts + 1");
+        WalCheckpointer.CheckpointFully(connection);
+    }
+
+    /// <summary>
+    /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. Can be called from any
+    /// thread.
+    /// </summary>
+    private (long Used, long History, long Free) Sizes() => _readers.Use(reader =>
+    {
+        var (pages, freePages) = reader.Connection.QuerySingle<(long, long)>(
+            "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count");
+        var usedBytes = (pages - freePages) * _pageSize;
+        return (usedBytes, _stateMachine.History.Bytes, freePages * _pageSize);
+    });
+
+    private static void Run(SqliteConnection connection, string sql)
+    {
+        using var statement = new SqliteStatement(connection, sql);
+        statement.Run();
+    }
+}
