@@ -42,6 +42,11 @@ internal sealed partial class Leader
             return new ConfigurationChanged(_local.PositionAt(Math.Max(_local.Commit, _local.Configurations.LastIndex)));
         }
 
+        if (!change.Votes && ChangeRefusal is null && !IsVoterOrReplacing(change.Name))
+        {
+            return new ConfigurationRefused($"{change.Name} is not a voter.") { IsNoVoter = true };
+        }
+
         if ((ChangeRefusal ?? (change.Votes ? RefuseAdding(change.Name) : RefuseRemoving(change.Name))) is { } why)
         {
             return new ConfigurationRefused(why);
@@ -94,7 +99,6 @@ internal sealed partial class Leader
 
     private string? RefuseRemoving(NodeName name) =>
         name == _local.Name ? $"{name} leads; hand leadership over first (POST /cluster/transfer)."
-        : !IsVoterOrReplacing(name) ? $"{name} is not a voter."
         : !HasLiveMajority(Configuration.Without(name)) ? "Too few of the remaining voters are alive."
         : null;
 

@@ -14,6 +14,9 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromMinutes(30);
 
+    /// <summary>The last release whose refusal to remove a node without a vote has no field that says so.</summary>
+    private static readonly Version LastWithoutParameter = new(1, 0, 1785);
+
     public async Task Promote(string name)
     {
         using var folderLock = api.Folder?.Lock();
@@ -27,7 +30,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         var absent = $"The leader does not reach {name}. Start that node, and check that its peer port is open.";
         await Repeat(failure, ChangeLimit, state => Task.FromResult(state.Find(name) is { Reachable: true } ? null : absent));
         await Repeat(failure, CatchUpLimit, state => Task.FromResult(DescribeCatchUp(state, name)));
-        await Repeat(failure, ChangeLimit, state => api.Change(state, HttpMethod.Put, VoterPath(name), stop));
+        await Repeat(failure, ChangeLimit, state => Change(state, HttpMethod.Put, VoterPath(name)));
         Console.WriteLine($"{name} is a voter.");
         api.Folder?.Description.Nodes[name].Voter = true;
         SaveVoters();
@@ -53,7 +56,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         await Repeat($"{name} was not removed", ChangeLimit, async state =>
         {
             var refusal = await api.Change(state, HttpMethod.Delete, VoterPath(name), stop);
-            return refusal?.StartsWith($"{name} is not a voter", StringComparison.Ordinal) == true ? null : refusal;
+            return refusal is null || HasNoVote(refusal, state, name) ? null : refusal.Detail;
         });
         Console.WriteLine($"{name} is removed. It gets all writes until you stop it there: sudo systemctl disable --now restreplicas");
         Console.WriteLine("Then delete its data and all copies of its folder, which has the cluster's secrets.");
@@ -76,7 +79,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
         var path = to is null ? "cluster/transfer" : $"cluster/transfer?to={to}";
         await Repeat("Leadership was not transferred", ChangeLimit, async state =>
-            to is not null && state.Leader == to ? null : await api.Change(state, HttpMethod.Post, path, stop));
+            to is not null && state.Leader == to ? null : await Change(state, HttpMethod.Post, path));
         Console.WriteLine($"{to ?? (await api.Read(stop)).Leader ?? "Another node"} leads.");
     }
 
@@ -98,8 +101,26 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         await Repeat(Failure, LevelLimit, async state =>
             state.NextLevel is null && state.Level >= (before.NextLevel ?? before.Level)
                 ? null
-                : await api.Change(state, HttpMethod.Post, "cluster/level", stop));
+                : await Change(state, HttpMethod.Post, "cluster/level"));
         Console.WriteLine($"The upgrade is finished: all nodes have {before.Own.Version}, at level {before.NextLevel ?? before.Level}.");
+    }
+
+    /// <summary>Whether a removal was refused only because the node has no vote.</summary>
+    internal static bool HasNoVote(ChangeRefusal refusal, ClusterState state, string name)
+    {
+        if (refusal.Status != HttpStatusCode.Conflict)
+        {
+            return false;
+        }
+
+        if (refusal.Parameter == "name")
+        {
+            return true;
+        }
+
+        // The status is less exact: it does not show whether the leader keeps a vote for the node's new disk.
+        var wouldNameIt = Version.TryParse(state.Find(state.Leader!)?.Version, out var release) && release > LastWithoutParameter;
+        return !wouldNameIt && state.Quorum && state.Nodes.Count(node => node.Voter && node.Name != name) == state.Voters;
     }
 
     private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";
@@ -111,6 +132,10 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
     private static UserErrorException UnknownNode(ClusterState state, string name) =>
         new($"This cluster has no node {name}, only {string.Join(", ", state.Nodes.Select(node => node.Name))}. Nothing was changed.");
+
+    /// <summary>Returns why the change was not made; null if it was.</summary>
+    private async Task<string?> Change(ClusterState state, HttpMethod method, string path) =>
+        (await api.Change(state, method, path, stop))?.Detail;
 
     private async Task Repeat(string failure, TimeSpan limit, Func<ClusterState, Task<string?>> attempt)
     {

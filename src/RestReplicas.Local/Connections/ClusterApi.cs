@@ -49,12 +49,12 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
     /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
     /// <exception cref="UserErrorException">The key is refused, or the outcome is unknown.</exception>
-    public async Task<string?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop)
+    public async Task<ChangeRefusal?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop)
     {
         const string Unknown = "The change may have been made: 'restreplicas cluster status' shows it.";
         if (state.LeaderUrl is not { } leader)
         {
-            return "The cluster has no leader. 'restreplicas cluster status' says why.";
+            return new ChangeRefusal(Status: null, "The cluster has no leader. 'restreplicas cluster status' says why.");
         }
 
         // The leader's own address may be out of reach, as behind a load balancer.
@@ -65,8 +65,8 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
             return response.StatusCode switch
             {
                 HttpStatusCode.OK => null,
-                HttpStatusCode.TemporaryRedirect => "The leader is changing.",
-                HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable => await ReadDetail(response, stop),
+                HttpStatusCode.TemporaryRedirect => new ChangeRefusal(response.StatusCode, "The leader is changing."),
+                HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable => await ReadRefusal(response, stop),
                 < HttpStatusCode.InternalServerError => throw new UserErrorException(await Explain(url, response, stop)),
                 _ => throw new UserErrorException($"{await ReadDetail(response, stop)} {Unknown}"),
             };
@@ -82,11 +82,15 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     private static bool IsNetworkFailure(Exception e, CancellationToken stop) =>
         e is HttpRequestException or IOException || (e is OperationCanceledException && !stop.IsCancellationRequested);
 
-    private static async Task<string> ReadDetail(HttpResponseMessage response, CancellationToken stop)
+    private static async Task<string> ReadDetail(HttpResponseMessage response, CancellationToken stop) =>
+        (await ReadRefusal(response, stop)).Detail;
+
+    private static async Task<ChangeRefusal> ReadRefusal(HttpResponseMessage response, CancellationToken stop)
     {
         var isProblem = response.Content.Headers.ContentType?.MediaType == "application/problem+json";
         var problem = isProblem ? await response.Content.ReadFromJsonAsync<JsonObject>(stop) : null;
-        return problem?["detail"]?.ToString() ?? $"The response has the status {(int)response.StatusCode}.";
+        var detail = problem?["detail"]?.ToString() ?? $"The response has the status {(int)response.StatusCode}.";
+        return new ChangeRefusal(response.StatusCode, detail, problem?["parameter"]?.ToString());
     }
 
     private async Task<string> Explain(Uri url, HttpResponseMessage response, CancellationToken stop)
@@ -162,3 +166,8 @@ internal sealed record NodeReply(Uri Url)
     /// <summary>Whether nothing listens at the address.</summary>
     public bool IsDown { get; init; }
 }
+
+/// <summary>The reason why a change was not made.</summary>
+/// <param name="Status">The response's status; null if no request was sent.</param>
+/// <param name="Parameter">The part of the request that caused the refusal, if the response names one.</param>
+internal sealed record ChangeRefusal(HttpStatusCode? Status, string Detail, string? Parameter = null);

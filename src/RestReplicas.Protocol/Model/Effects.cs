@@ -89,7 +89,11 @@ public sealed record TransferRefused(string Why) : Effect;
 public sealed record ConfigurationChanged(Position Position) : Effect;
 
 /// <summary>The change of voters or level was refused; nothing was appended.</summary>
-public sealed record ConfigurationRefused(string Why) : Effect;
+public sealed record ConfigurationRefused(string Why) : Effect
+{
+    /// <summary>Whether the only reason is that the node to remove has no vote.</summary>
+    public bool IsNoVoter { get; init; }
+}
 
 /// <summary>The read is linearizable from any state that has applied <paramref name="Index"/>.</summary>
 public sealed record ReadConfirmed(long Id, long Index) : Effect;

@@ -36,7 +36,7 @@ public sealed partial class Node
         var started = await Administer(change, cancellationToken);
         if (started.At is not { } position)
         {
-            return new ConfigurationResult.Refused(started.Refusal ?? "This node does not lead.");
+            return new ConfigurationResult.Refused(started.Refusal ?? "This node does not lead.", started.IsNoVoter);
         }
 
         var status = await WaitForStatus(
@@ -63,7 +63,7 @@ public sealed partial class Node
         var reply = Step(request) switch
         {
             TransferRefused(var why) => AdministrationReply.Refused(why),
-            ConfigurationRefused(var why) => AdministrationReply.Refused(why),
+            ConfigurationRefused refused => AdministrationReply.Refused(refused.Why) with { IsNoVoter = refused.IsNoVoter },
             ConfigurationChanged(var position) => new AdministrationReply(Refusal: null, At: position),
             _ when _replica is null => AdministrationReply.Refused("This node is restarting from its database."),
             _ => new AdministrationReply(Refusal: null, At: null),
@@ -96,6 +96,8 @@ public sealed partial class Node
     /// <param name="At">The operation's position in the log, if it has one.</param>
     private readonly record struct AdministrationReply(string? Refusal, Position? At)
     {
+        public bool IsNoVoter { get; init; }
+
         public static AdministrationReply Refused(string why) => new(why, At: null);
     }
 }

@@ -68,6 +68,8 @@ public sealed class MembersTests
         // A leader does not take itself out, nor a stranger in.
         Assert.IsType<ConfigurationResult.Refused>(await leader.Node.ChangeVoters(leader.Status.Name, votes: false, Limit, Cancelled));
         Assert.IsType<ConfigurationResult.Refused>(await leader.Node.ChangeVoters(new("n9"), votes: true, Limit, Cancelled));
+        Assert.Equal("name", (await leader.Send("DELETE", "/cluster/voters/n9")).Is(409).Field("parameter"));
+        Assert.Null((await leader.Send("DELETE", $"/cluster/voters/{leader.Name}")).Is(409).Field("parameter"));
         Assert.Equal(3, (await Put(leader, "before")).Voters);
 
         Assert.IsType<ConfigurationResult.Done>(await leader.Node.ChangeVoters(gone.Status.Name, votes: false, Limit, Cancelled));

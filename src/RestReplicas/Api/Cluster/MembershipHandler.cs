@@ -89,6 +89,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
     private static IResult Answer<T>(ConfigurationResult result, Func<ConfigurationResult.Done, T> body) => result switch
     {
         ConfigurationResult.Done done => TypedResults.Ok(body(done)),
+        ConfigurationResult.Refused { IsNoVoter: true } refused => Problems.Refused(refused.Why) with { Parameter = "name" },
         ConfigurationResult.Refused refused => Problems.Refused(refused.Why),
         ConfigurationResult.Unknown unknown => Problems.OutcomeUnknown(unknown.Position, "The change was not committed in time."),
         _ => throw new InvariantBrokenException("a change of the configuration has a known result"),
