@@ -3,7 +3,8 @@ using RestReplicas.Local.LocalCluster;
 
 return args switch
 {
-    [LocalReplica.Argument] => ServerCommand.RunLocalReplica(),
-    [ServerCommand.Serve, ..] => ServerCommand.Run(args),
+    [LocalReplica.Argument] => ReplicaProgram.Run(),
+    ["serve", "key" or "backups" or "recover" or "open", ..] => ToolCommand.Run(args[1..]), // as in a container that begins with 'serve'
+    ["serve", ..] => ToolCommand.Serve(args),
     _ => ToolCommand.Run(args),
 };

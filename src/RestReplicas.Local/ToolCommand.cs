@@ -1,10 +1,7 @@
 using System.CommandLine;
-using System.CommandLine.Help;
-using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using RestReplicas.Client;
-using RestReplicas.Configuration;
-using RestReplicas.Configuration.Loading;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.Backups;
 using RestReplicas.Local.Common;
@@ -16,14 +13,11 @@ using RestReplicas.Local.Verification;
 
 namespace RestReplicas.Local;
 
-/// <summary>Parses the command line. A user error prints one sentence to standard error, and the exit code is 1.</summary>
+/// <summary>The root command of <c>restreplicas</c>: it starts a local cluster, and has all other commands.</summary>
 internal static class ToolCommand
 {
     /// <summary>Keeps the public ports of the last cluster below the peer ports of the first.</summary>
     private const int MaxClusters = 9;
-
-    /// <summary>How long a command may take after Ctrl-C or SIGTERM: 'verify' still checks what it has seen.</summary>
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(2);
 
     private const string Examples = """
         Examples:
@@ -88,7 +82,7 @@ internal static class ToolCommand
         var output = new MessageWriter(Console.Out);
         Console.SetOut(output);
         Console.SetError(new MessageWriter(Console.Error));
-        var code = ReportErrors(() => ServerCommand.Has(args) ? ServerCommand.Run(args) : RunOwn(args));
+        var code = ReportErrors(() => CommandTree.Run(CreateRootCommand(), args));
         if (output.Fault is not { } fault)
         {
             return code;
@@ -98,17 +92,17 @@ internal static class ToolCommand
         return Math.Max(code, 1);
     }
 
-    private static int RunOwn(string[] args)
+    /// <summary>Runs a node. It lives long, so it does not load the tool's own commands.</summary>
+    public static int Serve(string[] args)
     {
-        var parsed = CreateRootCommand().Parse(args is ["cluster" or "service" or "key"] ? [.. args, "--help"] : args);
-        if (parsed.Errors is [var error, ..] && parsed.Action is not SynchronousCommandLineAction { ClearsParseErrors: true })
+        var host = new ToolHost();
+        var code = CommandTree.RunServer(args, host);
+        if (args is [ServeCommand.Name] && code != 0)
         {
-            Console.Error.WriteLine(Printable.Lines($"{error.Message.TrimEnd('.')}.{NearestName(parsed)} --help shows the options."));
-            return 1;
+            Console.Error.WriteLine($"'{host.Invocation.Start} --help' shows an example.");
         }
 
-        var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = StopTimeout };
-        return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
+        return code;
     }
 
     private static int ReportErrors(Func<int> command)
@@ -119,19 +113,15 @@ internal static class ToolCommand
         }
         catch (OperationCanceledException)
         {
-            Console.Error.WriteLine("The command was interrupted. Run it again to complete it.");
-            return 1;
+            return CommandTree.Fail("The command was interrupted. Run it again to complete it.");
         }
         catch (IOException failure)
         {
-            Console.Error.WriteLine(Printable.Lines($"An I/O error occurred in a file or on standard output: {failure.Message}"));
-            return 1;
+            return CommandTree.Fail($"An I/O error occurred in a file or on standard output: {failure.Message}");
         }
-        catch (Exception failure) when (failure
-            is UserErrorException or StartupException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
+        catch (Exception e) when (e is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine(Printable.Lines(failure.Message));
-            return 1;
+            return CommandTree.Fail(e.Message);
         }
     }
 
@@ -148,48 +138,14 @@ internal static class ToolCommand
             StartCommand.Create(Data),
             ClusterCommand.Create(),
             ServiceCommand.Create(),
-            KeyCommands.Create(),
             BackupCommand.Create(),
             VerifyCommand.Create(),
             ImportCommand.Create(),
             ExportCommand.Create(),
         };
-        foreach (var command in ServerCommand.All)
-        {
-            root.Add(command);
-        }
-
+        CommandTree.AddCommands(root, new ToolHost(), Examples);
         root.SetAction((parsed, stop) => ClusterRunner.Run(Read(parsed), stop));
-        foreach (var option in root.Options)
-        {
-            if (option is HelpOption help)
-            {
-                help.Action = new HelpWithExamples((HelpAction)help.Action!);
-            }
-            else if (option is VersionOption)
-            {
-                option.Recursive = true;
-            }
-        }
-
         return root;
-    }
-
-    /// <summary>
-    /// Returns a sentence that suggests the name most similar to the first unknown argument; empty if no name is similar.
-    /// </summary>
-    private static string NearestName(ParseResult parsed)
-    {
-        if (parsed.UnmatchedTokens is not [var unknown, ..])
-        {
-            return "";
-        }
-
-        var command = parsed.CommandResult.Command;
-        var inherited = parsed.RootCommandResult.Command.Options.Where(option => option.Recursive);
-        var options = command is RootCommand ? command.Options : command.Options.Concat(inherited);
-        var names = command.Subcommands.Concat<Symbol>(options).Select(symbol => symbol.Name);
-        return SpellingSuggestion.Suggest(unknown.Split('=')[0], names, " Did you mean {0}?");
     }
 
     private static StartOptions Read(ParseResult parsed) => new(
@@ -220,22 +176,4 @@ internal static class ToolCommand
 
     private static bool IsPort(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0;
-
-    private sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLineAction
-    {
-        public override bool ClearsParseErrors => true;
-
-        public override int Invoke(ParseResult parseResult)
-        {
-            using var text = new StringWriter();
-            parseResult.InvocationConfiguration.Output = text;
-            var code = help.Invoke(parseResult);
-            var usage = text.ToString().Replace(RootCommand.ExecutableName, ProgramPaths.Command, StringComparison.Ordinal);
-            var examples = (parseResult.CommandResult.Command as CommandWithExamples)?.Examples ?? Examples;
-            Console.WriteLine(usage.TrimEnd());
-            Console.WriteLine();
-            Console.WriteLine(ProgramPaths.Adapt(examples));
-            return code;
-        }
-    }
 }

@@ -8,67 +8,15 @@ using RestReplicas.Backups;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
-using RestReplicas.Warmup;
 
 namespace RestReplicas;
 
 /// <summary>The entry point. Registers the services of a node, and its middleware in the order in which requests pass through it.</summary>
 public static class Program
 {
-    public static Task<int> Main(string[] args) => Run(args, Invocation.Direct);
+    internal static CommandHost Host { get; } = new(Invocation.Direct, Compose);
 
-    /// <param name="stop">Stops a node, as SIGTERM does.</param>
-    public static async Task<int> Run(string[] args, Invocation invocation, CancellationToken stop = default)
-    {
-        try
-        {
-            switch (args)
-            {
-                case [.., "--version"]:
-                    Console.WriteLine(ProductVersion.Version);
-                    return 0;
-                case ["--help" or "-h" or "-?"]:
-                    Console.WriteLine(invocation.Help);
-                    return 0;
-                case ["recover", .. var asked]:
-                    return await RecoverCommand.Run(asked, invocation);
-                case ["open", .. var asked]:
-                    return await OpenCommand.Run(asked, invocation, builder => Compose(builder));
-                case ["backups", .. var asked]:
-                    await BackupsCommand.Run(asked, invocation, Console.Out);
-                    return 0;
-                case ["key", .. var words]:
-                    KeyCommand.Run(words, invocation, Console.Out, Console.Error);
-                    return 0;
-            }
-
-            await using var app = Build(args, invocation);
-            FailoverWarmup.Start(app, builder => Compose(builder)); // in the background, once the node runs
-            ShutdownTimeout.Start(app);
-            await app.RunAsync(stop);
-            return Environment.ExitCode;
-        }
-        catch (OperationCanceledException)
-        {
-            return 0; // asked to stop while it was still starting
-        }
-        catch (Exception e) when (StartupErrors.Explain(e) is { } sentences)
-        {
-            await Console.Error.WriteLineAsync(sentences);
-            return 1;
-        }
-    }
-
-    public static WebApplication Build(string[] args, Invocation? invocation = null)
-    {
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions
-        {
-            Args = [SettingsRegistration.ReadOnce, .. args],
-            ContentRootPath = AppContext.BaseDirectory, // where appsettings.json is, whatever the working directory
-        });
-        invocation?.AddSettings(builder.Configuration);
-        return Compose(builder, args);
-    }
+    public static int Main(string[] args) => CommandTree.RunServer(args, Host);
 
     /// <summary>Makes a node of a builder whose content root is this assembly's folder. RestReplicas.Testing calls it by name.</summary>
     public static WebApplication Compose(WebApplicationBuilder builder, params string[] args)

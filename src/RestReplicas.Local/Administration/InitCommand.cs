@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Local.ClusterFolders;

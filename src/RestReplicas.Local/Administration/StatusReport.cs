@@ -1,5 +1,4 @@
 using RestReplicas.CommandLine;
-using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Administration;
 
@@ -7,7 +6,7 @@ namespace RestReplicas.Local.Administration;
 /// <param name="Tolerates">The number of voters that may still fail.</param>
 internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList<StatusRow> Nodes, IReadOnlyList<string> Warnings)
 {
-    private static readonly JsonSerializerOptions Format = new(KeyCommand.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+    private static readonly JsonSerializerOptions Format = new(KeyEntries.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
 
     public bool Healthy => Warnings.Count == 0;
 

@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Files;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Local.ClusterFolders;
 /// <summary>The content of <c>cluster.json</c>, from which the settings of all nodes are made.</summary>
 internal sealed class ClusterDescription
 {
-    private static readonly JsonSerializerOptions Format = new(KeyCommand.Readable)
+    private static readonly JsonSerializerOptions Format = new(KeyEntries.Readable)
     {
         AllowDuplicateProperties = false,
         AllowTrailingCommas = true,

@@ -58,9 +58,9 @@ internal static class ClusterFolderCreator
         Write(FileNames.AuthorityKey, authority.Key);
         Write(FileNames.Secret, RandomNumberGenerator.GetHexString(64, lowercase: true));
         Write(FileNames.BackupKey, RandomNumberGenerator.GetHexString(64, lowercase: true));
-        Write(FileNames.AdminKey, KeyCommand.Add(keys, "admin", "read,write,monitor,admin"));
-        Write(FileNames.MonitorKey, KeyCommand.Add(keys, "monitor", "monitor"));
-        Write(FileNames.Keys, keys.ToJsonString(KeyCommand.Readable));
+        Write(FileNames.AdminKey, KeyEntries.Add(keys, "admin", "read,write,monitor,admin"));
+        Write(FileNames.MonitorKey, KeyEntries.Add(keys, "monitor", "monitor"));
+        Write(FileNames.Keys, keys.ToJsonString(KeyEntries.Readable));
         if (s3Secret is not null)
         {
             Write(FileNames.S3Secret, s3Secret);

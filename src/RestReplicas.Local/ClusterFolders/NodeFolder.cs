@@ -95,7 +95,7 @@ internal sealed class NodeFolder(string root)
 
     private static string HeaderOf(string json)
     {
-        var checksum = KeyCommand.HashOf(json.ReplaceLineEndings("\n"))[..8];
+        var checksum = KeyEntries.HashOf(json.ReplaceLineEndings("\n"))[..8];
         return $"// Change settings in {FileNames.Description}, and run 'restreplicas cluster renew'. Checksum: {checksum}";
     }
 

@@ -1,7 +1,7 @@
 namespace RestReplicas.Local.Common;
 
 /// <summary>The commands with which this program and its users start it.</summary>
-internal static partial class ProgramPaths
+internal static class ProgramPaths
 {
     public const string Assembly = "RestReplicas.Local";
 
@@ -14,10 +14,4 @@ internal static partial class ProgramPaths
     public static string Command { get; } = File.Exists(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", $"{Assembly}.csproj"))
         ? $"dotnet run --project src/{Assembly} --"
         : "restreplicas";
-
-    /// <summary>Replaces <c>restreplicas</c>, at the start of an indented line or after a pipe, by the user's command.</summary>
-    public static string Adapt(string examples) => ExampleStart().Replace(examples, Command);
-
-    [GeneratedRegex("(?<=^ +|\\| )restreplicas(?= )", RegexOptions.Multiline)]
-    private static partial Regex ExampleStart();
 }

@@ -1,3 +1,4 @@
+using RestReplicas.CommandLine;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

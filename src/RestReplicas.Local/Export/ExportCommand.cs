@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 using RestReplicas.Local.Import;

@@ -1,4 +1,4 @@
-using RestReplicas.Local.Common;
+using RestReplicas.CommandLine;
 using RestReplicas.Queries;
 
 namespace RestReplicas.Local.Export;

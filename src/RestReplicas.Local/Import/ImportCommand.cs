@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RestReplicas.Api.Http;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;

@@ -1,4 +1,5 @@
 using RestReplicas.Client;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Definitions;
 using RestReplicas.Local.Import.Input;

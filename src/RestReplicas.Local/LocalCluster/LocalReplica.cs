@@ -6,7 +6,7 @@ namespace RestReplicas.Local.LocalCluster;
 /// <summary>
 /// A replica of the cluster on this machine: a second process of this program, with its output in a log file. This process controls
 /// the replica through its standard input, because Windows has no signal for a single process
-/// (see <see cref="ServerCommand.RunLocalReplica"/>).
+/// (see <see cref="ReplicaProgram"/>).
 /// </summary>
 internal sealed class LocalReplica : IDisposable
 {

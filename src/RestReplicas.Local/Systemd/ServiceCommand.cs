@@ -1,6 +1,6 @@
 using System.CommandLine;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Systemd;
 

@@ -28,7 +28,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
     /// <summary>The node's view before its restart; null if it gave none.</summary>
     private ClusterState? _before;
 
-    private string Stamp => $"{_program.Fingerprint} {KeyCommand.HashOf(File.ReadAllText(source.SettingsFile))}\n";
+    private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile))}\n";
 
     public async Task Run()
     {

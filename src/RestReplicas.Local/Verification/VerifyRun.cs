@@ -1,4 +1,5 @@
 using RestReplicas.Client;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 using Request = RestReplicas.Client.Sending.Request;

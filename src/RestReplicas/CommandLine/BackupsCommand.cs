@@ -1,3 +1,4 @@
+using System.CommandLine;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
@@ -8,34 +9,34 @@ namespace RestReplicas.CommandLine;
 /// <summary><c>RestReplicas backups</c>: describes a backup location by the names of its files, so it needs no key.</summary>
 internal static class BackupsCommand
 {
-    private const string Help = """
-        backups: lists the clusters and backups in a backup location, and the times that can be restored.
-
+    private const string Examples = """
         It reads only the names of the files, and changes nothing. 'recover --dry-run' also checks their content.
-
-          --from DIR    the directory or s3://bucket/prefix; default: Backups:To
-          --of NAME     the Cluster:Name of the backups; default: Cluster:Name
-          --help        shows this help
 
         Settings are read as a node reads them (appsettings.json, environment, --Section:Key=value).
 
-          dotnet RestReplicas.dll backups
-          dotnet RestReplicas.dll backups --from /mnt/backups --of shop
+        Examples:
+          restreplicas backups
+          restreplicas backups --from /mnt/backups --of shop
         """;
 
-    /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if the location cannot be listed.</summary>
-    public static async Task Run(IReadOnlyList<string> args, Invocation invocation, TextWriter output)
+    public static CommandWithSettings Create(CommandHost host)
     {
-        if (args.Contains("--help"))
+        var command = new CommandWithSettings("backups", "Lists the scheduled backups, and the times that can be restored.", Examples)
         {
-            await output.WriteLineAsync(invocation.Adapt(Help));
-            return;
-        }
+            ServerOption.Text(RestoreOptions.From, "DIR", "The directory or s3://bucket/prefix; by default, Backups:To"),
+            ServerOption.Text(RestoreOptions.Of, "NAME", "The Cluster:Name of the backups; by default, this node's"),
+        };
+        command.SetAction(parsed => CommandTree.RunWithNodeErrors(() => Run(parsed, host.FindBackupSettings(parsed))));
+        return command;
+    }
 
-        var given = new CommandArguments("backups", args, ["--from", "--of"], [], invocation);
-        var options = given.ReadBackups();
-        var name = given.ReadOf() ?? given.ReadCluster().Name;
-        if ((given["--from"] ?? options.To) is not { Length: > 0 } location)
+    /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if the location cannot be listed.</summary>
+    private static async Task<int> Run(ParseResult parsed, Invocation invocation)
+    {
+        var settings = new CommandSettings(parsed, invocation);
+        var options = settings.ReadBackups();
+        var name = RestoreOptions.ReadOf(parsed) ?? settings.ReadCluster().Name;
+        if ((parsed.GetValue<string>(RestoreOptions.From) ?? options.To) is not { Length: > 0 } location)
         {
             throw new StartupException("Backups:To is not set. Run this where the node's appsettings.json is, or add --from DIR.");
         }
@@ -46,7 +47,9 @@ internal static class BackupsCommand
             throw new StartupException($"{location} has no backup of the cluster '{name}'. If it has another name, add --of NAME.");
         }
 
-        await output.WriteLineAsync(string.Join('\n', Describe(catalog).Prepend($"Backups of '{name}' in {location}")));
+        var lines = Describe(catalog).Prepend($"Backups of '{name}' in {location}");
+        await parsed.InvocationConfiguration.Output.WriteLineAsync(string.Join('\n', lines));
+        return 0;
     }
 
     private static async Task<Listing> List(string location, string name, BackupOptions options)

@@ -1,153 +1,167 @@
-using System.Buffers.Text;
-using System.Text.Encodings.Web;
-using RestReplicas.Api.Access;
-using RestReplicas.Configuration.Loading;
+using System.CommandLine;
 
 namespace RestReplicas.CommandLine;
 
-/// <summary><c>RestReplicas key create</c>: makes an API key. Only the key itself goes to standard output.</summary>
+/// <summary>The command <c>key</c> with its subcommands. <c>key create</c> writes only the key itself to standard output.</summary>
 internal static class KeyCommand
 {
-    private const string Help = """
-        key create NAME: creates an API key, and prints it once.
+    private const string Examples = """
+        Examples:
+          restreplicas key create shop --scopes read,write --collections 'orders,shop-*'    prints the key, once
+          restreplicas key create shop                                                      a new key; the previous one stays valid
+          restreplicas key revoke shop --previous                                           only the new key stays valid
+          restreplicas key revoke shop
+          restreplicas key list --file /etc/restreplicas/keys.json
 
-        The key goes to standard output, and the entry for the configuration of every node to standard error.
+        In a cluster's folder, the tool changes the keys in all nodes' folders. Elsewhere, name the keys file with --file. Without a file,
+        'key create' prints the entry for the nodes' settings to standard error.
 
-          --scopes LIST        the key's scopes, separated by commas: read, write, monitor, admin
-          --collections LIST   the collections that it may read and write: orders,shop-*; default: all
-          --file FILE          adds the entry to this file, which Access:KeysFile names; nodes read it within a second. An entry with
-                               the same name is replaced; its old key also stays valid until you remove PreviousHash
-          --help               shows this help
-
-          dotnet RestReplicas.dll key create shop --scopes read,write --collections orders,shop-*
-          dotnet RestReplicas.dll key create prometheus --scopes monitor --file /etc/restreplicas/keys.json
+        A name has at most two valid keys. With --file, a third key revokes the first. In a cluster's folder, it is refused.
         """;
 
-    public static readonly JsonSerializerOptions Readable = new()
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
+    private const string Name = "NAME";
+    private const string KeysPath = "--file";
+    private const string Scopes = "--scopes";
+    private const string Collections = "--collections";
+    private const string Previous = "--previous";
 
-    /// <summary>Ignores case, as nodes do. Otherwise "collections" in an entry would be lost when the entry gets a new API key.</summary>
-    private static readonly JsonNodeOptions LikeSettings = new() { PropertyNameCaseInsensitive = true };
-
-    /// <summary>
-    /// Creates a key. If that fails, changes nothing, and throws <see cref="StartupException"/> with a message for the operator.
-    /// </summary>
-    public static void Run(string[] arguments, Invocation invocation, TextWriter output, TextWriter error)
+    public static CommandWithExamples Create(CommandHost host)
     {
-        if (arguments.Length == 0 || arguments.Contains("--help"))
+        var name = new Argument<string>(Name) { Description = "The key's name" };
+        var file = ServerOption.Text(KeysPath, "FILE", "The file that Access:KeysFile names; not needed in a cluster's folder");
+        var create = new CommandWithExamples("create", "Creates an API key, and prints it once.", Examples)
         {
-            output.WriteLine(invocation.Adapt(Help));
-            return;
+            ReadsResponseFiles = false,
+            Arguments = { name },
+            Options =
+            {
+                ServerOption.Text(Scopes, "LIST", "The key's scopes, separated by commas: read, write, monitor, admin"),
+                ServerOption.Text(Collections, "LIST", "The collections that it may read and write: orders,shop-*; by default, all"),
+                file,
+            },
+        };
+        var previous = new Option<bool>(Previous) { Description = "Revoke only the key that this name had before" };
+        var list = new CommandWithExamples("list", "Lists the names and rights of the API keys.", Examples) { file };
+        var revoke = new CommandWithExamples("revoke", "Removes an API key.", Examples) { name, previous, file };
+        create.SetAction(parsed => CreateKey(parsed, host));
+        list.SetAction(parsed => WithExistingKeys(parsed, host, List));
+        revoke.SetAction(parsed => WithExistingKeys(parsed, host, editor => Revoke(parsed, editor)));
+        return new CommandWithExamples("key", "Creates, lists and revokes API keys.", Examples) { create, list, revoke };
+    }
+
+    private static KeysEditor? Open(ParseResult parsed, CommandHost host) =>
+        parsed.GetValue<string>(KeysPath) is { } file ? new KeysEditor(file) : host.FindKeys();
+
+    private static void CreateKey(ParseResult parsed, CommandHost host)
+    {
+        if (!KeyOptions.IsName(parsed.GetRequiredValue<string>(Name)))
+        {
+            throw new StartupException($"Usage: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}.");
         }
 
-        if (arguments is not ["create", var name, .. var options] || !KeyOptions.IsName(name))
-        {
-            throw new StartupException(
-                $"Usage: key create NAME --scopes read,write. A name is {KeyOptions.NameRule}. key --help shows more.");
-        }
-
-        var own = Read(options);
-        var file = own.GetValueOrDefault("--file");
+        using var editor = Open(parsed, host);
         string key;
-        JsonObject keys;
         try
         {
-            keys = file is not null && File.Exists(file) ? Parse(file) : [];
-            key = Add(keys, name, own.GetValueOrDefault("--scopes"), own.GetValueOrDefault("--collections"));
-            var content = Encoding.UTF8.GetBytes(keys.ToJsonString(Readable) + "\n");
-            KeysFile.Parse(file ?? "The entry would not be valid", content, new Dictionary<string, KeyOptions>());
-            if (file is not null)
-            {
-                // Write in place: a container that has the file mounted would not see a new file of the same name.
-                File.WriteAllBytes(file, content);
-            }
+            key = editor is null ? PrintEntry(parsed) : SaveEntry(parsed, editor, host.Invocation.Program);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && parsed.GetValue<string>(KeysPath) is { } file)
         {
             throw new StartupException(
                 $"{file} cannot be changed, so there is no new key: {e.Message} Without --file, the entry is printed, to be added by hand.",
                 e);
         }
 
-        error.WriteLine(file is null
-            ? "Add this to Access:Keys in appsettings.json, or to the file that Access:KeysFile names, "
-                + $"on every node:\n\n{keys.ToJsonString(Readable)[1..^1].Trim('\n')}\n"
-            : $"{file} has the entry '{name}' now. Nodes that use this file as Access:KeysFile accept the key within a second.");
-        error.WriteLine("The key, which is not shown again:\n");
-        output.WriteLine(key);
+        parsed.InvocationConfiguration.Error.WriteLine("The key, which is not shown again, is on standard output.");
+        parsed.InvocationConfiguration.Output.WriteLine(key);
     }
 
-    /// <summary>Adds an entry, or gives an existing one a new key. Returns the key.</summary>
-    public static string Add(JsonObject keys, string name, string? scopes, string? collections = null)
+    private static string AddEntry(ParseResult parsed, JsonObject entries) => KeyEntries.Add(
+        entries, parsed.GetRequiredValue<string>(Name), parsed.GetValue<string>(Scopes), parsed.GetValue<string>(Collections));
+
+    /// <summary>Returns the new key.</summary>
+    private static string PrintEntry(ParseResult parsed)
     {
-        var key = $"{KeyRing.Prefix}{name}_{Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32))}";
-        keys[name] = Entry(key, keys[name], scopes, collections);
+        var entries = new JsonObject();
+        var key = AddEntry(parsed, entries);
+        KeyEntries.Validate(entries, "The entry would not be valid");
+        var withoutBraces = entries.ToJsonString(KeyEntries.Readable)[1..^1].Trim('\n');
+        parsed.InvocationConfiguration.Error.WriteLine(
+            $"Add this to Access:Keys in appsettings.json, or to the file that Access:KeysFile names, on every node:\n\n{withoutBraces}\n");
         return key;
     }
 
-    public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
-
-    private static Dictionary<string, string> Read(string[] options)
+    /// <summary>Returns the new key.</summary>
+    private static string SaveEntry(ParseResult parsed, KeysEditor editor, string program)
     {
-        var own = new Dictionary<string, string>();
-        for (var i = 0; i < options.Length; i++)
+        var name = parsed.GetRequiredValue<string>(Name);
+        var before = editor.Entries[name] as JsonObject;
+        var hadTwoKeys = before?[nameof(KeyOptions.PreviousHash)]?.ToString() is { Length: > 0 };
+        var revokePrevious = editor.RevokePreviousCommand(program, name);
+        if (hadTwoKeys && !editor.RevokesOldestKey)
         {
-            var parts = options[i].Split('=', 2);
-            if (parts[0] is not ("--scopes" or "--collections" or "--file"))
-            {
-                throw new StartupException($"'{options[i]}' is not an option of key create. key --help shows them.");
-            }
-
-            // An empty value usually comes from a variable that is not set.
-            var value = parts.Length == 2 ? parts[1] : options.ElementAtOrDefault(++i);
-            if (string.IsNullOrEmpty(value))
-            {
-                throw new StartupException($"{parts[0]} needs a value. key --help shows the options.");
-            }
-
-            own[parts[0]] = value;
+            throw new StartupException($"'{name}' has two valid keys. Nothing was changed. Revoke the older one: {revokePrevious}");
         }
 
-        return own;
+        var key = AddEntry(parsed, editor.Entries);
+        editor.Save();
+        var notes = parsed.InvocationConfiguration.Error;
+        if (hadTwoKeys)
+        {
+            notes.WriteLine($"'{name}' already had two valid keys, so the oldest key is revoked. Clients that still use it get 401.");
+        }
+
+        if (before is not null)
+        {
+            notes.WriteLine($"The previous key of '{name}' stays valid until: {revokePrevious}");
+        }
+
+        notes.WriteLine(editor.DeliveryAdvice);
+        return key;
     }
 
-    public static JsonObject Parse(string file)
+    private static void WithExistingKeys(ParseResult parsed, CommandHost host, Action<KeysEditor> use)
     {
+        using var editor = Open(parsed, host)
+            ?? throw new StartupException("Name the keys file with --file, or run the tool in a cluster's folder.");
+        if (!File.Exists(editor.FilePath))
+        {
+            throw new StartupException($"There is no file '{editor.FilePath}'.");
+        }
+
         try
         {
-            return JsonNode.Parse(File.ReadAllBytes(file), LikeSettings) as JsonObject
-                ?? throw new StartupException($"{file} is not a JSON object of keys.");
+            use(editor);
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"{file} is not plain JSON, so add the entry by hand (without --file): {e.Message}", e);
+            throw new StartupException($"The keys in {editor.FilePath} cannot be read or changed: {e.Message}", e);
         }
     }
 
-    /// <param name="before">The entry to replace, whose key stays valid beside the new one.</param>
-    private static JsonObject Entry(string key, JsonNode? before, string? scopes, string? collections)
+    private static void List(KeysEditor editor)
     {
-        var entry = new JsonObject { ["Hash"] = HashOf(key) };
-        Set("PreviousHash", "Hash", value: null);
-        Set("Scopes", "Scopes", scopes);
-        Set("Collections", "Collections", collections);
-        return entry.ContainsKey("Scopes") ? entry
-            : throw new StartupException("--scopes is required. Choose from read, write, monitor and admin: --scopes read,write.");
+        TextTable.Print(["NAME", "SCOPES", "COLLECTIONS", "PREVIOUS KEY"], editor.Read().Select(key => Cells(key.Key, key.Value)));
 
-        // Without the option, the member keeps its value from the previous entry, even an invalid one: errors are reported later.
-        void Set(string member, string former, string? value)
+        static string?[] Cells(string name, KeyOptions key) =>
+            [name, key.Scopes, key.Collections, key.PreviousHash is null ? null : "valid"];
+    }
+
+    private static void Revoke(ParseResult parsed, KeysEditor editor)
+    {
+        var name = parsed.GetRequiredValue<string>(Name);
+        if (editor.Entries[name] is not JsonObject entry)
         {
-            if (value is not null)
-            {
-                entry[member] = value;
-            }
-            else if (before is JsonObject members && members.TryGetPropertyValue(former, out var same))
-            {
-                entry[member] = same?.DeepClone();
-            }
+            throw new StartupException($"There is no key '{name}'. 'key list' shows the names. Nothing was changed.");
         }
+
+        var isRemoved = parsed.GetValue<bool>(Previous) ? entry.Remove(nameof(KeyOptions.PreviousHash)) : editor.Entries.Remove(name);
+        if (!isRemoved)
+        {
+            throw new StartupException($"'{name}' has no previous key. Nothing was changed.");
+        }
+
+        editor.Save();
+        parsed.InvocationConfiguration.Output.WriteLine($"The key is removed. {editor.DeliveryAdvice}");
     }
 }

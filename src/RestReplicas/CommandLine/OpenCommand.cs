@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
@@ -16,32 +17,38 @@ internal static class OpenCommand
     /// <summary>The name of the replica and of its cluster, which its pages show.</summary>
     private const string Name = "opened";
 
-    private const string Help = """
-        open: shows the state before a time, from a backup and the log after it, as a read-only replica on 127.0.0.1 until Ctrl-C.
+    private const string Examples = """
+        The replica listens on 127.0.0.1 until Ctrl-C. The settings and the exit codes are those of 'recover', whose --help explains them.
 
         No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
         files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.
 
-          dotnet RestReplicas.dll open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
-
-        --from, --at, --line, --of, --dry-run, the settings and the exit codes are those of 'recover', whose --help explains them.
+        Examples:
+          restreplicas open --from /mnt/backups --at 2026-12-22T18:26 --Backups:KeyFile=backup.key
         """;
 
-    /// <summary>Throws <see cref="Configuration.StartupException"/> with a sentence for the operator if it refuses.</summary>
-    /// <param name="compose">Builds a replica from its settings.</param>
-    /// <returns>The exit code.</returns>
-    public static async Task<int> Run(
-        IReadOnlyList<string> args, Invocation invocation, Func<WebApplicationBuilder, WebApplication> compose)
+    public static CommandWithSettings Create(CommandHost host)
     {
-        if (args.Contains("--help"))
+        var command = new CommandWithSettings(
+            "open", "Shows an earlier state from the backups, as a read-only replica on this machine.", Examples);
+        RestoreOptions.ForSource().ForEach(command.Add);
+        foreach (var ignored in RestoreOptions.ForNode())
         {
-            Console.WriteLine(invocation.Adapt(Help));
-            return 0;
+            ignored.Hidden = true; // so that a command line of 'recover' works here, too
+            command.Add(ignored);
         }
 
+        command.SetAction(parsed => CommandTree.RunWithNodeErrors(() => Run(parsed, host)));
+        return command;
+    }
+
+    /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if it refuses.</summary>
+    /// <returns>The exit code.</returns>
+    private static async Task<int> Run(ParseResult parsed, CommandHost host)
+    {
         using var temporary = new TemporaryData();
         temporary.RemoveAbandoned();
-        var arguments = RecoverArguments.Read([.. args, "--data", temporary.Data, "--name", Name], invocation);
+        var arguments = RestoreOptions.Read(parsed, host.FindBackupSettings(parsed), temporary.Data, Name);
         if (arguments.From is null)
         {
             throw new StartupException("--from is required: a backup, or the directory or bucket with the backups.");
@@ -71,7 +78,7 @@ internal static class OpenCommand
             throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
         }
 
-        await using var app = await Start(compose, temporary);
+        await using var app = await Start(host, temporary);
         var node = app.Services.GetRequiredService<Node>();
         await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
         var url = node.Status.Address.PublicUrl;
@@ -91,12 +98,12 @@ internal static class OpenCommand
     }
 
     /// <summary>Another program can take a free port before the replica binds it. The replica then tries other ports.</summary>
-    private static async Task<WebApplication> Start(Func<WebApplicationBuilder, WebApplication> compose, TemporaryData temporary)
+    private static async Task<WebApplication> Start(CommandHost host, TemporaryData temporary)
     {
         const int Attempts = 5;
         for (var attempt = 1; ; attempt++)
         {
-            var app = Create(compose, temporary.Data);
+            var app = Build(host, temporary.Data);
             try
             {
                 app.Services.GetRequiredService<Node>().StopsTime = true;
@@ -117,7 +124,7 @@ internal static class OpenCommand
         }
     }
 
-    private static WebApplication Create(Func<WebApplicationBuilder, WebApplication> compose, string data)
+    private static WebApplication Build(CommandHost host, string data)
     {
         var url = FreeUrl();
         var peerUrl = FreeUrl();
@@ -134,7 +141,7 @@ internal static class OpenCommand
             ["Node:DataDirectory"] = data,
             ["Logging:LogLevel:Default"] = "Warning",
         });
-        return compose(builder);
+        return host.Compose(builder);
     }
 
     private static string FreeUrl()

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
@@ -14,18 +15,42 @@ namespace RestReplicas.CommandLine;
 /// </summary>
 internal static class RecoverCommand
 {
+    private const string Examples = """
+        Stop all nodes first. This node becomes the only voter. Then move the other nodes' data directories aside, and start all nodes:
+        the others get their votes back when they have caught up.
+
+        A node from 'cluster init' needs no options: run this in its folder, or with sudo for its service. It takes the disk if that has
+        a cluster, and otherwise Backups:To. Other nodes without data may keep running.
+
+        Settings are read as a node reads them (appsettings.json, environment, --Section:Key=value): Cluster:Name and Cluster:Voters,
+        Backups:To, the S3 settings for s3://, and Backups:KeyFile. Give --Backups:KeyFile=FILE once for each further key.
+
+        The exit code is 0 if all was restored that was asked for, 3 if the data was restored and is incomplete, and 1 if nothing was.
+
+        Examples:
+          restreplicas recover
+          restreplicas recover --data /var/lib/restreplicas --name n1
+          restreplicas recover --from backup.db --data /var/lib/restreplicas --name n1
+          restreplicas recover --from /mnt/backups --data /var/lib/restreplicas --name n1 --Backups:KeyFile=backup.key
+          restreplicas recover --from /mnt/backups --at 2026-12-22T18:26 --data /var/lib/restreplicas --name n1 --dry-run
+          restreplicas recover --from /mnt/backups --of restreplicas --Cluster:Name=drill --data drill --name n1
+        """;
+
+    public static CommandWithSettings Create(CommandHost host)
+    {
+        var command = new CommandWithSettings(
+            "recover", "Creates a new cluster from a backup, or from one disk when no majority of the disks is left.", Examples);
+        RestoreOptions.ForNode().ForEach(command.Add);
+        RestoreOptions.ForSource().ForEach(command.Add);
+        command.SetAction(parsed => host.Recover(parsed, invocation => CommandTree.RunWithNodeErrors(() => Run(parsed, invocation))));
+        return command;
+    }
+
     /// <summary>Throws <see cref="StartupException"/> with a sentence for the operator if it refuses.</summary>
     /// <returns>The exit code.</returns>
-    public static async Task<int> Run(IReadOnlyList<string> args, Invocation? invocation = null)
+    public static async Task<int> Run(ParseResult parsed, Invocation invocation)
     {
-        invocation ??= Invocation.Direct;
-        if (args.Contains("--help"))
-        {
-            Console.WriteLine(invocation.Adapt(RecoverArguments.Help));
-            return 0;
-        }
-
-        var arguments = RecoverArguments.Read(args, invocation);
+        var arguments = RestoreOptions.Read(parsed, invocation);
         if (arguments is { From: null, Fallback: { } location } && !HasCluster(arguments.Data))
         {
             Console.WriteLine($"'{arguments.Data}' has no cluster, so the source is {location}.");
@@ -53,7 +78,7 @@ internal static class RecoverCommand
         return plan.ExitCode;
     }
 
-    public static async Task<Restored> Restore(RecoverArguments arguments, Invocation invocation)
+    public static async Task<Restored> Restore(RestoreArguments arguments, Invocation invocation)
     {
         var voters = new VoterCheck(arguments, invocation);
         await voters.RefuseResponding();
@@ -71,7 +96,7 @@ internal static class RecoverCommand
     }
 
     /// <summary>Prints the plan before it looks at the nodes and the directory, so that it is of use while the cluster runs.</summary>
-    public static async Task<int> DryRun(RecoverArguments arguments, Invocation invocation)
+    public static async Task<int> DryRun(RestoreArguments arguments, Invocation invocation)
     {
         using var temporary = new TemporaryData();
         temporary.RemoveAbandoned();

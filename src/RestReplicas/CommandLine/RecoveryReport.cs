@@ -7,7 +7,7 @@ namespace RestReplicas.CommandLine;
 /// <summary>Describes what <c>recover</c> has created, and the operator's next step.</summary>
 internal static class RecoveryReport
 {
-    public static IEnumerable<string> Lines(RecoverArguments arguments, RecoveryResult recovered, Invocation invocation)
+    public static IEnumerable<string> Lines(RestoreArguments arguments, RecoveryResult recovered, Invocation invocation)
     {
         yield return $"Recovered into '{arguments.Data}': {arguments.Name} is the only voter of a new cluster ({recovered.Cluster}), "
             + $"at term {recovered.Term}.";
@@ -28,7 +28,7 @@ internal static class RecoveryReport
         }
     }
 
-    private static string HowToServeCopy(RecoverArguments arguments, Invocation invocation)
+    private static string HowToServeCopy(RestoreArguments arguments, Invocation invocation)
     {
         const string PeerUrl = "http://127.0.0.1:9181";
         var where = File.Exists(invocation.SettingsFile) ? ", in a folder without an appsettings.json" : "";
@@ -38,7 +38,7 @@ internal static class RecoveryReport
             + $"--Node:PublicUrl=http://127.0.0.1:8181 --Node:PeerUrl={PeerUrl} --Cluster:Voters:{arguments.Name}={PeerUrl}";
     }
 
-    private static string HowToAddVoters(RecoverArguments arguments, IReadOnlyList<NodeName> others)
+    private static string HowToAddVoters(RestoreArguments arguments, IReadOnlyList<NodeName> others)
     {
         var votes = arguments.Cluster.ReplaceDisks == DiskReplacement.Automatic
             ? "Each gets its vote when it has caught up."
@@ -59,7 +59,7 @@ internal static class RecoveryReport
         return $"{positions} The {unapplied} entries in between were not known here to be committed; they are kept, and will be committed.";
     }
 
-    private static string DescribeLastEntry(RecoverArguments arguments, RecoveryResult recovered)
+    private static string DescribeLastEntry(RestoreArguments arguments, RecoveryResult recovered)
     {
         var time = DateTimeOffset.FromUnixTimeMilliseconds(recovered.LastTimestamp);
         var age = DateTimeOffset.UtcNow - time;

@@ -1,6 +1,4 @@
 using RestReplicas.Api.Access;
-using RestReplicas.CommandLine;
-using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Api.Access;
 
 namespace RestReplicas.Tests.CommandLine;
@@ -41,6 +39,17 @@ public sealed class KeyCommandTests : IDisposable
         Assert.Null(ring.Find(first));
     }
 
+    [Fact]
+    public void The_third_key_of_a_name_is_created_with_a_warning_that_the_first_is_revoked()
+    {
+        File.Delete(_file);
+
+        var notes = Enumerable.Range(0, 3).Select(_ => Run("create", "shop", "--scopes", "read", "--file", _file).Notes).ToList();
+
+        Assert.Equal([false, false, true], notes.Select(note => note.Contains("the oldest key is revoked", StringComparison.Ordinal)));
+        Assert.Contains($"key revoke shop --previous --file {_file}", notes[1], StringComparison.Ordinal);
+    }
+
     /// <summary>Nodes read the members of an entry in any case.</summary>
     [Theory]
     [InlineData("Collections", "\"orders\"", null)]
@@ -60,7 +69,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("create", "key create NAME")]
+    [InlineData("create", "argument missing .*create")]
     [InlineData("create Shop --scopes read", "key create NAME")]
     [InlineData("create shop", "^--scopes .* read,write")]
     [InlineData("create shop --scopes", "^--scopes ")]
@@ -87,11 +96,5 @@ public sealed class KeyCommandTests : IDisposable
         return ring;
     }
 
-    private static (string Key, string Notes) Run(params string[] arguments)
-    {
-        using var output = new StringWriter();
-        using var error = new StringWriter();
-        KeyCommand.Run(arguments, Invocation.Direct, output, error);
-        return (output.ToString(), error.ToString());
-    }
+    private static (string Key, string Notes) Run(params string[] arguments) => ServerCommands.Run(["key", .. arguments]);
 }

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Backups.Restore;
 
@@ -120,7 +119,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         Assert.Contains("Run the same 'recover' again", refusal.Message, StringComparison.Ordinal);
 
         File.Move(aside, log, overwrite: true);
-        Assert.Equal(0, await RecoverCommand.Run(arguments));
+        Assert.Equal(0, await ServerCommands.Recover(arguments));
         Assert.Equal([Path.Combine(data, "gen-1", "replica.db")], Directory.GetFiles(data, "*.db", SearchOption.AllDirectories));
         await using var node = await WebNode.StartAlone(LastFolder);
         Assert.Equal("a b", await Ids(node));
@@ -166,10 +165,9 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
             await Write(node, "c");
         }
 
-        using var output = new StringWriter();
-        await BackupsCommand.Run(["--from", settings[0].Value], Invocation.Direct, output);
+        var output = await Task.Run(() => ServerCommands.Run("backups", "--from", settings[0].Value).Output, Cancelled);
 
-        var clusters = output.ToString().Split("\nCluster ")[1..];
+        var clusters = output.Split("\nCluster ")[1..];
         Assert.Matches($@"^{restored.Data.From}\n  backup +restreplicas-\S+  no documents\n", clusters[0]);
         Assert.Matches($@"\n  restorable +\S+Z to \S+Z \(until {restored.Data.Last}\)\n$", clusters[0]);
         Assert.StartsWith($"{restored.Data.Cluster} (in use", clusters[1], StringComparison.Ordinal);

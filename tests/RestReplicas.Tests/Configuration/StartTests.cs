@@ -23,7 +23,7 @@ public sealed class StartTests : FolderTest
         var errors = await Refusal([.. Valid($"http://127.0.0.1:{Ports.Free()}"), .. mistakes]);
 
         Assert.Equal(
-            ["--bogus", "Argument", "--quiet", "--Cluster:Secret", "Changes:Readers"], errors.Select(line => line.Split(' ')[0]));
+            ["--bogus", "An", "--quiet", "--Cluster:Secret", "Changes:Readers"], errors.Select(line => line.Split(' ')[0]));
         Assert.DoesNotContain(errors, line => line.Contains("secret", StringComparison.Ordinal));
     }
 

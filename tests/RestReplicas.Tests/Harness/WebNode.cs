@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
+using RestReplicas.CommandLine;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -82,7 +83,7 @@ internal sealed class WebNode : IAsyncDisposable
             .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
             .. settings.Where(s => s != KeepsLeading && s.Key != nameof(StaysAtLevel)).Select(s => $"--{s.Key}={s.Value}"),
         ];
-        var app = Program.Build(args);
+        var app = ServeCommand.Build(Program.Host, args);
         var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
         if (isAlone || settings.Contains(KeepsLeading))
         {

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Local.Common;
+using RestReplicas.CommandLine;
 
 namespace RestReplicas.Local.Import.Input;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Local.Common;
+using RestReplicas.CommandLine;
 
 namespace RestReplicas.Local.Import.Input;
 

@@ -1,3 +1,4 @@
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Cells;
 using RestReplicas.Local.Import.Input;

@@ -1,4 +1,4 @@
-using RestReplicas.Local.Common;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Import.Input;
 
 namespace RestReplicas.Local.Import.Tables;

@@ -1,4 +1,5 @@
 using System.Text.Unicode;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Cells;
 using RestReplicas.Local.Import.Input;

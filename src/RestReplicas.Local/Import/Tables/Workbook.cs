@@ -1,4 +1,5 @@
 using System.Xml;
+using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Input;
 

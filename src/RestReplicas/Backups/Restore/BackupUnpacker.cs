@@ -11,7 +11,7 @@ namespace RestReplicas.Backups.Restore;
 /// disk of the new data, one at a time.
 /// </summary>
 /// <param name="createScratch">Creates the folder for that backup. The caller removes it.</param>
-internal sealed class BackupUnpacker(IBackupStore store, RecoverArguments arguments, Func<string> createScratch) : IBackupReader
+internal sealed class BackupUnpacker(IBackupStore store, RestoreArguments arguments, Func<string> createScratch) : IBackupReader
 {
     /// <summary>The key that fitted last comes first. Several log files are read concurrently.</summary>
     private volatile List<string>? _keys;

@@ -8,7 +8,7 @@ namespace RestReplicas.Backups.Restore;
 
 /// <summary>Finds out what the arguments name, a disk, a file or a location, and collects all that the planner needs to know.</summary>
 /// <param name="createScratch">Creates the folder for a backup that must be decrypted or downloaded.</param>
-internal sealed class OpenedSource(RecoverArguments arguments, Func<string> createScratch) : IDisposable
+internal sealed class OpenedSource(RestoreArguments arguments, Func<string> createScratch) : IDisposable
 {
     /// <summary>How long a restore that does not need a location waits for its listing.</summary>
     private static readonly TimeSpan ComparisonLimit = TimeSpan.FromSeconds(30);
@@ -101,7 +101,7 @@ internal sealed class OpenedSource(RecoverArguments arguments, Func<string> crea
         if (arguments.At is { } at)
         {
             var clusters = new Catalog(listing, request.Now).Clusters;
-            request = request with { Target = RecoverArguments.ReadTarget(at, term => clusters.Any(cluster => cluster.MayHave(term))) };
+            request = request with { Target = RestoreArguments.ReadTarget(at, term => clusters.Any(cluster => cluster.MayHave(term))) };
         }
 
         var other = configured is null || Normalize(configured) == Normalize(request.From) ? null : configured;

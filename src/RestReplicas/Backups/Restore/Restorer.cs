@@ -12,7 +12,7 @@ internal sealed record Restored(RecoveryResult Data, RestorePlan Plan);
 /// Gets the plan for a source from <see cref="RestorePlanner"/>, and carries it out or only reads it through. Its methods throw
 /// <see cref="StartupException"/> to refuse, and have then changed nothing.
 /// </summary>
-internal sealed class Restorer(RecoverArguments arguments)
+internal sealed class Restorer(RestoreArguments arguments)
 {
     private readonly DateTime _now = Times.Truncate(DateTime.UtcNow, TimeSpan.TicksPerMillisecond);
 

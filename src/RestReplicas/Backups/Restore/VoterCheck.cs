@@ -9,7 +9,7 @@ namespace RestReplicas.Backups.Restore;
 /// Keeps <c>recover</c> from creating a cluster beside voters that may be running. A copy under another name does not concern them. Its
 /// methods throw <see cref="StartupException"/> to refuse.
 /// </summary>
-internal sealed class VoterCheck(RecoverArguments arguments, Invocation invocation)
+internal sealed class VoterCheck(RestoreArguments arguments, Invocation invocation)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(15);

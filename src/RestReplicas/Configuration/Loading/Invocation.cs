@@ -19,31 +19,6 @@ public sealed record Invocation(string Program, string Start, string? SettingsFi
     /// <summary>Settings that replace those of <see cref="SettingsFile"/>, such as its paths if it is in another folder.</summary>
     public IReadOnlyDictionary<string, string?> Overrides { get; init; } = new Dictionary<string, string?>();
 
-    public string Help => $"""
-        Runs one node of a cluster until it gets SIGTERM or Ctrl-C.
-
-          {Start} --Section:Key=value ...
-          {Program} backups --help
-          {Program} recover --help
-          {Program} open --help
-          {Program} key create --help
-          {Program} --version
-
-        Settings come from these places, and each overrides those above it:
-          {Path.Combine(AppContext.BaseDirectory, "appsettings.json")}, which has every setting with its unit, range and default
-          {SettingsFile ?? "appsettings.{environment}.json beside it"}
-          environment variables: Node__Name=n1
-          the command line: --Node:Name=n1
-
-        A node needs a name, its addresses, a directory and the first voters. A cluster of one node:
-
-          {Start} --Node:Name=n1 --Node:PublicUrl=http://127.0.0.1:8081 --Node:PeerUrl=http://127.0.0.1:9081 \
-            --Node:DataDirectory=data/n1 --Cluster:Voters:n1=http://127.0.0.1:9081
-        """;
-
-    /// <summary>Replaces the name of the program in a text for operators.</summary>
-    public string Adapt(string text) => text.Replace(DirectProgram, Program, StringComparison.Ordinal);
-
     /// <summary>Adds the operator's settings file, if it exists, after the last JSON file of the configuration.</summary>
     public void AddSettings(IConfigurationBuilder configuration)
     {

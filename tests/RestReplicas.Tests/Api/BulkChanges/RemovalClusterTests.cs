@@ -1,5 +1,3 @@
-using RestReplicas.CommandLine;
-
 namespace RestReplicas.Tests.Api.BulkChanges;
 
 [Collection(WebClusters.Name)]
@@ -31,7 +29,7 @@ public sealed class RemovalClusterTests : FolderTest
 
         var backup = Path.Combine(Folder, "backup.db");
         await File.WriteAllBytesAsync(backup, (await (await cluster.Follower()).Get("/cluster/backup")).Is(200).Bytes, Cancelled);
-        await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force"]);
         await using var restored = await WebNode.StartAlone(Folder);
         Assert.Equal(Left, (await restored.Get("/v1")).Text);
         Assert.NotNull((await restored.Get("/v1/sessions/long")).Is(200)["Expires"]);

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Tests.Api.Consistency;
 
 namespace RestReplicas.Tests.Api.Http;
@@ -55,7 +54,7 @@ public sealed class SessionCookieTests : FolderTest
         }
 
         var restored = Path.Combine(Folder, "restored");
-        await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
         await using var again = await LongTimeoutNode.Start(restored, On);
         Assert.True(Position.TryParse(position, out var old) && old.Index > again.Node.Status.Applied.Index);
 

@@ -1,5 +1,4 @@
 using RestReplicas.Backups.Archiving;
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Backups.Locations;
 using RestReplicas.Tests.Backups.Restore;
@@ -88,7 +87,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         var restored = await Recover(settings);
         Assert.Equal(2, restored.Data.Last.Index);
         Assert.Contains(reason, restored.Plan.Missing, StringComparison.Ordinal);
-        Assert.Equal(3, await RecoverCommand.Run(Arguments(settings)));
+        Assert.Equal(3, await ServerCommands.Recover(Arguments(settings)));
     }
 
     /// <summary>The log is kept for the storage, unless it becomes too long. Then only the next backup has what was trimmed.</summary>

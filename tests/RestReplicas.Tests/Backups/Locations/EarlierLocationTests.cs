@@ -2,7 +2,6 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
 
 namespace RestReplicas.Tests.Backups.Locations;
 
@@ -126,7 +125,7 @@ public sealed class EarlierLocationTests : BackupTest
     private Task<int> Recover(params string[] options)
     {
         string[] target = ["--data", Path.Combine(Restored, "n1"), "--name", "n1", "--force"];
-        return RecoverCommand.Run(["--from", Location, $"--Backups:KeyFile={WriteKey()}", .. target, .. options]);
+        return ServerCommands.Recover(["--from", Location, $"--Backups:KeyFile={WriteKey()}", .. target, .. options]);
     }
 
     private async Task<string> RestoredIds()

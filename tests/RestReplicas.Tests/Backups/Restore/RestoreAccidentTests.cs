@@ -1,5 +1,4 @@
 using RestReplicas.Backups.Schedule;
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Backups.Locations;
 
@@ -59,7 +58,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         {
             await IsLogged(real);
             await Write(real, "real");
-            Assert.Equal(0, await RecoverCommand.Run(Arguments(settings, "--Cluster:Name=drill", "--of", "restreplicas")));
+            Assert.Equal(0, await ServerCommands.Recover(Arguments(settings, "--Cluster:Name=drill", "--of", "restreplicas")));
             await using var drill = await WebNode.StartAlone(LastFolder, [.. settings, ("Cluster:Name", "drill")]);
             await Write(drill, "test");
             Assert.Equal("real test", await Ids(drill));
@@ -198,7 +197,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await Write(node, "old");
         }
 
-        await RecoverCommand.Run(["--data", Path.Combine(Folder, "n1"), "--name", "n1", $"--Backups:To={settings[0].Value}"]);
+        await ServerCommands.Recover(["--data", Path.Combine(Folder, "n1"), "--name", "n1", $"--Backups:To={settings[0].Value}"]);
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             await Write(node, "new");

@@ -30,10 +30,9 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         }
 
         Assert.Contains("two histories", (await Recover(settings)).Plan.Missing, StringComparison.Ordinal);
-        using var listing = new StringWriter();
-        await BackupsCommand.Run(["--from", settings[0].Value], Invocation.Direct, listing);
-        Assert.Contains("two histories", listing.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("restorable", listing.ToString(), StringComparison.Ordinal);
+        var listing = await Task.Run(() => ServerCommands.Run("backups", "--from", settings[0].Value).Output, Cancelled);
+        Assert.Contains("two histories", listing, StringComparison.Ordinal);
+        Assert.DoesNotContain("restorable", listing, StringComparison.Ordinal);
 
         Assert.Equal(0, (await RecoverDisk(Disk, settings)).Plan.ExitCode);
         await using (var node = await WebNode.StartAlone(Folder, settings))
@@ -144,7 +143,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
         Assert.DoesNotContain("--force", plan.Missing, StringComparison.Ordinal);
         Directory.Move(Disk, behind);
         var command = plan.Missing!.Split("dotnet RestReplicas.dll recover ")[1].Trim().Split(' ');
-        Assert.Equal(0, await RecoverCommand.Run(command));
+        Assert.Equal(0, await ServerCommands.Recover(command));
         await using var node = await WebNode.StartAlone(Folder);
         Assert.Equal("early late", await Ids(node));
     }
@@ -202,7 +201,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
     private static Task<Restored> RecoverDisk(string data, (string Key, string Value)[] settings, params string[] options)
     {
         string[] all = ["--data", data, "--name", "n1", .. settings.Select(setting => $"--{setting.Key}={setting.Value}"), .. options];
-        return RecoverCommand.Restore(RecoverArguments.Read(all, Invocation.Direct), Invocation.Direct);
+        return RecoverCommand.Restore(ServerCommands.ReadRecover(all), Invocation.Direct);
     }
 
     /// <summary>Runs a node until one more document is archived.</summary>

@@ -1,5 +1,4 @@
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Tests.Backups.Locations;
 
@@ -52,7 +51,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     [InlineData("2026-12-22T19:26:30+01:00")]
     public void The_at_option_accepts_the_time_formats_of_messages_and_file_names(string at)
     {
-        var target = RecoverArguments.ReadTarget(at, isTerm: _ => false);
+        var target = RestoreArguments.ReadTarget(at, isTerm: _ => false);
         Assert.Equal(new DateTime(2026, 12, 22, 18, 26, 30, DateTimeKind.Utc), target.Time);
     }
 
@@ -82,7 +81,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
         Directory.Delete(Path.Combine(settings[0].Value, "records"), recursive: true);
         var backup = Directory.GetFiles(settings[0].Value).Single();
         File.Move(backup, Regex.Replace(backup, "[0-9]{8}T[0-9]{6}Z", "20200101T000000Z"));
-        Assert.Equal(0, await RecoverCommand.Run(Arguments(settings)));
+        Assert.Equal(0, await ServerCommands.Recover(Arguments(settings)));
         Assert.Contains("no log after the backup", (await Recover(settings, "--at", at)).Plan.Missing, StringComparison.Ordinal);
     }
 

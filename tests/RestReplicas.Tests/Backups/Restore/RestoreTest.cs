@@ -64,7 +64,7 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
 
     private protected Task<Restored> Recover((string Key, string Value)[] settings, params string[] options)
     {
-        var arguments = RecoverArguments.Read(Arguments(settings, options), Invocation.Direct);
+        var arguments = ServerCommands.ReadRecover(Arguments(settings, options));
         return RecoverCommand.Restore(arguments, Invocation.Direct);
     }
 

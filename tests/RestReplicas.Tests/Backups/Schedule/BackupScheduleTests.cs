@@ -2,7 +2,6 @@ using RestReplicas.Backups;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
-using RestReplicas.CommandLine;
 using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Schedule;
@@ -54,7 +53,7 @@ public sealed class BackupScheduleTests : BackupTest
                 (await store.List("restreplicas", Cancelled)).DistinctBy(backup => backup.Name.Period(every)).Count() is >= 1 and <= Kept);
         }
 
-        await RecoverCommand.Run(["--from", backups, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force", $"--Backups:KeyFile={WriteKey("\r\n")}"]);
+        await ServerCommands.Recover(["--from", backups, "--data", Path.Combine(Folder, "n1"), "--name", "n1", "--force", $"--Backups:KeyFile={WriteKey("\r\n")}"]);
         var before = (await store.List("restreplicas", Cancelled)).MaxBy(backup => backup.Name.Position)!.Name;
         await using var restored = await WebNode.StartAlone(Folder, settings);
         await Warns(restored, "gpg", "key'");

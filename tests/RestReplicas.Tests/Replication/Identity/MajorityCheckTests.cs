@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Peers;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Pending;
@@ -26,7 +25,7 @@ public sealed class MajorityCheckTests
 
         await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
         var voters = cluster.Voters.Select(voter => $"--Cluster:Voters:{voter.Key}={voter.Value}");
-        Assert.Equal(0, await RecoverCommand.Run(["--data", data, "--name", "n3", .. voters]));
+        Assert.Equal(0, await ServerCommands.Recover(["--data", data, "--name", "n3", .. voters]));
         Empty("n1", "n2");
         var recovered = await cluster.Start("n3", WebNode.KeepsLeading);
         await Warns(recovered, "do not vote yet: n1, n2");

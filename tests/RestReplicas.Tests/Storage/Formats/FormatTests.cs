@@ -3,7 +3,6 @@ using System.IO.Compression;
 using Dapper;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.CommandLine;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Idempotency;
@@ -114,7 +113,7 @@ public sealed class FormatTests : FolderTest
     {
         await Extract(version);
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
-        await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
         await using var node = await WebNode.StartAlone(restored, allAnswer ? Patient : [.. Patient, ("Cluster:Voters:n2", $"http://127.0.0.1:{Ports.Free()}")]);
         Assert.Equal(allAnswer ? $"{ClusterLevel.Newest}" : "null", (await node.Get("/cluster")).Json.GetProperty("nextLevel").GetRawText());
         Assert.Equal("""{"pages":10}""", (await node.Get("/v1/books/egil")).Text);
@@ -128,7 +127,7 @@ public sealed class FormatTests : FolderTest
         await Extract("1.0.297");
         var (place, started) = (Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName, Path.Combine(Folder, "started"));
         (string, string)[] settings = [.. Patient, ("Backups:To", place), ("Backups:LogEvery", "00:00:00.2")];
-        await RecoverCommand.Run(["--from", Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), "--data", Path.Combine(started, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), "--data", Path.Combine(started, "n1"), "--name", "n1", "--force"]);
         await using (var node = await WebNode.StartAlone(started, settings))
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
@@ -139,7 +138,7 @@ public sealed class FormatTests : FolderTest
         }
 
         await using var cluster = WebCluster.Empty(3, Patient);
-        await RecoverCommand.Run(["--from", place, "--data", Path.Combine(cluster.Folder, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", place, "--data", Path.Combine(cluster.Folder, "n1"), "--name", "n1", "--force"]);
         await cluster.Start("n1");
         foreach (var name in (string[])["n2", "n3"])
         {
@@ -160,7 +159,7 @@ public sealed class FormatTests : FolderTest
     {
         await Extract("1.0.297");
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
-        await RecoverCommand.Run(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
+        await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
         await using var node = await WebNode.StartAlone(restored, Patient);
         var (index, applied) = ($$"""{"path":"{{path}}"}""", node.Node.Status.Applied);
 

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
@@ -166,7 +165,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     }
 
     private string Refusal() => Assert.Throws<StartupException>(
-        () => RecoverCommand.Run(["--data", World.Path, "--name", "n1"]).GetAwaiter().GetResult()).Message;
+        () => ServerCommands.Recover(["--data", World.Path, "--name", "n1"]).GetAwaiter().GetResult()).Message;
 
     /// <summary>Two voters, four entries of terms 1 and 3, of which three are applied.</summary>
     private static async Task Found(StoreWorld world)

@@ -1,4 +1,4 @@
-namespace RestReplicas.Local.Common;
+namespace RestReplicas.CommandLine;
 
 /// <summary>
 /// Makes text that others wrote safe to print. Terminals execute control characters, and some characters reverse the order of the text

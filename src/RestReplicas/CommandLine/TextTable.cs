@@ -1,4 +1,4 @@
-namespace RestReplicas.Local.Common;
+namespace RestReplicas.CommandLine;
 
 /// <summary>Prints aligned columns, with one line for each row however wide it is, so that scripts can read them.</summary>
 internal static class TextTable

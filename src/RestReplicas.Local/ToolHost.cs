@@ -1,0 +1,59 @@
+using System.CommandLine;
+using RestReplicas.CommandLine;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Systemd;
+
+namespace RestReplicas.Local;
+
+/// <summary>Gives the server's commands the settings and keys of the current folder, or of the installed service.</summary>
+internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Program.Compose)
+{
+    private static Invocation InCurrentFolder =>
+        new(ProgramPaths.Command, $"{ProgramPaths.Command} {ServeCommand.Name}", SettingsFile: "./appsettings.json");
+
+    public override KeysEditor? FindKeys() => ClusterFolder.Current is { } folder ? new FolderKeysEditor(folder) : null;
+
+    public override Invocation FindBackupSettings(ParseResult parsed) => FindNodeWithBackups(parsed)?.Configure(Invocation) ?? Invocation;
+
+    public override int Recover(ParseResult parsed, Func<Invocation, int> recover)
+    {
+        var isDataInEnvironment = Environment.GetEnvironmentVariable("Node__DataDirectory") is not null;
+        if (isDataInEnvironment || IsGiven(parsed, RestoreOptions.Data, "Node:DataDirectory"))
+        {
+            return recover(Invocation);
+        }
+
+        if (ServiceRecovery.IsMeant())
+        {
+            var ofService = InstalledFolder().Configure(Invocation, SystemdService.DataDirectory);
+            return ServiceRecovery.Run(() => recover(ofService), parsed.GetValue<bool>(RestoreOptions.DryRun)).GetAwaiter().GetResult();
+        }
+
+        return ClusterFolder.Current is null
+            ? recover(Invocation)
+            : throw new UserErrorException("Run this on one node's machine: with sudo after 'service install', or in the node's folder.");
+    }
+
+    private static bool IsGiven(ParseResult parsed, string option, string setting) =>
+        parsed.GetValue<string>(option) is not null || CommandSettings.IsOnCommandLine(parsed, setting);
+
+    /// <summary>Returns the node whose settings name the backups; null for the settings of the working directory.</summary>
+    private static NodeFolder? FindNodeWithBackups(ParseResult parsed)
+    {
+        var namesLocation = IsGiven(parsed, RestoreOptions.From, "Backups:To");
+        if (ClusterFolder.Current?.NodeFolders.FirstOrDefault(node => node.Exists) is not { } first)
+        {
+            return !namesLocation && ServiceRecovery.IsMeant() ? InstalledFolder() : null;
+        }
+
+        return !namesLocation && BackupDirectory.Of(first.Settings) is { Root: var root } && !Directory.Exists(root)
+            ? throw new UserErrorException($"This machine does not have the nodes' directory {root}. Run this on a node, with sudo.")
+            : first;
+    }
+
+    private static NodeFolder InstalledFolder() => Environment.IsPrivilegedProcess
+        ? SystemdService.Folder
+        : throw new UserErrorException("This machine's node is a service, whose files only root can read: run this with sudo.");
+}

@@ -1,0 +1,41 @@
+using System.CommandLine;
+using RestReplicas.Configuration.Loading;
+
+namespace RestReplicas.CommandLine;
+
+/// <summary>The settings of a node, for a command that reads only some sections.</summary>
+internal sealed class CommandSettings
+{
+    private const string KeyFileSetting = "Backups:KeyFile";
+
+    private readonly IConfiguration _settings;
+
+    public CommandSettings(ParseResult parsed, Invocation invocation)
+    {
+        var configuration = new ConfigurationBuilder().AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"));
+        invocation.AddSettings(configuration);
+        var overrides = parsed.UnmatchedTokens.Where(argument => !Sets(argument, KeyFileSetting));
+        _settings = SettingsReader.WithoutLineEnds(configuration.AddEnvironmentVariables().AddCommandLine([.. overrides]).Build());
+        KeyFiles = [.. parsed.UnmatchedTokens.Where(argument => Sets(argument, KeyFileSetting)).Select(file => file.Split('=', 2)[1])];
+    }
+
+    /// <summary>The key files on the command line. <see cref="ReadBackups"/> has that of the settings file or the environment.</summary>
+    public IReadOnlyList<string> KeyFiles { get; }
+
+    public string? this[string key] => _settings[key];
+
+    public static bool IsOnCommandLine(ParseResult parsed, string key) => parsed.UnmatchedTokens.Any(argument => Sets(argument, key));
+
+    public ClusterOptions ReadCluster() => _settings.GetSection(nameof(Settings.Cluster)).Get<ClusterOptions>() ?? new();
+
+    public TlsOptions ReadTls() => _settings.GetSection(nameof(Settings.Tls)).Get<TlsOptions>() ?? new();
+
+    public BackupOptions ReadBackups()
+    {
+        var reader = new SettingsReader(_settings);
+        var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
+        return reader.Errors is [var first, ..] ? throw new StartupException(first) : backups;
+    }
+
+    private static bool Sets(string argument, string key) => argument.StartsWith($"--{key}=", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,32 @@
+namespace RestReplicas.CommandLine;
+
+/// <summary>Changes one keys file. A file that does not exist has no entries.</summary>
+internal class KeysEditor(string file) : IDisposable
+{
+    public string FilePath => file;
+
+    public JsonObject Entries => field ??= File.Exists(file) ? KeyEntries.Parse(file) : [];
+
+    /// <summary>Says how a change reaches the nodes.</summary>
+    public virtual string DeliveryAdvice => $"Copy {file} to all nodes, as their Access:KeysFile. They read it within a second.";
+
+    /// <summary>Whether a third key of one name revokes the first, as scripts that rotate keys expect. Otherwise it is refused.</summary>
+    public virtual bool RevokesOldestKey => true;
+
+    /// <summary>Returns the command that revokes the older one of a name's two keys.</summary>
+    public virtual string RevokePreviousCommand(string program, string name) =>
+        $"{program} key revoke {name} --previous --file {ShellWord.Of(file)}";
+
+    public IReadOnlyDictionary<string, KeyOptions> Read() => KeyEntries.Validate(Entries, file);
+
+    /// <summary>Writes in place, which keeps the file's owner, and a container's mount of the file.</summary>
+    public virtual void Save()
+    {
+        KeyEntries.Validate(Entries, file);
+        File.WriteAllText(file, KeyEntries.ToText(Entries));
+    }
+
+    public virtual void Dispose()
+    {
+    }
+}
