@@ -47,7 +47,10 @@ internal sealed class IdempotencyKeys(
     /// </summary>
     public bool AreInMemory { get; private set; }
 
-    private bool SkipsDamagedEntries { get; init; }
+    /// <summary>
+    /// If this is set, a damaged entry whose key is not saved is reported here and skipped. Otherwise the state is damaged.
+    /// </summary>
+    public Action<long>? EntrySkipped { get; set; }
 
     /// <summary>The index up to which both tables are saved; null below <see cref="ClusterLevel.KeysInMemory"/>.</summary>
     private long? SavedThrough => _clients is null ? null : Math.Min(_clients.SavedThrough, _relays!.SavedThrough);
@@ -59,7 +62,7 @@ internal sealed class IdempotencyKeys(
     public static void SaveReadable(SqliteConnection connection)
     {
         var applied = connection.QuerySingle<long>("SELECT idx FROM applied");
-        var keys = new IdempotencyKeys(connection, new RunningDigest()) { SkipsDamagedEntries = true };
+        var keys = new IdempotencyKeys(connection, new RunningDigest()) { EntrySkipped = _ => { } };
         keys.Reload(applied);
         keys.SaveThrough(applied, applied);
     }
@@ -263,11 +266,21 @@ internal sealed class IdempotencyKeys(
 
             var lacksEntry = storesKey && entry is null;
             var lacksOutcome = key is not null && outcome is null;
-            if ((lacksEntry || lacksOutcome) && !SkipsDamagedEntries)
+            if (lacksEntry || lacksOutcome)
             {
-                throw new DamagedStateException($"The log entry at index {index} is damaged, so its idempotency record is unknown.");
+                Skip(index);
             }
         }
+    }
+
+    private void Skip(long index)
+    {
+        if (EntrySkipped is null)
+        {
+            throw new DamagedStateException($"The log entry at index {index} is damaged, so its idempotency record is unknown.");
+        }
+
+        EntrySkipped(index);
     }
 
     /// <summary>Returns whether this is the outcome of the first request with a key. Only that outcome is stored.</summary>

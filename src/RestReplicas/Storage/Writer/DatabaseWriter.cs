@@ -136,7 +136,14 @@ public sealed partial class DatabaseWriter : IDisposable
                 NodeRow.Change(_connection, node => node with { Replacement = 0 });
             }
 
-            return StoreLoader.Read(_connection) with { Damaged = _directory.Damage };
+            var start = StoreLoader.Read(_connection);
+            if (start.Configurations is [.., { Configuration.Voters.Count: 1 }])
+            {
+                // No other voter could repair the state, so the node would never serve its intact documents again.
+                _stateMachine.Keys.EntrySkipped = index => LogKeyUnknown(_logger, index);
+            }
+
+            return start with { Damaged = _directory.Damage };
         }
         catch (Exception e) when (e is SqliteException or InvalidDataException or DamagedEntryException or JsonException)
         {
@@ -201,4 +208,9 @@ public sealed partial class DatabaseWriter : IDisposable
         using var statement = new SqliteStatement(connection, sql);
         statement.Run();
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The log entry at index {Index} is damaged. Its write is stored, but a retry of it would be executed again.")]
+    private static partial void LogKeyUnknown(ILogger logger, long index);
 }
