@@ -12,6 +12,7 @@ using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Retries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.History;

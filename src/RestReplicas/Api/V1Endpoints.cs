@@ -8,6 +8,7 @@ using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Retries;
 
 namespace RestReplicas.Api;
 

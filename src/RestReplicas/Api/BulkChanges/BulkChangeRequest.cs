@@ -2,6 +2,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.History;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Constraints;
 
@@ -57,7 +58,7 @@ public sealed record BulkChangeBody
     public long? Patched { get; init; }
 
     /// <summary>
-    /// The number of documents that were not changed because the patch does not fit them, or its result would break a constraint.
+    /// The number of documents that were not changed because the patch does not fit them, or its result would break a rule.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }

@@ -3,6 +3,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Retries;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
 namespace RestReplicas.Api.Documents;

@@ -2,7 +2,6 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Rows;

@@ -11,6 +11,7 @@ using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Api.Retries;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Constraints;
 

@@ -4,7 +4,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>The documents that match filters, and what is done to each of them.</summary>
-/// <param name="Query">The filters, in the order of ids. For <see cref="BulkRestore"/>, it reads the history.</param>
+/// <param name="Query">The filters, in the order of ids. For a restore, it reads the history.</param>
 /// <param name="MaxDocuments">The maximum number of documents to change.</param>
 public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, int MaxDocuments)
 {

@@ -72,8 +72,8 @@ public sealed partial class DocumentReader
         }
 
         var progress = Math.Min(0.99, (double)constraint.Documents / Math.Max(1, size));
-        return index.ToStored(
-            size) with { Unique = new(UniqueIndex.Of(constraint).Definition, constraint.State, progress, constraint.BrokenBy) };
+        var unique = new StoredUniqueness(UniqueIndex.Of(constraint).Definition, constraint.State, progress, constraint.BrokenBy);
+        return index.ToStored(size) with { Unique = unique };
     }
 
     private HolderFinder NewHolderFinder(SqliteConnection connection) => new(connection, () => directory.Hidden) { MayBeOutdated = true };

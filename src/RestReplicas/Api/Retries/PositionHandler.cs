@@ -6,7 +6,7 @@ using RestReplicas.Replication;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
 
-namespace RestReplicas.Api.Documents;
+namespace RestReplicas.Api.Retries;
 
 /// <summary>
 /// Handles GET <c>/v1/_positions/{position}</c>: reports a write's outcome to clients that got no response, or got one before the commit.

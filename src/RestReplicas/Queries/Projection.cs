@@ -1,6 +1,6 @@
 using RestReplicas.Json;
 
-namespace RestReplicas.Api.Queries.Requests;
+namespace RestReplicas.Queries;
 
 /// <summary>
 /// Reduces a document to the members that <c>fields</c> names. The bytes of their values and their order stay the same. In an array, a

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Documents.History;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication;
@@ -8,7 +8,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
 
-namespace RestReplicas.Documents.BulkChanges;
+namespace RestReplicas.Documents.History;
 
 /// <summary>Writes documents of the history again, and skips those that exist with other content or would expire immediately.</summary>
 /// <param name="at">The restore point whose documents are restored.</param>
