@@ -2,6 +2,7 @@ using Dapper;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Snapshots;
 
@@ -60,6 +61,7 @@ internal static class BackupContents
             }
 
             SnapshotFile.CheckRows(connection);
+            IdempotencyKeys.CheckReadable(connection);
             return null;
         }
         catch (Exception e) when (e is InvalidDataException || DamageEvidence.Evidence(e) is not null)

@@ -55,6 +55,14 @@ internal sealed class IdempotencyKeys(
     /// <summary>The index up to which both tables are saved; null below <see cref="ClusterLevel.KeysInMemory"/>.</summary>
     private long? SavedThrough => _clients is null ? null : Math.Min(_clients.SavedThrough, _relays!.SavedThrough);
 
+    /// <summary>Throws <see cref="DamagedStateException"/> unless the keys of all applied entries can be read.</summary>
+    public static void CheckReadable(SqliteConnection connection)
+    {
+        var keys = new IdempotencyKeys(connection, new RunningDigest());
+        keys.Reload(connection.QuerySingle<long>("SELECT idx FROM applied"));
+        keys.Load();
+    }
+
     /// <summary>
     /// Saves the keys of all applied entries in a backup or a recovered database. A damaged entry loses its key, because the documents
     /// matter more there, and no other node can supply the key.
@@ -255,20 +263,21 @@ internal sealed class IdempotencyKeys(
 
         for (var index = first; index <= _applied; index++)
         {
-            var entry = entries.ReadIntact(index);
-            var key = entry?.Kind == EntryKind.Command ? CommandCodec.Decode(entry.Payload).Key : null;
             var outcome = outcomes.GetValueOrDefault(index);
-            var storesKey = outcome is not null && IsFirst(outcome);
-            if (key is not null && storesKey)
+            if (outcome is not null && !IsFirst(outcome))
             {
-                Add(key.Hash, entry!, OutcomeCodec.Encode(outcome!));
+                continue;
             }
 
-            var lacksEntry = storesKey && entry is null;
-            var lacksOutcome = key is not null && outcome is null;
-            if (lacksEntry || lacksOutcome)
+            var entry = entries.ReadIntact(index);
+            var key = entry?.Kind == EntryKind.Command ? CommandCodec.Decode(entry.Payload).Key : null;
+            if (entry is null || (key is not null && outcome is null))
             {
                 Skip(index);
+            }
+            else if (key is not null)
+            {
+                Add(key.Hash, entry, OutcomeCodec.Encode(outcome!));
             }
         }
     }

@@ -99,6 +99,7 @@ internal sealed class StateMachine
         if (entry.Kind == EntryKind.Configuration)
         {
             Raise(entry);
+            SaveKeysAtRestore(entry);
         }
         else if (entry.Kind == EntryKind.Noop)
         {
@@ -148,6 +149,17 @@ internal sealed class StateMachine
 
     /// <summary>Sets the position after a rollback, when no more entries will be applied.</summary>
     public void StopAt(Position position) => Last = position;
+
+    /// <summary>
+    /// <see cref="SavedKeys"/> accepts keys that end before a restore. With one more row, the loss of the row before it is a gap.
+    /// </summary>
+    private void SaveKeysAtRestore(Entry configuration)
+    {
+        if (configuration.Term.Value - Last.Term.Value >= LogTable.RestoreTermGap)
+        {
+            Keys.SaveThrough(configuration.Index, configuration.Index);
+        }
+    }
 
     private void Raise(Entry entry)
     {

@@ -1,3 +1,4 @@
+using RestReplicas.Backups.Files;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
@@ -45,7 +46,7 @@ public sealed class LostKeysTests : StoreTest
         World.Close();
         Assert.Contains(range, Assert.Throws<DamagedStateException>(() => Recover(force: false)).Message, StringComparison.Ordinal);
         Recover(force: true);
-        Assert.Equal([6, 6], await RestartAndReadEndsOfKeys());
+        Assert.Equal([7, 7], await RestartAndReadEndsOfKeys());
         Assert.IsType<Outcome.Replayed>(await RunInRestoredCluster(Pay("relay:1-0")));
         Assert.Single(World.Damage);
     }
@@ -74,6 +75,7 @@ public sealed class LostKeysTests : StoreTest
     [Theory]
     [InlineData("UPDATE log SET payload = x'00' WHERE idx = 1")]
     [InlineData("DELETE FROM outcomes")]
+    [InlineData("DELETE FROM outcomes; UPDATE log SET payload = x'00' WHERE idx = 1")]
     public async Task A_damaged_entry_whose_key_was_not_saved_stops_the_applying_of_entries(string damage)
     {
         await World.RunAll(Pay("k"), Put("b"));
@@ -87,23 +89,24 @@ public sealed class LostKeysTests : StoreTest
         Assert.Contains("index 1", Assert.Single(World.Damage), StringComparison.Ordinal);
         Assert.Equal(2, World.Applied.Count);
         World.Close();
+        Assert.Contains("index 1", BackupContents.FindDamage(World.Data.Database, checksPages: false), StringComparison.Ordinal);
         Recover(force: true);
-        Assert.Equal([2, 2], await RestartAndReadEndsOfKeys());
+        Assert.Equal([4, 4], await RestartAndReadEndsOfKeys());
     }
 
     [Theory]
     [InlineData("DELETE FROM client_keys")]
-    [InlineData("DELETE FROM client_keys WHERE last = 6; DELETE FROM relay_keys WHERE last = 6")]
+    [InlineData("DELETE FROM client_keys WHERE last >= 6; DELETE FROM relay_keys WHERE last >= 6")]
     public async Task A_file_whose_forced_recovery_by_an_earlier_release_left_a_gap_opens_and_gives_snapshots(string gap)
     {
         await SaveThreeRows();
         World.Close();
         Recover(force: true);
-        World.Open();
+        await RestartAndReadEndsOfKeys();
         World.Close();
         World.Tamper(gap);
 
-        await RestartAndReadEndsOfKeys();
+        World.Open();
         Assert.IsType<Outcome.Done>(await RunInRestoredCluster(Pay("new")));
         await World.SendSnapshot(Own(new StoreWorld()));
         await World.Trim(8);
@@ -111,6 +114,21 @@ public sealed class LostKeysTests : StoreTest
         World.Reopen();
         Assert.IsType<Outcome.Replayed>(await RunInRestoredCluster(Pay("new")));
         Assert.Empty(World.Damage);
+    }
+
+    [Fact]
+    public async Task A_restored_cluster_loses_no_key_with_its_newest_row()
+    {
+        await SaveThreeRows();
+        World.Close();
+        Recover(force: false);
+        await RestartAndReadEndsOfKeys();
+        World.Close();
+
+        World.Tamper("DELETE FROM client_keys WHERE last = (SELECT max(last) FROM client_keys)");
+
+        World.Open();
+        Assert.Equal(5, Assert.IsType<Outcome.Replayed>(await RunInRestoredCluster(Pay("k2"))).At.Index);
     }
 
     /// <summary>The model is the index of each key's first use. An intact second store has the same log, and repairs the first.</summary>
