@@ -28,7 +28,7 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
         if (ServiceRecovery.IsMeant())
         {
             var ofService = InstalledFolder().Configure(Invocation, SystemdService.DataDirectory);
-            return ServiceRecovery.Run(() => recover(ofService), parsed.GetValue<bool>(RestoreOptions.DryRun)).GetAwaiter().GetResult();
+            return ServiceRecovery.Run(() => recover(ofService), parsed.ValueOf<bool>(RestoreOptions.DryRun)).GetAwaiter().GetResult();
         }
 
         return ClusterFolder.Current is null
@@ -37,7 +37,7 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
     }
 
     private static bool IsGiven(ParseResult parsed, string option, string setting) =>
-        parsed.GetValue<string>(option) is not null || CommandSettings.IsOnCommandLine(parsed, setting);
+        parsed.ValueOf<string>(option) is not null || CommandSettings.IsOnCommandLine(parsed, setting);
 
     /// <summary>Returns the node whose settings name the backups; null for the settings of the working directory.</summary>
     private static NodeFolder? FindNodeWithBackups(ParseResult parsed)

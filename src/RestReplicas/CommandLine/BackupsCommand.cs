@@ -36,7 +36,7 @@ internal static class BackupsCommand
         var settings = new CommandSettings(parsed, invocation);
         var options = settings.ReadBackups();
         var name = RestoreOptions.ReadOf(parsed) ?? settings.ReadCluster().Name;
-        if ((parsed.GetValue<string>(RestoreOptions.From) ?? options.To) is not { Length: > 0 } location)
+        if ((parsed.ValueOf<string>(RestoreOptions.From) ?? options.To) is not { Length: > 0 } location)
         {
             throw new StartupException("Backups:To is not set. Run this where the node's appsettings.json is, or add --from DIR.");
         }

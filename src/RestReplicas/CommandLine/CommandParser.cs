@@ -33,7 +33,7 @@ internal static partial class CommandParser
         var command = root.Subcommands.FirstOrDefault(command => command.Name == args.FirstOrDefault());
         return command switch
         {
-            CommandWithSettings => CommandWithSettings.JoinSettings(args),
+            CommandWithSettings withSettings => withSettings.JoinSettings(args),
             { Action: null } when args.Length == 1 => [.. args, "--help"],
             _ => [.. args],
         };
@@ -53,7 +53,9 @@ internal static partial class CommandParser
                 continue;
             }
 
-            if (parsed.Tokens.ElementAtOrDefault(index + 1) is not { Type: TokenType.Argument, Value: var value })
+            // After --data=$EMPTY, System.CommandLine takes the next argument, too.
+            var isEmpty = arguments.Contains($"{token.Value}=");
+            if (isEmpty || parsed.Tokens.ElementAtOrDefault(index + 1) is not { Type: TokenType.Argument, Value: var value })
             {
                 return $"{token.Value} needs a value. Nothing was done.";
             }
@@ -62,7 +64,7 @@ internal static partial class CommandParser
             if (!isAttached && OptionName().Match(value) is { Success: true } next)
             {
                 return $"{token.Value} needs a value, but the option {next.Value} follows it. Nothing was done. "
-                    + $"If that is the value, write {token.Value}={next.Value}.";
+                    + "If that is the value, attach it with '='.";
             }
         }
 
@@ -86,7 +88,7 @@ internal static partial class CommandParser
         {
             return CommandWithSettings.IsSetting(unknown)
                 ? $"{unknown} needs a value. Nothing was done."
-                : $"'{unknown}' is not an option of {command.Name}.{SuggestName(parsed, unknown)}";
+                : $"{command.Name} does not expect '{unknown}' here.{SuggestName(parsed, unknown)}";
         }
 
         if (parsed.Errors is not [var error, ..])
@@ -104,7 +106,7 @@ internal static partial class CommandParser
         var command = parsed.CommandResult.Command;
         var inherited = parsed.RootCommandResult.Command.Options.Where(option => option.Recursive);
         var symbols = command.Subcommands.Concat<Symbol>(command.Options.Union(inherited));
-        var names = symbols.Where(symbol => !symbol.Hidden).Select(symbol => symbol.Name);
+        var names = symbols.Where(symbol => !symbol.Hidden && symbol.Name != unknown).Select(symbol => symbol.Name);
         return SpellingSuggestion.Suggest(unknown.Split('=')[0], names, " Did you mean {0}?");
     }
 

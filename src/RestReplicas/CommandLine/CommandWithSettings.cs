@@ -24,12 +24,12 @@ internal sealed class CommandWithSettings : CommandWithExamples
         argument.StartsWith("--", StringComparison.Ordinal) && argument.Split('=')[0].Contains(':', StringComparison.Ordinal);
 
     /// <summary>Turns <c>--Section:Key value</c> into one argument, so that the parser cannot take the value for an option.</summary>
-    public static List<string> JoinSettings(IEnumerable<string> arguments)
+    public List<string> JoinSettings(IEnumerable<string> arguments)
     {
         var joined = new List<string>();
         foreach (var argument in arguments)
         {
-            var followsKey = joined is [.., var last] && IsSetting(last) && !last.Contains('=', StringComparison.Ordinal);
+            var followsKey = joined is [.., var last] && IsSettingWithoutValue(last);
             if (followsKey && !argument.StartsWith("--", StringComparison.Ordinal))
             {
                 joined[^1] += $"={argument}";
@@ -48,13 +48,19 @@ internal sealed class CommandWithSettings : CommandWithExamples
         ? null
         : parsed.UnmatchedTokens.FirstOrDefault(argument => !IsSetting(argument) || !argument.Contains('=', StringComparison.Ordinal));
 
+    /// <summary>System.CommandLine also reads <c>--data:DIR</c> as an option with its value.</summary>
+    private bool IsSettingWithoutValue(string argument) =>
+        IsSetting(argument)
+        && !argument.Contains('=', StringComparison.Ordinal)
+        && !Options.Any(option => option.Name == argument.Split(':')[0]);
+
     /// <summary>In <c>restreplicas --data DIR recover</c>, the option is the local cluster's, and would be ignored.</summary>
     private static void RefuseOptionsBeforeName(CommandResult command)
     {
         var root = (CommandResult)command.Parent!;
         if (root.Children.OfType<OptionResult>().FirstOrDefault(option => !option.Implicit) is { } misplaced)
         {
-            command.AddError($"Write '{command.Command.Name}' first, and options such as {misplaced.Option.Name} after it");
+            command.AddError($"{misplaced.Option.Name} would be ignored here. Write '{command.Command.Name}' first, then its options");
         }
     }
 }

@@ -15,9 +15,16 @@ internal sealed partial class HelpWithExamples(string program, string generalExa
         var output = parseResult.InvocationConfiguration.Output;
         using var text = new StringWriter();
         parseResult.InvocationConfiguration.Output = text;
+        var command = parseResult.CommandResult.Command;
+        command.TreatUnmatchedTokensAsErrors = true; // otherwise the help calls settings "additional arguments"
         var code = new HelpAction().Invoke(parseResult);
         var usage = text.ToString().Replace($"\n  {RootCommand.ExecutableName} ", $"\n  {program} ", StringComparison.Ordinal);
-        var examples = (parseResult.CommandResult.Command as CommandWithExamples)?.Examples ?? generalExamples;
+        if (command is CommandWithSettings)
+        {
+            usage = usage.Replace("[options]", "[options] [--Section:Key=value ...]", StringComparison.Ordinal);
+        }
+
+        var examples = (command as CommandWithExamples)?.Examples ?? generalExamples;
         output.WriteLine(usage.TrimEnd());
         output.WriteLine();
         output.WriteLine(ExampleStart().Replace(examples, program));

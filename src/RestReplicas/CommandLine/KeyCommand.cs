@@ -28,7 +28,7 @@ internal static class KeyCommand
     public static CommandWithExamples Create(CommandHost host)
     {
         var name = new Argument<string>(Name) { Description = "The key's name" };
-        var file = ServerOption.Text(KeysPath, "FILE", "The file that Access:KeysFile names; not needed in a cluster's folder");
+        var file = ServerOption.Text(KeysPath, "FILE", "The file that Access:KeysFile names; the tool finds it in a cluster's folder");
         var create = new CommandWithExamples("create", "Creates an API key, and prints it once.", Examples)
         {
             ReadsResponseFiles = false,
@@ -50,7 +50,7 @@ internal static class KeyCommand
     }
 
     private static KeysEditor? Open(ParseResult parsed, CommandHost host) =>
-        parsed.GetValue<string>(KeysPath) is { } file ? new KeysEditor(file) : host.FindKeys();
+        parsed.ValueOf<string>(KeysPath) is { } file ? new KeysEditor(file) : host.FindKeys();
 
     private static void CreateKey(ParseResult parsed, CommandHost host)
     {
@@ -65,7 +65,7 @@ internal static class KeyCommand
         {
             key = editor is null ? PrintEntry(parsed) : SaveEntry(parsed, editor, host.Invocation.Program);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException && parsed.GetValue<string>(KeysPath) is { } file)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && parsed.ValueOf<string>(KeysPath) is { } file)
         {
             throw new StartupException(
                 $"{file} cannot be changed, so there is no new key: {e.Message} Without --file, the entry is printed, to be added by hand.",
@@ -77,7 +77,7 @@ internal static class KeyCommand
     }
 
     private static string AddEntry(ParseResult parsed, JsonObject entries) => KeyEntries.Add(
-        entries, parsed.GetRequiredValue<string>(Name), parsed.GetValue<string>(Scopes), parsed.GetValue<string>(Collections));
+        entries, parsed.GetRequiredValue<string>(Name), parsed.ValueOf<string>(Scopes), parsed.ValueOf<string>(Collections));
 
     /// <summary>Returns the new key.</summary>
     private static string PrintEntry(ParseResult parsed)
@@ -155,7 +155,7 @@ internal static class KeyCommand
             throw new StartupException($"There is no key '{name}'. 'key list' shows the names. Nothing was changed.");
         }
 
-        var isRemoved = parsed.GetValue<bool>(Previous) ? entry.Remove(nameof(KeyOptions.PreviousHash)) : editor.Entries.Remove(name);
+        var isRemoved = parsed.ValueOf<bool>(Previous) ? entry.Remove(nameof(KeyOptions.PreviousHash)) : editor.Entries.Remove(name);
         if (!isRemoved)
         {
             throw new StartupException($"'{name}' has no previous key. Nothing was changed.");

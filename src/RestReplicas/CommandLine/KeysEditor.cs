@@ -8,7 +8,7 @@ internal class KeysEditor(string file) : IDisposable
     public JsonObject Entries => field ??= File.Exists(file) ? KeyEntries.Parse(file) : [];
 
     /// <summary>Says how a change reaches the nodes.</summary>
-    public virtual string DeliveryAdvice => $"Copy {file} to all nodes, as their Access:KeysFile. They read it within a second.";
+    public virtual string DeliveryAdvice => $"Copy {file} to all nodes, which read it within a second.";
 
     /// <summary>Whether a third key of one name revokes the first, as scripts that rotate keys expect. Otherwise it is refused.</summary>
     public virtual bool RevokesOldestKey => true;

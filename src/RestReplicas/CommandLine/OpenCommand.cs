@@ -18,7 +18,8 @@ internal static class OpenCommand
     private const string Name = "opened";
 
     private const string Examples = """
-        The replica listens on 127.0.0.1 until Ctrl-C. The settings and the exit codes are those of 'recover', whose --help explains them.
+        --from is required. The replica listens on 127.0.0.1 until Ctrl-C.
+        The settings and the exit codes are those of 'recover', whose --help explains them.
 
         No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
         files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.

@@ -27,7 +27,7 @@ internal static class RestoreOptions
         ServerOption.Text(Line, "ID", "The cluster id to restore, if the backups do not show that it is in use; 'backups' lists the ids"),
         ServerOption.Text(Of, "NAME", "With --from: the Cluster:Name of the backups, to restore a copy under another name, as for a drill"),
         ServerOption.Flag(DryRun, "Read and check everything, print the plan, and change nothing"),
-        ServerOption.Flag(Force, "Continue even if another voter responds or its address is unknown, or if only damaged data is left"),
+        ServerOption.Flag(Force, "Accept damaged data if no other is left; for recover, also voters that respond or are unknown"),
     ];
 
     /// <summary>Creates the options that name the restored node.</summary>
@@ -39,7 +39,7 @@ internal static class RestoreOptions
 
     /// <summary>Throws <see cref="StartupException"/> at the first error.</summary>
     public static RestoreArguments Read(ParseResult parsed, Invocation invocation) =>
-        Read(parsed, invocation, parsed.GetValue<string>(Data), parsed.GetValue<string>(Name));
+        Read(parsed, invocation, parsed.ValueOf<string>(Data), parsed.ValueOf<string>(Name));
 
     /// <param name="givenData">The data directory; null for that of the settings.</param>
     /// <param name="givenName">The node's name; null for that of the settings.</param>
@@ -58,7 +58,7 @@ internal static class RestoreOptions
             throw new StartupException($"'{name}' is not a node's name: a letter or digit, then letters, digits, '_', '-' or '.'.");
         }
 
-        var at = parsed.GetValue<string>(At);
+        var at = parsed.ValueOf<string>(At);
         if (at is not null)
         {
             _ = RestoreArguments.ReadTarget(at, isTerm: _ => true);
@@ -69,7 +69,7 @@ internal static class RestoreOptions
         var fallback = backups.GuardBootstrap && givenData is null ? backups.To : null;
         var of = ReadOf(parsed);
         var needsBackups = at is not null || of is not null;
-        var from = parsed.GetValue<string>(From) ?? (needsBackups ? fallback : null);
+        var from = parsed.ValueOf<string>(From) ?? (needsBackups ? fallback : null);
         if (needsBackups && string.IsNullOrEmpty(from))
         {
             throw new StartupException("--at and --of need --from: a backup, or the directory or bucket with the backups.");
@@ -80,10 +80,10 @@ internal static class RestoreOptions
         {
             Fallback = fallback,
             Tls = settings.ReadTls(),
-            Force = parsed.GetValue<bool>(Force),
-            IsDryRun = parsed.GetValue<bool>(DryRun),
+            Force = parsed.ValueOf<bool>(Force),
+            IsDryRun = parsed.ValueOf<bool>(DryRun),
             At = at,
-            ClusterId = parsed.GetValue<string>(Line) is { } id ? ReadId(id) : null,
+            ClusterId = parsed.ValueOf<string>(Line) is { } id ? ReadId(id) : null,
             Of = of,
             KeyFiles = settings.KeyFiles,
             Command = string.Join(' ', [invocation.Program, "recover", .. repeated.Select(ShellWord.Of)]),
@@ -93,7 +93,7 @@ internal static class RestoreOptions
     /// <summary>Returns the cluster name in <c>--of</c>; null if the option is not given.</summary>
     public static string? ReadOf(ParseResult parsed)
     {
-        var name = parsed.GetValue<string>(Of);
+        var name = parsed.ValueOf<string>(Of);
         return name is null || NodeName.IsValid(name)
             ? name
             : throw new StartupException($"'{name}' is not a cluster's name. --of takes what the names of the backups begin with.");

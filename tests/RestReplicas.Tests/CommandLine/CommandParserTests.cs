@@ -10,14 +10,16 @@ public sealed class CommandParserTests
     [InlineData("recover --from a.db --name n1 --data --dryrun", "--data needs a value")]
     [InlineData("recover --from a.db --name n1 --data -h", "--data needs a value")]
     [InlineData("recover --data --Cluster:Secret=hidden", "--data needs a value, but the option --Cluster:Secret follows")]
+    [InlineData("recover --data= d", "--data needs a value")]
+    [InlineData("recover --data:x d", "recover does not expect 'd'")]
     [InlineData("recover --data d --data", "--data needs a value")]
     [InlineData("recover --data --name=n1", "--data needs a value")]
     [InlineData("recover --Node:DataDirectory --dry-run", "--Node:DataDirectory needs a value")]
-    [InlineData("recover --dry-run=false", "'false' is not an option")]
-    [InlineData("recover --dry-rn", "'--dry-rn' is not an option of recover. Did you mean --dry-run?")]
+    [InlineData("recover --dry-run=false", "recover does not expect 'false'")]
+    [InlineData("recover --dry-rn", "recover does not expect '--dry-rn' here. Did you mean --dry-run?")]
     [InlineData("key revoke shop --file --previous", "--file needs a value")]
     [InlineData("open --from a.db --at --dry-run", "--at needs a value")]
-    [InlineData("backups /mnt/backups", "'/mnt/backups' is not an option")]
+    [InlineData("backups /mnt/backups", "backups does not expect '/mnt/backups'")]
     public void A_mistaken_command_line_is_refused(string line, string error)
     {
         var refusal = Assert.Throws<StartupException>(() => Parse(line.Split(' ')));
@@ -51,7 +53,7 @@ public sealed class CommandParserTests
         Assert.Equal([$"--Cluster:Secret={value}"], Parse("serve", "--Cluster:Secret", value).UnmatchedTokens);
 
     [Theory]
-    [InlineData("recover -h", "--dry-run")]
+    [InlineData("recover -h", "recover [options] [--Section:Key=value ...]\n")]
     [InlineData("recover --data d --unknown --help", "--dry-run")]
     [InlineData("open -h", "TMPDIR")]
     [InlineData("backups -?", "dotnet RestReplicas.dll backups --from")]

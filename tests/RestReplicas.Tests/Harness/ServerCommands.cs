@@ -10,7 +10,8 @@ internal static class ServerCommands
 {
     public static ParseResult Parse(params string[] arguments)
     {
-        var root = new RootCommand();
+        // The tool's root command has such an option, which the option of 'recover' must not be confused with.
+        var root = new RootCommand { new Option<string>("--data") { DefaultValueFactory = _ => "data of the local cluster" } };
         CommandTree.AddCommands(root, Program.Host, examples: "");
         return CommandParser.Parse(root, arguments);
     }

@@ -3,7 +3,7 @@ namespace RestReplicas.Configuration.Loading;
 /// <summary>Finds arguments that ASP.NET Core's command-line provider would ignore.</summary>
 public static class CommandLineValidator
 {
-    private const string Form = "settings are given as --Section:Key value or --Section:Key=value. --help shows more";
+    private const string Form = "settings are given as --Section:Key value or --Section:Key=value. --help lists the commands";
 
     /// <summary>Settings of the .NET host, which tools pass.</summary>
     private static readonly string[] Host = ["environment", "contentRoot", "applicationName"];
