@@ -32,6 +32,33 @@ internal sealed class BenchmarkCommand(string name, string description, string e
         return Takes(option);
     }
 
+    /// <summary>Whole numbers, with commas between them.</summary>
+    public Option<IReadOnlyList<int>> Numbers(string name, string description, int least, int most, IReadOnlyList<int> usual) =>
+        Takes(new Option<IReadOnlyList<int>>(name)
+        {
+            Description = $"{description}, each {least} to {most}",
+            HelpName = "N,N",
+            DefaultValueFactory = _ => usual,
+            CustomParser = result =>
+            {
+                List<int> numbers = [];
+                foreach (var text in result.Tokens.SelectMany(token => token.Value.Split(',')))
+                {
+                    if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number < least || number > most)
+                    {
+                        result.AddError($"{name} takes whole numbers from {least} to {most}, not '{text}'.");
+                    }
+
+                    numbers.Add(number);
+                }
+
+                return numbers;
+            },
+        });
+
+    public Option<FileInfo> Beside() =>
+        Takes(new Option<FileInfo>("--beside") { Description = "RestReplicas.dll of another build" }.AcceptExistingOnly());
+
     /// <summary>Some of what there is, by their words. Null: none is named, which stands for all.</summary>
     public Option<IReadOnlyList<T>?> Only<T>(string description, string helpName, IReadOnlyList<T> all, Func<T, string> word)
     {

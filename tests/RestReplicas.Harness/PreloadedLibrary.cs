@@ -6,8 +6,11 @@ internal sealed class PreloadedLibrary(string source)
 {
     private readonly Lazy<Task<string>> _file = new(() => Compile(source));
 
+    /// <summary>The path of the compiled library.</summary>
+    public Task<string> Compiled => _file.Value;
+
     /// <summary>Before the replica starts.</summary>
-    public async Task PreloadInto(ReplicaProcess node) => node.Preload(await _file.Value);
+    public async Task PreloadInto(ReplicaProcess node) => node.Preload(await Compiled);
 
     private static async Task<string> Compile(string source)
     {

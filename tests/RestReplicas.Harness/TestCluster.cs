@@ -13,6 +13,9 @@ internal sealed record ClusterShape
     /// <summary>Links that can be cut. Costs a proxy on every hop, and a dead node is then not refused but silent.</summary>
     public bool HasProxies { get; init; }
 
+    /// <summary>The time that the proxies add to a round trip between two nodes.</summary>
+    public TimeSpan RoundTrip { get; init; }
+
     /// <summary>Disks that fail on command: see <see cref="DiskFaults"/>.</summary>
     public bool HasDiskFaults { get; init; }
 
@@ -95,6 +98,7 @@ internal sealed class TestCluster
                 CommandPrefix = [.. Spaces?.CommandPrefix(i) ?? [], .. shape.CommandPrefix],
             }),
         ];
+        Network.RoundTrip = shape.RoundTrip;
         var peers = members.Select((m, i) => (m.Name, Url: Spaces is not null ? In(i, Namespaces.PeerPort)
             : Local(shape.HasProxies ? Network.AddProxy(m.Name, m.PeerPort, Caller) : m.PeerPort))).ToDictionary(p => p.Name, p => p.Url);
         foreach (var (node, member) in Nodes.Zip(members))

@@ -1,40 +1,58 @@
 namespace RestReplicas.Benchmarks.Comparing;
 
 /// <param name="Out">The folder for the table, the picture and the logs.</param>
-internal sealed record ComparePlan(int Rounds, TimeSpan WarmUp, TimeSpan Time, IReadOnlyList<Row> Rows, IReadOnlyList<Store> Without, string Out);
+internal sealed record ComparePlan(int Rounds, TimeSpan WarmUp, TimeSpan Time, IReadOnlyList<Row> Rows, IReadOnlyList<Store> Without, string Out)
+{
+    /// <summary>The RestReplicas.dll of a build that runs beside this one in every row; null for none.</summary>
+    public string? OtherBuild { get; init; }
+}
 
 /// <summary>Row by row, in rounds in which all its sides take their turns.</summary>
 internal sealed class CompareBenchmark(ComparePlan plan)
 {
+    private const string DistantMethod = """
+        In rows with a round trip, the nodes reach each other through proxies that delay each direction by half of it; clients connect
+        directly. Requests are due at random times, with the row's mean rate, and a latency counts from the time when its request was due.
+        """;
+
+    private int _turns;
+    private int _done;
+    private TimeSpan _spent;
+
     public async Task Run(CancellationToken cancelled)
     {
         await Machine.WaitUntilIdle(cancelled);
         var machine = Machine.InWords;
         Console.WriteLine(machine);
-        var rows = plan.Rows.Select(Wanted).ToList();
-        var turns = rows.Sum(r => r.Sides.Count) * (plan.Rounds + 1);
-        var watch = Stopwatch.StartNew();
-        var done = 0;
+        var rows = plan.Rows.Select(row => Wanted(plan.OtherBuild is null ? row : row.WithOtherBuild())).ToList();
+        _turns = rows.Sum(r => r.Sides.Count) * (plan.Rounds + 1);
         var results = rows.Select(r => new RowResult(r)).ToList();
-        await using var stores = new ComparedStores(plan.Out);
-        await stores.Begin(rows.SelectMany(r => r.Sides).Select(s => s.Store).ToHashSet(), cancelled);
-        watch.Restart();
-        foreach (var result in results)
+        foreach (var alike in results.GroupBy(result => result.Row.Setup))
         {
-            var sides = result.Row.Sides;
-            result.Rounds.AddRange(await Rounds.Run(plan.Rounds, sides.Count, async (side, round) =>
+            await using var stores = new ComparedStores(alike.Key, plan);
+            await stores.Begin(alike.SelectMany(result => result.Row.Sides).Select(side => side.Store).ToHashSet(), cancelled);
+            foreach (var result in alike)
             {
-                var measured = await stores.Measure(sides[side], result.Row.Connections, plan.WarmUp, plan.Time, cancelled);
-                done++;
-                var left = watch.Elapsed / done * (turns - done);
-                Console.WriteLine(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{done,3} of {turns}, {left.TotalMinutes:0} min left | {result.Row.Name}, {round}: {sides[side].Name} {InWords(measured)}"));
-                return measured;
-            }));
+                var row = result.Row;
+                result.Rounds.AddRange(
+                    await Rounds.Run(plan.Rounds, row.Sides.Count, (side, round) => Measure(stores, row, row.Sides[side], round, cancelled)));
+            }
         }
 
         await Write(machine, results, cancelled);
+    }
+
+    private async Task<Measurement> Measure(ComparedStores stores, Row row, Side side, string round, CancellationToken cancelled)
+    {
+        var watch = Stopwatch.StartNew();
+        var measured = await stores.Measure(row, side, cancelled);
+        _spent += watch.Elapsed;
+        _done++;
+        var left = _spent / _done * (_turns - _done);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{_done,3} of {_turns}, {left.TotalMinutes:0} min left | {row.Name}, {round}: {side.Name} {InWords(measured)}"));
+        return measured;
     }
 
     /// <summary>Without a store, its sides and the quotients that need them fall away.</summary>
@@ -68,9 +86,15 @@ internal sealed class CompareBenchmark(ComparePlan plan)
             with prepared statements; reads on the primary are not confirmed with the others.
             What has errors is invalid; of gRPC, an answer without a message is one, whatever HTTP says.
             """);
+        if (results.Exists(result => result.Row.Setup.IsDistant))
+        {
+            text += $"\n{DistantMethod}";
+        }
+
+        var closedLoops = results.FindAll(result => !result.Row.Setup.IsDistant);
         Directory.CreateDirectory(plan.Out);
         await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare.md"), $"{text}\n", cancelled);
-        await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare.svg"), CompareChart.Of(results), cancelled);
+        await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare.svg"), CompareChart.Of(closedLoops), cancelled);
         Console.WriteLine($"\n{text}\n\nWritten to {plan.Out}: compare.md and compare.svg.");
     }
 

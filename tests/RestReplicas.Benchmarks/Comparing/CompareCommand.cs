@@ -9,6 +9,9 @@ internal static class CompareCommand
         compare --rounds 1 --seconds 2 --only writes-64     a first look at one row
         compare --only local,mix --without-etcd --without-postgresql
                                                             two rows, ours alone
+        compare --only distant --round-trips 20 --rates 500 latency between distant nodes, with requests at random times
+        compare --only writes-1,distant-disk --beside old/RestReplicas.dll
+                                                            also beside another build
         """;
 
     public static Command Make()
@@ -17,15 +20,23 @@ internal static class CompareCommand
         var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 15);
         var seconds = command.Number("--seconds", "How long each cluster is measured in each round", 1, 600, 2);
         var warmUp = command.Number("--warm-up", "Seconds of the same load before that", 1, 600, 1);
-        var only = command.Only("Only these rows", "ROWS", Row.All, r => r.Word);
+        var only = command.Only<string>("Only these rows", "ROWS", [.. Row.All.Select(r => r.Word), .. DistantRows.Words], word => word);
+        var roundTrips = command.Numbers("--round-trips", "Milliseconds between distant nodes and back", 0, 500, [2, 20]);
+        var rates = command.Numbers("--rates", "Mean requests a second to distant nodes", 1, 20_000, [50, 500]);
+        var beside = command.Beside();
         var withoutEtcd = command.WithoutEtcd();
         var withoutPostgres = command.Takes(new Option<bool>("--without-postgresql") { Description = "Leave out PostgreSQL" });
-        return command.Runs((parsed, folder, cancelled) => new CompareBenchmark(new(
-            parsed.GetValue(rounds),
-            TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
-            TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-            parsed.GetValue(only) ?? Row.All,
-            [.. parsed.GetValue(withoutEtcd) ? [Store.Etcd] : Array.Empty<Store>(), .. parsed.GetValue(withoutPostgres) ? [Store.Postgres] : Array.Empty<Store>()],
-            folder)).Run(cancelled));
+        return command.Runs((parsed, folder, cancelled) =>
+        {
+            var rows = Row.All.Concat(DistantRows.For(parsed.GetValue(roundTrips)!, parsed.GetValue(rates)!));
+            var plan = new ComparePlan(
+                parsed.GetValue(rounds),
+                TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
+                TimeSpan.FromSeconds(parsed.GetValue(seconds)),
+                [.. rows.Where(row => parsed.GetValue(only)?.Contains(row.Word) ?? true)],
+                [.. parsed.GetValue(withoutEtcd) ? [Store.Etcd] : Array.Empty<Store>(), .. parsed.GetValue(withoutPostgres) ? [Store.Postgres] : Array.Empty<Store>()],
+                folder);
+            return new CompareBenchmark(plan with { OtherBuild = parsed.GetValue(beside)?.FullName }).Run(cancelled);
+        });
     }
 }

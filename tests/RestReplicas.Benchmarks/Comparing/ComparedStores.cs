@@ -1,29 +1,24 @@
+using RestReplicas.Harness.Disks;
+
 namespace RestReplicas.Benchmarks.Comparing;
 
-/// <summary>The stores, all up; those whose turn it is not have nothing to do.</summary>
-internal sealed class ComparedStores(string folder) : IAsyncDisposable
+/// <summary>The stores of one setup, all up; those whose turn it is not have nothing to do.</summary>
+internal sealed class ComparedStores(Setup setup, ComparePlan plan) : IAsyncDisposable
 {
     /// <summary>Of every document, before anything is measured: writing takes the longest until it is compiled as it stays.</summary>
     public const int FirstWrites = 6;
+
+    /// <summary>The time in which .NET compiles the code for single requests, which slow rates would take minutes to make hot.</summary>
+    private static readonly TimeSpan Compiling = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<Store, StoreCluster> _clusters = [];
     private BareKestrel? _bare;
 
     public async Task Begin(IReadOnlySet<Store> stores, CancellationToken cancelled)
     {
-        if (stores.Contains(Store.Ours))
+        foreach (var store in stores.Where(store => store != Store.Bare).Order())
         {
-            await Begin(Store.Ours, new Ours(new Loopback(), Logs("restreplicas")), cancelled);
-        }
-
-        if (stores.Contains(Store.Etcd))
-        {
-            await Begin(Store.Etcd, new Etcd(new Loopback(), Logs("etcd")), cancelled);
-        }
-
-        if (stores.Contains(Store.Postgres))
-        {
-            await Begin(Store.Postgres, new Postgres(new Loopback(), Logs("postgresql")), cancelled);
+            await Begin(store, cancelled);
         }
 
         if (stores.Contains(Store.Bare))
@@ -33,19 +28,20 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
     }
 
     /// <summary>One side's turn. It is warm, and its answers have been looked at, before anything is measured.</summary>
-    public async Task<Measurement> Measure(Side side, int connections, TimeSpan warmUp, TimeSpan time, CancellationToken cancelled)
+    public async Task<Measurement> Measure(Row row, Side side, CancellationToken cancelled)
     {
         if (side.Store == Store.Bare)
         {
-            return await Measure(_bare!.Url, new Mix(BareKestrel.Get), [_bare.Process], connections, warmUp, time, cancelled);
+            return await Measure(_bare!.Url, new Mix(BareKestrel.Get), [_bare.Process], row.Connections, cancelled);
         }
 
         var cluster = _clusters[side.Store];
         var leader = await cluster.Leader(cancelled);
         var (aimed, other) = (side.AtLeader ? leader : (leader + 1) % Testbed.Members, (leader + 2) % Testbed.Members);
+        (cluster.Testbed as DistantLoopback)?.SetRoundTrips(row.RoundTrip, other, row.FarRoundTrip);
         await Inject(cluster, other, side.Followers);
         var (url, load) = (cluster.Urls[aimed], side.Load(cluster));
-        var measured = await Measure(url, load, cluster.Processes, connections, warmUp, time, cancelled);
+        var measured = await Measure(url, load, cluster.Processes, row.Connections, cancelled);
         var moved = !await cluster.Leads(leader);
         Mend(cluster, other, side.Followers);
         await cluster.WaitUntilWhole(cancelled);
@@ -57,6 +53,7 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         foreach (var cluster in _clusters.Values)
         {
             await cluster.DisposeAsync();
+            await cluster.Testbed.DisposeAsync();
         }
 
         if (_bare is not null)
@@ -65,22 +62,48 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         }
     }
 
-    private async Task Begin(Store store, StoreCluster cluster, CancellationToken cancelled)
+    private async Task Begin(Store store, CancellationToken cancelled)
     {
-        var three = store switch { Store.Ours => "three replicas", Store.Etcd => "three etcd", _ => "three PostgreSQL" };
-        Console.WriteLine($"Starting {three} and writing {Samples.Keys:N0} documents {FirstWrites} times");
+        Console.WriteLine($"Starting three nodes ({store}) and writing {Samples.Keys:N0} documents {FirstWrites} times");
+        var testbed = setup.IsDistant ? new DistantLoopback() : new Loopback();
+        var cluster = await Create(store, testbed);
         _clusters[store] = cluster;
+        (testbed as DistantLoopback)?.Processes = () => cluster.MemberProcesses;
         await cluster.Begin(cancelled);
         await cluster.WriteAll(FirstWrites, cancelled);
+        if (setup.IsDistant && cluster is Ours)
+        {
+            var leader = await cluster.Leader(cancelled);
+            await cluster.Load(writes: 1).Drive(cluster.Urls[(leader + 1) % Testbed.Members], connections: 2, Compiling * 2, cancelled);
+            await cluster.Load(writes: 0.5, linearizable: true).Drive(cluster.Urls[leader], connections: 2, Compiling, cancelled);
+        }
     }
 
-    private static async Task<Measurement> Measure(
-        Uri url, ILoad load, IEnumerable<int> processes, int connections, TimeSpan warmUp, TimeSpan time, CancellationToken cancelled)
+    private async Task<StoreCluster> Create(Store store, Testbed testbed) => store switch
     {
-        var looked = await load.Drive(url, connections, warmUp, cancelled, check: true);
+        Store.Etcd => new Etcd(testbed, Logs("etcd")) { HasPeerTls = setup.HasPeerTls },
+        Store.Postgres => new Postgres(testbed, Logs("postgresql")),
+        Store.OtherBuild => await CreateOurs(testbed, Logs("other-build"), plan.OtherBuild!),
+        _ => await CreateOurs(testbed, Logs("restreplicas"), Programs.Replica),
+    };
+
+    private async Task<Ours> CreateOurs(Testbed testbed, string logs, string program)
+    {
+        var settings = setup.SyncMilliseconds == 0 ? [] : await DiskFaults.SlowSyncs(Path.Combine(logs, "disk"), setup.SyncMilliseconds);
+        if (setup.IsDistant)
+        {
+            settings["Writes__OnFollower"] = "Forward";
+        }
+
+        return new Ours(testbed, logs, settings) { Program = program, HasPeerTls = setup.HasPeerTls };
+    }
+
+    private async Task<Measurement> Measure(Uri url, ILoad load, IEnumerable<int> processes, int connections, CancellationToken cancelled)
+    {
+        var looked = await load.Drive(url, connections, plan.WarmUp, cancelled, check: true);
         double Cpu() => ProcessTimes.Cpu(processes);
         var before = Cpu();
-        var driven = await load.Drive(url, connections, time, cancelled, cpu: Cpu);
+        var driven = await load.Drive(url, connections, plan.Time, cancelled, cpu: Cpu);
         var cpu = driven.Cpu ?? Cpu() - before;
         var errors = driven.Errors + looked.Errors;
         var fault = errors == 0 ? null : $"{errors} errors {looked.Refusal}".Trim();
@@ -112,5 +135,5 @@ internal sealed class ComparedStores(string folder) : IAsyncDisposable
         }
     }
 
-    private string Logs(string name) => Directory.CreateDirectory(Path.Combine(folder, "compare-logs", name)).FullName;
+    private string Logs(string name) => Directory.CreateDirectory(Path.Combine(plan.Out, "compare-logs", name)).FullName;
 }

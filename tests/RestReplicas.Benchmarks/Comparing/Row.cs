@@ -3,6 +3,7 @@ namespace RestReplicas.Benchmarks.Comparing;
 internal enum Store
 {
     Ours,
+    OtherBuild,
     Etcd,
     Postgres,
     Bare,
@@ -26,6 +27,7 @@ internal sealed record Side(
     private string StoreName => Store switch
     {
         Store.Ours => "RestReplicas",
+        Store.OtherBuild => "other build",
         Store.Etcd => Grpc ? "etcd, gRPC" : "etcd, JSON gateway",
         Store.Postgres => "PostgreSQL",
         _ => "bare Kestrel",
@@ -93,6 +95,21 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
         Without("dead", "writes with a follower dead, 64 connections", Followers.OneDead, "one dead"),
         Without("frozen", "writes with a follower frozen, 64 connections", Followers.OneFrozen, "one frozen"),
     ];
+
+    public Setup Setup { get; init; } = new();
+
+    /// <summary>The round trip between the members, if they are distant.</summary>
+    public TimeSpan RoundTrip { get; init; }
+
+    /// <summary>The round trip to one of the followers.</summary>
+    public TimeSpan FarRoundTrip { get; init; }
+
+    /// <summary>Adds a side like the first one, but for the other build.</summary>
+    public Row WithOtherBuild() => this with
+    {
+        Sides = [.. Sides, Sides[0] with { Store = Store.OtherBuild }],
+        Quotients = [.. Quotients, .. Setup.IsDistant ? DistantRows.Latencies(Sides.Count) : [Throughput(Sides.Count)]],
+    };
 
     private static Row Without(string word, string name, Followers followers, string words) => new(
         word,

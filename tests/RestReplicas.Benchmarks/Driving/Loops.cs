@@ -70,5 +70,5 @@ internal static class Loops
         return latencies;
     }
 
-    private static double Percentile(List<float> sorted, double part) => sorted.Count == 0 ? 0 : sorted[(int)(part * (sorted.Count - 1))];
+    public static double Percentile(List<float> sorted, double part) => sorted.Count == 0 ? 0 : sorted[(int)(part * (sorted.Count - 1))];
 }

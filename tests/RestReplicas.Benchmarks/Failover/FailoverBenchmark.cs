@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Failover;
 
 internal sealed record FailoverPlan(int Rounds, IReadOnlyList<Fault> Faults, bool WithEtcd, string Out);
 
-/// <summary>Fault by fault, first ours and then etcd, so that both see the machine in about the same state.</summary>
+/// <summary>Fault by fault, ours with Redis and without, and then etcd, so that all see the machine in about the same state.</summary>
 internal sealed class FailoverBenchmark(FailoverPlan plan)
 {
     private readonly FailoverTable _table = new();
@@ -19,6 +19,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
         foreach (var fault in plan.Faults)
         {
             await Measure(fault, "RestReplicas", (testbed, logs) => new Ours(testbed, logs), cancelled);
+            await Measure(fault, "RestReplicas without Redis", (testbed, logs) => new Ours(testbed, logs) { HasRedis = false }, cancelled);
             if (plan.WithEtcd)
             {
                 await Measure(fault, "etcd", (testbed, logs) => new Etcd(testbed, logs), cancelled);
@@ -37,7 +38,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
         $"""
         Longest time without an acknowledged write, from the fault to 3 s after it; "without a fault" is the same in the 2 s
         before it (median). Client: {Load.Loops} closed loops of 200-byte writes, {Load.Pause.TotalMilliseconds} ms between them,
-        {Load.RequestLimit.TotalMilliseconds} ms for a request, then the next member; the same for both. Three members on one machine with
+        {Load.RequestLimit.TotalMilliseconds} ms for a request, then the next member; the same for all. Three members on one machine with
         {Environment.ProcessorCount} processors, {DateTime.UtcNow:yyyy-MM-dd}; {_cables}.
         """);
 
@@ -65,7 +66,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
     /// <summary>Of this run only; the times in them can be matched with those that are printed.</summary>
     private string Logs(Fault fault, string store)
     {
-        var folder = Path.Combine(plan.Out, $"failover-{fault.Word}-{store}");
+        var folder = Path.Combine(plan.Out, $"failover-{fault.Word}-{store.Replace(' ', '-')}");
         if (Directory.Exists(folder))
         {
             foreach (var old in Directory.EnumerateFiles(folder, "*.log"))

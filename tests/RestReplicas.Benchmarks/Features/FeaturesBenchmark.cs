@@ -17,10 +17,8 @@ internal sealed class FeaturesBenchmark(int rounds, TimeSpan time, string? other
         var report = new Report("features");
         foreach (var feature in features)
         {
-            await using var measured = new FeatureCluster(feature, Programs.Replica, Logs("measured"));
-            await using var baseline = otherBuild is null
-                ? new FeatureCluster(Feature.Defaults, Programs.Replica, Logs("baseline"))
-                : new FeatureCluster(feature, otherBuild, Logs("baseline"));
+            await using var measured = Create(feature, Programs.Replica, "measured");
+            await using var baseline = Create(otherBuild is null ? Feature.Defaults : feature, otherBuild ?? Programs.Replica, "baseline");
             await measured.Begin(cancelled);
             await baseline.Begin(cancelled);
             foreach (var connections in Connections)
@@ -60,6 +58,9 @@ internal sealed class FeaturesBenchmark(int rounds, TimeSpan time, string? other
         });
         return results.ConvertAll(round => round[0] / round[1]);
     }
+
+    private FeatureCluster Create(Feature feature, string program, string name) =>
+        new(feature, Logs(name)) { Program = program, HasPeerTls = feature.HasPeerTls };
 
     private string Logs(string name) => Directory.CreateDirectory(Path.Combine(folder, "features-logs", name)).FullName;
 }

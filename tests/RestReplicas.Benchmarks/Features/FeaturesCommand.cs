@@ -15,8 +15,7 @@ internal static class FeaturesCommand
         var rounds = command.Number("--rounds", "Rounds that count", 1, 100, 15);
         var seconds = command.Number("--seconds", "Seconds of each cluster in each round", 1, 60, 2);
         var only = command.Only("Only these features", "FEATURES", Feature.All, feature => feature.Word);
-        var beside = command.Takes(new Option<FileInfo>("--beside") { Description = "RestReplicas.dll of another build" });
-        beside.AcceptExistingOnly();
+        var beside = command.Beside();
         return command.Runs((parsed, folder, cancelled) =>
         {
             var time = TimeSpan.FromSeconds(parsed.GetValue(seconds));

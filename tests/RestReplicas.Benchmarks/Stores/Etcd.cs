@@ -48,12 +48,17 @@ internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Sam
             "--data-dir", Folder(member),
             "--listen-client-urls", Origin(Testbed.ForClients(member)),
             "--advertise-client-urls", Origin(Testbed.ForClients(member)),
-            "--listen-peer-urls", Origin(Testbed.ForPeers(member)),
-            "--initial-advertise-peer-urls", Origin(Testbed.ForPeers(member)),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, Testbed.Members).Select(m => $"{Name(m)}={Origin(Testbed.ForPeers(m))}")),
+            "--listen-peer-urls", PeerListener(member),
+            "--initial-advertise-peer-urls", PeerUrl(member),
+            "--initial-cluster", string.Join(',', Enumerable.Range(0, Testbed.Members).Select(m => $"{Name(m)}={PeerUrl(m)}")),
             "--initial-cluster-state", "new",
+            .. TlsArguments(),
         ],
         new Dictionary<string, string?>());
+
+    private string[] TlsArguments() => PeerTls is var (authority, certificate, key)
+        ? ["--peer-trusted-ca-file", authority, "--peer-cert-file", certificate, "--peer-key-file", key, "--peer-client-cert-auth"]
+        : [];
 
     private async Task<(string Id, string? Leader)> Status(int member)
     {

@@ -12,16 +12,26 @@ internal class Ours(
     private readonly string _redis = string.Create(CultureInfo.InvariantCulture, $"{testbed.Here}:{Ports.Free(1)[0]}");
     private ChildProcess? _redisProcess;
 
+    /// <summary>The RestReplicas.dll that the nodes run.</summary>
+    public string Program { get; init; } = Programs.Replica;
+
+    /// <summary>False for elections without a lease.</summary>
+    public bool HasRedis { get; init; } = true;
+
     public override async Task Begin(CancellationToken cancelled)
     {
-        string[] arguments = ["--bind", Testbed.Here, "--port", _redis.Split(':')[1], "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
-        _redisProcess = new ChildProcess(Needed.Redis, arguments, log: Path.Combine(Logs, "redis.log"));
-        await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
+        if (HasRedis)
+        {
+            string[] arguments = ["--bind", Testbed.Here, "--port", _redis.Split(':')[1], "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
+            _redisProcess = new ChildProcess(Needed.Redis, arguments, log: Path.Combine(Logs, "redis.log"));
+            await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
+        }
+
         await base.Begin(cancelled);
     }
 
-    /// <summary>Redis too: without it, nobody would stand.</summary>
-    public override IEnumerable<int> Processes => base.Processes.Append(_redisProcess!.Id);
+    /// <summary>Redis too, if there is one.</summary>
+    public override IEnumerable<int> Processes => _redisProcess is null ? base.Processes : base.Processes.Append(_redisProcess.Id);
 
     public override Exchange Put { get; } = new("PUT", AnyDocument, Samples.OfLength(documentBytes), KeyDigits);
 
@@ -94,8 +104,6 @@ internal class Ours(
         await base.DisposeAsync();
     }
 
-    protected virtual string PeerUrl(int member) => Origin(Testbed.ForPeers(member));
-
     protected override async Task<bool> Serves(int member) => await Yes(member, "/health/ready");
 
     protected override (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member)
@@ -103,20 +111,31 @@ internal class Ours(
         var environment = new Dictionary<string, string?>(extra ?? new Dictionary<string, string?>())
         {
             ["Node__Name"] = Name(member),
-            ["Node__PublicUrl"] = Origin(Testbed.ForClients(member)),
+            ["Node__PublicUrl"] = Origin(Testbed.SeenByMembers(Testbed.ForClients(member))),
             ["Node__PublicListen"] = Origin(Testbed.ForClients(member)),
             ["Node__PeerUrl"] = PeerUrl(member),
-            ["Node__PeerListen"] = PeerUrl(member),
+            ["Node__PeerListen"] = PeerListener(member),
             ["Node__DataDirectory"] = Folder(member),
             ["Cluster__Secret"] = "only for this benchmark",
-            ["Lease__Redis__0"] = _redis,
         };
+        if (HasRedis)
+        {
+            environment["Lease__Redis__0"] = _redis;
+        }
+
+        if (PeerTls is var (authority, certificate, key))
+        {
+            environment["Tls__Authority"] = authority;
+            environment["Tls__PeerCertificate"] = certificate;
+            environment["Tls__PeerKey"] = key;
+        }
+
         for (var voter = 0; voter < Testbed.Members; voter++)
         {
             environment[$"Cluster__Voters__{Name(voter)}"] = PeerUrl(voter);
         }
 
-        return (Programs.DotNet, [Programs.Replica], environment);
+        return (Programs.DotNet, [Program], environment);
     }
 
     private static long LengthOf(FileInfo file)

@@ -12,11 +12,20 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     public IReadOnlyList<Uri> Urls { get; } = [.. Enumerable.Range(0, Testbed.Members).Select(testbed.ForClients)];
 
-    protected Testbed Testbed => testbed;
+    public Testbed Testbed => testbed;
+
+    /// <summary>Whether the members use TLS between them, with certificates on both sides.</summary>
+    public bool HasPeerTls { get; init; }
+
+    /// <summary>The process id of each member; 0 for one that was not started.</summary>
+    public IEnumerable<int> MemberProcesses => _processes.Select(process => process?.Id ?? 0);
 
     protected string Logs => logs;
 
     protected string Data { get; } = Directory.CreateTempSubdirectory("restreplicas-bench-").FullName;
+
+    /// <summary>Null without TLS between the members.</summary>
+    protected TlsFiles? PeerTls { get; private set; }
 
     /// <summary>For questions; never waits long.</summary>
     protected HttpClient Http { get; } = new(new ConnectErrorHandler(new() { UseProxy = false, UseCookies = false })) { Timeout = AnswerLimit };
@@ -35,6 +44,13 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     public virtual async Task Begin(CancellationToken cancelled)
     {
+        if (HasPeerTls)
+        {
+            using var authority = new TestAuthority(Data);
+            authority.Issue("node");
+            PeerTls = new(authority.File, authority.Certificate("node"), authority.Key("node"));
+        }
+
         for (var member = 0; member < Testbed.Members; member++)
         {
             Start(member);
@@ -104,11 +120,19 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     protected static string Origin(Uri url) => url.GetLeftPart(UriPartial.Authority);
 
+    /// <summary>The URL at which a member listens for the others.</summary>
+    protected string PeerListener(int member) => WithPeerScheme(testbed.ForPeers(member));
+
+    /// <summary>The URL at which the others reach a member.</summary>
+    protected string PeerUrl(int member) => WithPeerScheme(testbed.SeenByMembers(testbed.ForPeers(member)));
+
     protected string Folder(int member) => Path.Combine(Data, Name(member));
 
     protected abstract (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member);
 
     protected abstract Task<bool> Serves(int member);
+
+    private string WithPeerScheme(Uri url) => HasPeerTls ? $"https://{url.Authority}" : Origin(url);
 
     /// <summary>Whoever does not answer does not: a member may just be starting.</summary>
     private static async Task<bool> Answers(Func<Task<bool>> question)
@@ -122,4 +146,6 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
             return false;
         }
     }
+
+    protected sealed record TlsFiles(string Authority, string Certificate, string Key);
 }

@@ -19,6 +19,9 @@ internal abstract class Testbed : IAsyncDisposable
 
     public abstract Uri ForPeers(int member);
 
+    /// <summary>The address at which the other members reach one of these listeners.</summary>
+    public virtual Uri SeenByMembers(Uri listener) => listener;
+
     /// <summary>The words before a command that put it on a member's testbed.</summary>
     public virtual IReadOnlyList<string> Entering(int member) => [];
 

@@ -5,7 +5,8 @@ internal static class CampaignCommand
 {
     public const string Name = "campaign";
     private static readonly string Help = $"""
-        campaign [--minutes N] [--seed S] [--only KIND,KIND] [--also KIND,KIND]
+        campaign [--minutes N] [--seed S] [--round-trip MS] [--only KIND,KIND] [--also KIND,KIND]
+          --round-trip  milliseconds between two nodes and back, 0 to 500
           --only  these faults and no others; --also  these too, which are not in the default set
           {string.Join(", ", Enum.GetNames<FaultKind>())}
         """;
@@ -16,10 +17,12 @@ internal static class CampaignCommand
     public static async Task<int> Run(string[] arguments)
     {
         var (minutes, seed, only, also) = (20.0, Random.Shared.Next(1_000_000), Array.Empty<FaultKind>(), Array.Empty<FaultKind>());
+        var roundTrip = 0;
         var understood = CommandOptions.Read(arguments, Help, (option, value) => option switch
         {
             "--minutes" => double.TryParse(value, CultureInfo.InvariantCulture, out minutes) && minutes is > 0 and < 10_000,
             "--seed" => int.TryParse(value, CultureInfo.InvariantCulture, out seed),
+            "--round-trip" => int.TryParse(value, CultureInfo.InvariantCulture, out roundTrip) && roundTrip is >= 0 and <= 500,
             "--only" => TryParse(value, out only),
             "--also" => TryParse(value, out also),
             _ => false,
@@ -38,11 +41,12 @@ internal static class CampaignCommand
             stop.Cancel();
         }
 
-        var testbed = await Testbed.Create(members: 3);
+        var testbed = await Testbed.Create(members: 3, needsProxies: roundTrip > 0);
         var kinds = (only.Length > 0 ? only : [.. Faults.Possible(testbed, WallClock.CanBeMoved)]).Union(also).Order().ToList();
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A campaign of {minutes} minutes with seed {seed}: {testbed.About}"));
         var hasDiskFaults = kinds.Exists(kind => kind is FaultKind.FailSync or FaultKind.SlowSync);
-        var cluster = new TestCluster(Campaign.Shape(testbed) with { HasDiskFaults = hasDiskFaults });
+        var shape = Campaign.Shape(testbed) with { HasDiskFaults = hasDiskFaults, RoundTrip = TimeSpan.FromMilliseconds(roundTrip) };
+        var cluster = new TestCluster(shape);
         Console.WriteLine($"Faults: {string.Join(", ", kinds)}");
         try
         {

@@ -27,6 +27,14 @@ internal static class DiskFaults
         node.Settings["DISK_FAULTS"] = Control(node);
     }
 
+    /// <summary>Returns the environment for processes whose syncs all take this much longer.</summary>
+    /// <param name="control">The path of a new file, which must exist as long as they run.</param>
+    public static async Task<Dictionary<string, string?>> SlowSyncs(string control, int milliseconds)
+    {
+        Set(control, Fault.SyncDelay, milliseconds);
+        return new() { ["LD_PRELOAD"] = await Library.Compiled, ["DISK_FAULTS"] = control };
+    }
+
     /// <summary>Syncs take as long as a test wants, though writes are done at once.</summary>
     public static void HangSyncs(ReplicaProcess node) => Set(node, Fault.SyncsHang, Always);
 
@@ -62,9 +70,11 @@ internal static class DiskFaults
         }
     }
 
-    private static void Set(ReplicaProcess node, Fault fault, int value)
+    private static void Set(ReplicaProcess node, Fault fault, int value) => Set(Control(node), fault, value);
+
+    private static void Set(string path, Fault fault, int value)
     {
-        using var control = File.OpenHandle(Control(node), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
+        using var control = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
         RandomAccess.Write(control, MemoryMarshal.AsBytes([value]), (int)fault * sizeof(int));
     }
 

@@ -8,6 +8,10 @@ internal sealed class Network : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<(string From, string To), Link> _links = new();
     private readonly List<TcpProxy> _proxies = [];
+    private readonly List<DelayProxy> _delays = [];
+
+    /// <summary>The round trip of all links that are added later. Faults come on top of it.</summary>
+    public TimeSpan RoundTrip { get; set; }
 
     /// <summary>
     /// A proxy before a server; <paramref name="caller"/> says by its port, and the proxy's, who is on the other end of a
@@ -16,6 +20,12 @@ internal sealed class Network : IAsyncDisposable
     /// <returns>The port to connect to instead of <paramref name="port"/>.</returns>
     public int AddProxy(string server, int port, Func<int, int, string?> caller)
     {
+        if (RoundTrip is { Ticks: > 0 } roundTrip)
+        {
+            _delays.Add(new DelayProxy(port, _ => () => roundTrip));
+            port = _delays[^1].Port;
+        }
+
         var proxy = new TcpProxy(port, (remote, local) => caller(remote, local) is { } from ? (Between(from, server), Between(server, from)) : null);
         _proxies.Add(proxy);
         return proxy.Port;
@@ -60,6 +70,8 @@ internal sealed class Network : IAsyncDisposable
         {
             await proxy.DisposeAsync();
         }
+
+        _delays.ForEach(delay => delay.Dispose());
     }
 
     private Link Between(string from, string to) => _links.GetOrAdd((from, to), _ => new Link());

@@ -8,7 +8,8 @@ internal sealed record Testbed(Namespaces? Spaces, IReadOnlyList<Disk>? Disks, s
     public string About =>
         $"{(Spaces is null ? "links are TCP proxies" : "each node in a network namespace of its own")}, {(Disks is null ? "one disk for all" : "each on a disk of its own")}";
 
-    public static async Task<Testbed> Create(int members)
+    /// <param name="needsProxies">Whether the links must be proxies, because not every kernel can delay packets.</param>
+    public static async Task<Testbed> Create(int members, bool needsProxies = false)
     {
         var folder = Directory.CreateTempSubdirectory("restreplicas-testbed-").FullName;
         var disks = new List<Disk>();
@@ -17,7 +18,7 @@ internal sealed record Testbed(Namespaces? Spaces, IReadOnlyList<Disk>? Disks, s
             disks.Add(disk);
         }
 
-        return new(await Namespaces.TryCreate(members), disks.Count == members ? disks : null, folder);
+        return new(needsProxies ? null : await Namespaces.TryCreate(members), disks.Count == members ? disks : null, folder);
     }
 
     public async ValueTask DisposeAsync()
