@@ -12,7 +12,7 @@ public sealed partial class Node
     internal DateTime? RestorableUntil { get; set; }
 
     /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
-    internal ClusterLineage? Lineage => _related.LineageOf(Status.View.Configuration?.Cluster);
+    internal ClusterLineage? Lineage => _identity.Related.LineageOf(Status.View.Configuration?.Cluster);
 
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     internal void KeepLogAfter(long index)

@@ -17,7 +17,6 @@ public sealed partial class Node
     private DiskId _disk;
     private int _leaseResponsesDue;
     private volatile bool _probing;
-    private int _repairing;
 
     private void Execute(Effect effect)
     {
@@ -45,7 +44,7 @@ public sealed partial class Node
                 SwitchDatabase(why, () => _directory.Quarantine(why));
                 break;
             case MarkDamaged(var why):
-                _lastError = $"The state here is damaged: {why}";
+                _status.LastError = $"The state here is damaged: {why}";
                 _log.StateDamaged(why);
                 _store!.MarkDamaged(why);
                 break;
@@ -118,44 +117,11 @@ public sealed partial class Node
         }
     }
 
-    /// <summary>
-    /// Replaces a committed entry that is damaged on this disk with a copy from a peer (PROTOCOL.md, Damage). Until then, followers that
-    /// need the entry get no entries, and no snapshot can be taken. Runs one repair at a time. Can be called from any thread.
-    /// </summary>
-    public void RepairEntry(long index)
-    {
-        if (Volatile.Read(ref _store) is { } store && Interlocked.Exchange(ref _repairing, 1) == 0)
-        {
-            _ = Task.Run(() => FetchAndRepairEntry(store, index));
-        }
-    }
-
-    private async Task FetchAndRepairEntry(DatabaseWriter store, long index)
-    {
-        try
-        {
-            var position = store.PositionAt(index);
-            if (await _peers.FetchEntry(position) is { } intact)
-            {
-                store.RepairEntry(intact);
-                _log.EntryRepaired(position);
-            }
-        }
-        catch (Exception e) when (e is Microsoft.Data.Sqlite.SqliteException or ObjectDisposedException)
-        {
-            // The store is being closed. The next read of the entry starts another repair.
-        }
-        finally
-        {
-            Volatile.Write(ref _repairing, 0);
-        }
-    }
-
-    private Action<Input> PostForIncarnation(int incarnation) => input => Post(incarnation, () => Step(input));
+    private Action<Input> PostForIncarnation(int incarnation) => input => PostTo(incarnation, () => Step(input));
 
     private void OnPeerRequest(RequestReceived received)
     {
-        if (_replica is null || (received.Request is VoteRequest && _related.IsReplaced(View.Configuration?.Cluster)))
+        if (_replica is null || (received.Request is VoteRequest && _identity.Related.IsReplaced(View.Configuration?.Cluster)))
         {
             ReplyToPeer(received.Correlation, null);
         }
@@ -173,7 +139,7 @@ public sealed partial class Node
         Step(new Applied(_applied.Index, digests));
         foreach (var entry in entries)
         {
-            _writes!.Applied(entry, View);
+            Writes.Applied(entry, View);
         }
     }
 
@@ -191,7 +157,7 @@ public sealed partial class Node
         else if (_otherClusterPeers.Count < MaxOtherClusterPeers && _otherClusterPeers.Add(peer))
         {
             _log.OtherClusterRefused(peer);
-            _lastError = $"{peer} belongs to another cluster.";
+            _status.LastError = $"{peer} belongs to another cluster.";
         }
     }
 

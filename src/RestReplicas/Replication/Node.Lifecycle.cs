@@ -1,5 +1,4 @@
 using RestReplicas.Lease;
-using RestReplicas.Replication.Pending;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Writer;
 
@@ -14,9 +13,11 @@ public sealed partial class Node
     /// <summary>How long a stopping node waits for its disk, which may hang.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly CancellationTokenSource _stopping = new();
     private DatabaseWriter? _store;
     private LeaseClient? _lease;
     private Task _closing = Task.CompletedTask;
+    private Task _watching = Task.CompletedTask;
     private CancellationTokenRegistration _drainsOnStopping;
     private int _incarnation;
 
@@ -30,14 +31,38 @@ public sealed partial class Node
         {
             OpenOrReplace();
             RefuseCopy();
-            SetLeaseName(_related.LeaseName(_lineage));
+            SetLeaseName(_identity.LeaseName);
             Publish();
         }
 
         _thread.Start();
-        _checkingRelated = Task.Run(CheckRelatedClusters, CancellationToken.None);
+        _watching = Task.Run(() => _identity.Watch(() => Status, () => Report, OnYieldChanged, _stopping.Token), CancellationToken.None);
         _drainsOnStopping = _lifetime.ApplicationStopping.Register(TransferBeforeStop);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Refuses to start, before anything else is done, if another node runs with the same disk id. Closes the store.</summary>
+    private void RefuseCopy()
+    {
+        try
+        {
+            _identity.RefuseCopy(View.Configuration, _disk);
+        }
+        catch (StartupException)
+        {
+            CloseStore();
+            _closing.Wait();
+            throw;
+        }
+    }
+
+    /// <summary>Switches to the lease of a restored cluster after this node has joined that cluster.</summary>
+    private void ApplyLineage()
+    {
+        if (_leaseResponsesDue == 0 && _identity.UpdateLineage(View.Configuration?.Cluster))
+        {
+            SetLeaseName(_identity.LeaseName);
+        }
     }
 
     private void SetLeaseName(string leaseName)
@@ -50,7 +75,7 @@ public sealed partial class Node
                 _leaseOptions.Name ?? LeaseClient.NameFor(leaseName),
                 _name,
                 () => NodeClock.Elapsed,
-                () => _status?.View.Configuration?.Cluster,
+                () => _status.Latest?.View.Configuration?.Cluster,
                 () => Post(() => Step(new LeaseFreed())),
                 Warnings.Set,
                 new CategoryLogger<LeaseClient>(_logs));
@@ -70,7 +95,7 @@ public sealed partial class Node
         await _stopping.CancelAsync();
         _wake.Set();
         await Task.Run(_thread.Join, CancellationToken.None);
-        await _checkingRelated;
+        await _watching;
         if (_lease is not null)
         {
             await _lease.DisposeAsync();
@@ -93,7 +118,7 @@ public sealed partial class Node
         StopAsync(CancellationToken.None).GetAwaiter().GetResult();
         _drainsOnStopping.Dispose();
         _stopping.Dispose();
-        _related.Dispose();
+        _identity.Dispose();
         _wake.Dispose();
     }
 
@@ -130,7 +155,7 @@ public sealed partial class Node
         if (_directory.QuarantineNote is { } note)
         {
             _log.DiskQuarantined(note);
-            _lastError = note;
+            _status.LastError = note;
         }
     }
 
@@ -151,33 +176,33 @@ public sealed partial class Node
         _digest = new StateDigest(state.Applied.Index, state.Digest!.Value);
         _tail = new LogTail(_options.TailBytes, state.Log.LastIndex);
         _batches = new AppendBatchSource(_tail, store, _options.BatchBytes);
-        _writes ??= new PendingWrites(_name, _disk, _writeInbox);
-        _writes.Disk = _disk;
-        SetLineage(_related.LineageOf(state.Cluster));
+        Writes.Disk = _disk;
+        _identity.UpdateLineage(state.Cluster);
         if (incarnation == 1)
         {
-            _yieldReason ??= YieldReasonAtStart(state.Cluster);
-            _bootstrapHold = StartsWithBootstrapHeld && state.Cluster is null ? BootstrapIsHeld : null;
+            _identity.YieldUntilChecked(state.Cluster);
+            _identity.HoldsBootstrap = StartsWithBootstrapHeld && state.Cluster is null;
         }
 
-        _replica = new Replica(ReplicaOptions(), state with { SaveFailed = saveFailed, Yields = _yieldReason ?? _bootstrapHold }, Now);
+        var options = _replicaOptions with { StopsTime = StopsTime, MaxLevel = _cluster.MaxLevel };
+        _replica = new Replica(options, state with { SaveFailed = saveFailed, Yields = _identity.Obstacle }, Now);
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));
         store.Start(new StoreCallbacks
         {
             DigestEvery = _options.DigestEvery,
             Report = PostForIncarnation(incarnation),
             SaveTook = took => SaveCompleted?.Invoke(took),
-            Applied = (entries, digests) => Post(incarnation, () => OnApplied(entries, digests)),
-            Failed = cause => Post(incarnation, () => OnStoreFailed(cause)),
+            Applied = (entries, digests) => PostTo(incarnation, () => OnApplied(entries, digests)),
+            Failed = cause => PostTo(incarnation, () => OnStoreFailed(cause)),
         });
         _store = store;
     }
 
-    private ReplicaOptions ReplicaOptions() => new()
+    private ReplicaOptions ReplicaOptionsOf(NodeOptions node) => new()
     {
         Name = _name,
-        Address = _address,
-        Voters = _configuredVoters,
+        Address = new NodeAddress(node.PublicUrl, node.PeerUrl),
+        Voters = _cluster.VoterNames,
         Heartbeat = _options.Heartbeat,
         ElectionSilence = _options.ElectionSilence,
         QuorumTimeout = _options.QuorumTimeout,
@@ -186,9 +211,7 @@ public sealed partial class Node
         MaxEntryBytes = _options.MaxEntryBytes,
         DigestEvery = _options.DigestEvery,
         SnapshotPin = _options.SnapshotPin,
-        StopsTime = StopsTime,
         KeepsSlowLeader = _options.KeepSlowLeader,
-        MaxLevel = _cluster.MaxLevel,
         ReplaceAfter = _cluster.ReplaceDisks == DiskReplacement.Automatic ? _options.ReplaceAfter : null,
         Lease = _leaseOptions.Rules,
     };
@@ -227,7 +250,7 @@ public sealed partial class Node
     private void Halt(string alarm, Exception? cause)
     {
         _log.Halted(alarm, cause);
-        _lastError = alarm;
+        _status.LastError = alarm;
         _draining = true;
         _restartAt = null;
         StopReplica(alarm);

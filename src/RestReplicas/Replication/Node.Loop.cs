@@ -1,4 +1,5 @@
 using RestReplicas.Replication.Pending;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Replication;
 
@@ -19,38 +20,20 @@ public sealed partial class Node
     /// replica needs one, because ticks are most of the work of an idle node.
     /// </summary>
     private readonly TimeSpan _tickEvery;
-    private readonly PendingReads _reads;
-    private readonly GroupCommit _groupCommit;
     private readonly List<TaskCompletionSource> _drainWaiters = [];
     private Replica? _replica;
     private ReplicaView? _lastView;
-    private PendingWrites? _writes;
     private ClockReading _now = NodeClock.Now;
     private TimeSpan _tickAt;
     private TimeSpan _proposeAt = TimeSpan.MaxValue;
     private Position _applied;
     private StateDigest _digest;
-    private string? _lastError;
     private bool _draining;
     private bool _leadershipChanged;
 
     private ReplicaView View => _replica?.View ?? _lastView!;
 
-    private bool Proposes => !_draining && View is { Serving: true, HoldsWrites: false };
-
-    /// <summary>The time at which queued writes are proposed. Null if nothing is queued, or nothing can be proposed now.</summary>
-    private TimeSpan? ProposesAt
-    {
-        get
-        {
-            if (_writes!.QueuedCount == 0 || !Proposes)
-            {
-                return null;
-            }
-
-            return _writes.HasLeaderAckWrites ? TimeSpan.Zero : _groupCommit.DueAt(_writes.QueuedCount);
-        }
-    }
+    private PendingWrites Writes => _proposer.Writes;
 
     /// <summary>Completes all waiting requests, and closes the store.</summary>
     private void Shutdown()
@@ -58,12 +41,12 @@ public sealed partial class Node
         _draining = true;
         StopReplica("the node is stopping");
         _inbox.Close();
-        _writeInbox.Close();
+        _proposer.Inbox.Close();
         _reads.Close();
         _inbox.Take().ForEach(message => message());
-        QueueArrived();
+        _proposer.QueueArrived();
         Publish();
-        _writes!.CompleteAll(View);
+        Writes.CompleteAll(View);
         _reads.Expire(TimeSpan.MaxValue);
         _reads.Notify();
         CompleteAdministration();
@@ -76,7 +59,7 @@ public sealed partial class Node
         var messages = _inbox.Take();
         _now = Now;
         messages.ForEach(message => message());
-        QueueArrived();
+        _proposer.QueueArrived();
         RestartWhenDue();
         ApplyLineage();
         var isTick = _now.Clock >= _tickAt;
@@ -87,16 +70,16 @@ public sealed partial class Node
 
         Propose();
         RequestReadIndex();
-        _writes!.CompleteReady(View);
+        Writes.CompleteReady(View);
         if (View.OutOfSpace)
         {
-            _writes.GiveUpProposed();
+            Writes.GiveUpProposed();
         }
 
         _reads.Applied(_applied.Index);
         if (isTick)
         {
-            _writes.Expire(View, _now.Clock);
+            Writes.Expire(View, _now.Clock);
             _reads.Expire(_now.Clock, maxWait: _draining ? DrainingReadLimit : null);
         }
 
@@ -105,10 +88,10 @@ public sealed partial class Node
         _tail.Trim(View.Saved);
         Publish();
         _peers.Traces.Review(View, _applied.Index);
-        _writes.Notify();
+        Writes.Notify();
         _reads.Notify();
         CompleteAdministration();
-        if (_draining && _writes.IsEmpty)
+        if (_draining && Writes.IsEmpty)
         {
             _drainWaiters.ForEach(completed => completed.TrySetResult());
             _drainWaiters.Clear();
@@ -119,7 +102,7 @@ public sealed partial class Node
     private void ScheduleTick(bool ticked)
     {
         var idleUntil = _replica?.QuietUntil;
-        if (idleUntil > _now.Clock && _reads.IsEmpty && _writes!.IsEmpty)
+        if (idleUntil > _now.Clock && _reads.IsEmpty && Writes.IsEmpty)
         {
             // A planned tick is never postponed. The node's thread wakes for it anyway, and a follower needs ticks to measure its
             // processor.
@@ -142,7 +125,7 @@ public sealed partial class Node
     /// <summary>Makes the node's own thread wake up when group commit stops waiting for more writes.</summary>
     private void ScheduleProposal()
     {
-        var due = Proposes && _groupCommit.WaitsUntil(_now.Clock) is { } until ? until : TimeSpan.MaxValue;
+        var due = _proposer.WaitsUntil(View, _now.Clock);
         if (due != _proposeAt)
         {
             _proposeAt = due;
@@ -153,8 +136,6 @@ public sealed partial class Node
         }
     }
 
-    private void QueueArrived() => _writeInbox.Take().ForEach(_writes!.Queue);
-
     /// <summary>Passes an input to the replica and executes the effects.</summary>
     /// <returns>The effect that answers the input; null if there is none, or no replica.</returns>
     private Effect? Step(Input input)
@@ -164,7 +145,7 @@ public sealed partial class Node
             return null;
         }
 
-        RecordPeerAddresses(input);
+        RecordPeerAddress(input);
         Effect? answer = null;
         foreach (var effect in _replica.Step(input, Now))
         {
@@ -181,54 +162,58 @@ public sealed partial class Node
         return answer;
     }
 
-    /// <summary>Proposes all queued writes together when they are due: one append, one save.</summary>
-    private void Propose()
+    /// <summary>Records the address in a message before the replica sends to it.</summary>
+    private void RecordPeerAddress(Input input)
     {
-        _groupCommit.Review(View.Term, _applied.Index, _writes!.QueuedCount, _now.Clock);
-        if (_draining || View.Role != Role.Leader)
+        if (input is RequestReceived { Request: AnnounceRequest announce })
         {
-            _writes.RefuseQueued();
+            _addresses.RecordAnnounced(announce, View);
         }
-        else if (ProposesAt <= _now.Clock)
+        else if (input is ResponseReceived { Response: AnnounceResponse response })
         {
-            ProposeBatch();
+            _addresses.RecordLeader(response);
         }
     }
 
-    private void ProposeBatch()
+    private void Propose()
     {
-        var batch = _writes!.DequeueBatch(_options.BatchBytes, _now.Clock);
-        if (batch.Count == 0)
+        if (_draining)
         {
-            return;
-        }
-
-        RecordTracedPositions(batch);
-        var next = new Position(View.Term, View.Last.Index + 1);
-        _constraints.Review(batch, next.Index, _applied.Index, _directory.Constraints);
-        var namesPositions = PendingWrite.ResolveBases(batch, next);
-        var proposal = new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All));
-        var answer = Step(namesPositions ? proposal with { OnlyAt = next } : proposal);
-        if (answer is Proposed(var first, _))
-        {
-            _writes.Proposed(batch, first);
-            _groupCommit.Proposed(first, batch.Count, _writes.QueuedCount > 0, _now.Clock);
+            Writes.RefuseQueued();
         }
         else
         {
-            _writes.NotProposed(batch);
+            _proposer.Propose(View, _now.Clock);
         }
     }
 
-    /// <summary>Records the positions of traced writes before the replica appends the batch, because the same step also sends it.</summary>
-    private void RecordTracedPositions(List<PendingWrite> batch)
+    private void Publish()
     {
-        for (var i = 0; i < batch.Count; i++)
+        var view = View;
+        var before = _status.Latest?.View ?? view;
+        if (!ReferenceEquals(_status.Latest?.View, view))
         {
-            if (batch[i].Trace is { } trace)
-            {
-                _peers.Traces.Add(trace, new Position(View.Term, View.Last.Index + 1 + i));
-            }
+            _addresses.RecordReported(view);
+        }
+
+        _leadershipChanged |= before.Role != view.Role || before.Term != view.Term || before.Leader != view.Leader
+            || before.Serving != view.Serving || before.LeaderHeard != view.LeaderHeard;
+        if (before.Role == Role.Leader && view.Role != Role.Leader)
+        {
+            _peers.CancelBatches();
+        }
+
+        _status.Publish(new LoopState(view, _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason), _now.Clock);
+    }
+
+    /// <summary>
+    /// Runs an iteration, which publishes the warnings. Not needed before the node has started, because its first status contains them.
+    /// </summary>
+    private void PublishWarnings()
+    {
+        if (_status.Latest is not null)
+        {
+            Post(() => { });
         }
     }
 

@@ -39,7 +39,7 @@ public sealed partial class Node
         }
 
         _saveFailed = true;
-        _lastError = $"A save failed: {cause.Message}";
+        _status.LastError = $"A save failed: {cause.Message}";
         StopReplica("a save failed");
         CloseStore(DiskErrors.IsFailure(cause) ? Rebuild : null);
         var earliest = _restartedAt + RestartDelay;
@@ -54,12 +54,12 @@ public sealed partial class Node
         var isUnwritten = cause.GetBaseException() is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_FULL };
         if (isUnwritten && View is { Role: Role.Leader, Followers: [] })
         {
-            _writes!.RefuseUnsaved(View.Saved);
+            Writes.RefuseUnsaved(View.Saved);
         }
 
         // A leader orders its successor to campaign.
         Step(new OutOfSpace(true));
-        _writes!.GiveUpProposed();
+        Writes.GiveUpProposed();
     }
 
     private void RestartWhenDue()
@@ -98,7 +98,7 @@ public sealed partial class Node
 
         _log.Restarted(_replica!.View.Last, _applied);
         using var reader = new DocumentReader(_directory, _storage);
-        _writes!.Resolve(_applied.Index, reader.StateOf, _replica.View);
+        Writes.Resolve(_applied.Index, reader.StateOf, _replica.View);
         _reads.Restarted(_now.Clock);
     }
 
@@ -110,7 +110,7 @@ public sealed partial class Node
             _log.RestartFailed(e.Message, DiskErrors.IsCausedByFullDisk(e) ? null : e);
         }
 
-        _lastError = e.Message;
+        _status.LastError = e.Message;
         _restartAt = _now.Clock + RestartDelay;
     }
 

@@ -12,10 +12,11 @@ public sealed partial class Node
 
     private readonly Lock _loopLock = new();
     private readonly AutoResetEvent _wake = new(false);
-    private readonly WriteInbox _writeInbox = new();
+    private readonly Inbox<Action> _inbox = new();
+    private readonly Thread _thread;
     private int _woken; // 1: the node's own thread is signaled and has not started its iteration yet
 
-    private bool HasWork => !_inbox.IsEmpty || _reads.AreDue || _writeInbox.AreDue;
+    private bool HasWork => !_inbox.IsEmpty || _reads.AreDue || _proposer.Inbox.AreDue;
 
     /// <summary>
     /// Posts a message and runs the loop on this thread, unless another thread is running it. That thread checks for new messages
@@ -34,7 +35,7 @@ public sealed partial class Node
     }
 
     /// <summary>Posts a message for one incarnation of the replica. It is dropped after a restart of the replica.</summary>
-    private void Post(int incarnation, Action message) => Post(() =>
+    private void PostTo(int incarnation, Action message) => Post(() =>
     {
         if (incarnation == _incarnation)
         {
@@ -46,19 +47,19 @@ public sealed partial class Node
     /// Posts a write. Runs the loop immediately if no other write is pending, or if this is the last write that group commit waits for.
     /// Earlier writes need no iteration. Later writes are left to the node's own thread, which batches them.
     /// </summary>
-    private bool Post(PendingWrite write)
+    private bool Submit(PendingWrite write)
     {
-        if (!_writeInbox.Post(write))
+        if (!_proposer.Inbox.Post(write))
         {
             return false;
         }
 
-        var writes = _writeInbox.PendingCount;
-        if (writes == 1 || writes == _writeInbox.MinPendingToWake)
+        var writes = _proposer.Inbox.PendingCount;
+        if (writes == 1 || writes == _proposer.Inbox.MinPendingToWake)
         {
             RunIterations();
         }
-        else if (_writeInbox.AreDue && Interlocked.Exchange(ref _woken, 1) == 0)
+        else if (_proposer.Inbox.AreDue && Interlocked.Exchange(ref _woken, 1) == 0)
         {
             _wake.Set();
         }
@@ -123,8 +124,7 @@ public sealed partial class Node
         {
             Volatile.Write(ref _woken, 0);
             RunIteration();
-
-            _writeInbox.MinPendingToWake = Proposes ? _groupCommit.MinPendingToWake(_writes!.ProposedCount, _now.Clock) : 0;
+            _proposer.UpdateInbox(View, _now.Clock);
         }
         catch (Exception e)
         {
@@ -133,6 +133,6 @@ public sealed partial class Node
             Publish();
         }
 
-        return ProposesAt <= _now.Clock;
+        return _proposer.DueAt(View) <= _now.Clock;
     }
 }

@@ -14,30 +14,26 @@ namespace RestReplicas.Replication;
 [LogCategory("RestReplicas.Replication.Node")]
 public sealed partial class Node : IHostedService, IDisposable
 {
-    /// <summary>The longest time for which a relay repeats a request.</summary>
-    private static readonly TimeSpan MaxRelayRetryTime = TimeSpan.FromMinutes(1);
-
     private readonly NodeName _name;
-    private readonly NodeAddress _address;
-    private readonly IReadOnlyList<NodeName> _configuredVoters;
     private readonly ClusterOptions _cluster;
     private readonly ReplicationOptions _options;
     private readonly StorageOptions _storage;
     private readonly LeaseOptions _leaseOptions;
+    private readonly ReplicaOptions _replicaOptions;
     private readonly DataDirectory _directory;
-    private readonly ConstraintTracker _constraints = new();
     private readonly SnapshotCreator _snapshots;
     private readonly SnapshotFetcher _fetcher;
     private readonly PeerClient _peers;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly ILoggerFactory _logs;
     private readonly ILogger<Node> _log;
-    private readonly Inbox<Action> _inbox = new();
-    private readonly StatusWaiters _waiters;
+    private readonly Proposer _proposer;
+    private readonly PendingReads _reads;
     private readonly PendingPeerRequests _peerRequests;
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Thread _thread;
-    private volatile NodeStatus? _status;
+    private readonly PeerAddresses _addresses;
+    private readonly NodeIdentity _identity;
+    private readonly StatusPublisher _status;
+    private readonly EntryRepair _repair;
 
     public Node(
         NodeOptions node,
@@ -53,12 +49,11 @@ public sealed partial class Node : IHostedService, IDisposable
         ILoggerFactory logs)
     {
         _name = new NodeName(node.Name);
-        _address = new NodeAddress(node.PublicUrl, node.PeerUrl);
         _cluster = cluster;
         _options = replication;
         _storage = storage;
         _leaseOptions = lease;
-        _configuredVoters = _cluster.VoterNames;
+        _replicaOptions = ReplicaOptionsOf(node);
         _snapshots = snapshots;
         _fetcher = fetcher;
         _directory = directory;
@@ -69,18 +64,19 @@ public sealed partial class Node : IHostedService, IDisposable
 
         Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;
-        _related = new RelatedClusters(directory, peers, _cluster, _name);
-        _majority = new MajorityCheck(peers, directory.Root);
-        _diskName = new DiskNameChecker(peers, _cluster, node);
+        _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
+        _proposer = new Proposer(_name, _options, _tickEvery, directory, peers.Traces, Step);
         _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue);
         _peerRequests = new PendingPeerRequests(_options.PeerQueue);
-        _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
-        _groupCommit = new GroupCommit(_tickEvery);
-        _waiters = new StatusWaiters(_options.ReadQueue + _options.WriteQueue);
+        _addresses = new PeerAddresses(peers, _options.QuorumTimeout);
+        _identity = new NodeIdentity(node, cluster, directory, peers, Warnings);
+        var viewWarnings = new ViewWarnings(Warnings, cluster, storage, directory.Root, _replicaOptions.SlowRoundTrip);
+        _status = new StatusPublisher(node, cluster, replication, Warnings, viewWarnings, _log);
+        _repair = new EntryRepair(peers, _log);
 
         _peers.ErrorReported = ReportError;
         _peers.WarningChanged = Warnings.Set;
-        _peers.OtherClusterReported = _related.ReportOtherCluster;
+        _peers.OtherClusterReported = _identity.Related.ReportOtherCluster;
         _snapshots.EntryDamaged = RepairEntry;
         _thread = new Thread(Run) { Name = "replica", IsBackground = true };
     }
@@ -89,16 +85,7 @@ public sealed partial class Node : IHostedService, IDisposable
     /// The status after the latest iteration of the loop. If that is older than <c>QuorumTimeout</c>, this process was suspended,
     /// so the status no longer claims a leader. Throws <see cref="InvalidOperationException"/> before the node has started.
     /// </summary>
-    public NodeStatus Status
-    {
-        get
-        {
-            var status = _status ?? throw new InvalidOperationException("The node has not started yet.");
-            return NodeClock.Elapsed - status.At < _options.QuorumTimeout
-                ? status
-                : status with { View = status.View with { LeaderHeard = false, Serving = false } };
-        }
-    }
+    public NodeStatus Status => _status.Current;
 
     /// <summary>Problems that an operator should fix.</summary>
     public NodeWarnings Warnings { get; }
@@ -112,7 +99,7 @@ public sealed partial class Node : IHostedService, IDisposable
     public Action<NodeName, string>? HandoverStarted { get; set; }
 
     /// <summary>The number of writes that wait for their result.</summary>
-    public int PendingWriteCount => _writeInbox.PendingCount;
+    public int PendingWriteCount => _proposer.Inbox.PendingCount;
 
     /// <summary>The current time of this node's two clocks.</summary>
     public ClockReading Now
@@ -146,28 +133,21 @@ public sealed partial class Node : IHostedService, IDisposable
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
         Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null)
     {
-        if (Refuse(command) is { } refusal)
+        var status = Status;
+        if (WriteRefusals.Find(command, status) is { } refusal)
         {
             return (null, refusal);
         }
 
-        if (command.Key is { Hash.IsRelays: true } key && Status.View is { } view && view.Ahead >= MaxAhead)
+        var store = Store;
+        if (RelayKeys.Repair(command, status.View, store) is not { } repaired)
         {
-            if (!view.Serving)
-            {
-                // A leader knows the stored keys only once it serves. The relay repeats the request then.
-                return (null, new WriteResult.NotLeader());
-            }
-
-            if (OnlySeemsOld(key, view))
-            {
-                command = command with { Key = new IdempotencyKey(key.Hash.AsClients) };
-            }
+            return (null, new WriteResult.NotLeader());
         }
 
-        var hashesKey = Volatile.Read(ref _store)?.HashesKeys == true;
-        var basis = earlier is null ? null : new WriteBasis(earlier, command, hashesKey);
-        var payload = basis?.EncodeStale() ?? CommandCodec.Encode(command, hashesKey);
+        var hashesKey = store?.HashesKeys == true;
+        var basis = earlier is null ? null : new WriteBasis(earlier, repaired, hashesKey);
+        var payload = basis?.EncodeStale() ?? CommandCodec.Encode(repaired, hashesKey);
         if (payload.Length > _options.MaxEntryBytes)
         {
             return (null, new WriteResult.TooLarge(payload.Length, _options.MaxEntryBytes));
@@ -180,42 +160,7 @@ public sealed partial class Node : IHostedService, IDisposable
             Changes = command.Changes,
             UntilApplied = untilApplied,
         };
-        return Post(write) ? (write, null) : (null, new WriteResult.NotLeader());
-    }
-
-    /// <summary>Whether a relay's key must count as a client's: it is new, but seems old because the cluster's time is ahead.</summary>
-    private bool OnlySeemsOld(IdempotencyKey key, ReplicaView view)
-    {
-        var timeOfClocks = view.Time.At(NodeClock.Elapsed) - view.Ahead.TotalMilliseconds;
-        var isNew = timeOfClocks - key.Hash.MadeAt < MaxRelayRetryTime.TotalMilliseconds;
-        return isNew && Volatile.Read(ref _store)?.OnlySeemsForgotten(key) == true;
-    }
-
-    private static bool NeedsSpace(Change change) =>
-        change is Change.Put or Change.PutIndex
-            or ConstraintChange.PutUniqueIndex or ConstraintChange.CheckUniqueIndex or ConstraintChange.PutSchema;
-
-    private WriteResult? Refuse(Command command)
-    {
-        var status = Status;
-
-        // Only an early exit: the replica checks the leadership again.
-        if (status is { Draining: true } or { View.Role: not Role.Leader })
-        {
-            return new WriteResult.NotLeader();
-        }
-
-        if (status.View.StorageFull && command.Changes.Any(NeedsSpace))
-        {
-            return new WriteResult.StorageFull();
-        }
-
-        if (status.View.Level < command.Level)
-        {
-            return new WriteResult.NeedsLevel(command.Level);
-        }
-
-        return null;
+        return Submit(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
 
     /// <summary>
@@ -251,22 +196,31 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <param name="condition">Can run on the loop, so it must be fast and have no side effects.</param>
     public ValueTask<NodeStatus> WaitForStatus(
         Func<NodeStatus, bool> condition, TimeSpan timeout, CancellationToken cancellationToken) =>
-        _waiters.Wait(() => Status, condition, timeout, cancellationToken);
+        _status.WaitFor(condition, timeout, cancellationToken);
 
     /// <summary>Shows an error to operators, in the status.</summary>
-    public void ReportError(string sentence) => Post(() => _lastError = sentence);
+    public void ReportError(string sentence) => Post(() => _status.LastError = sentence);
 
     /// <summary>Reports that a read found damage in the state.</summary>
-    public void ReportDamage(string why) => Post(Volatile.Read(ref _incarnation), () => Step(new StateDamaged(why)));
+    public void ReportDamage(string why) => PostTo(Volatile.Read(ref _incarnation), () => Step(new StateDamaged(why)));
 
     /// <summary>Reports that a read found an index that does not match the documents.</summary>
-    public void ReportDamagedIndex(long number) => Volatile.Read(ref _store)?.RebuildIndex(number);
+    public void ReportDamagedIndex(long number) => Store?.RebuildIndex(number);
 
     /// <summary>Reports that a read found a damaged version of a document in the history.</summary>
-    public void ReportDamagedVersion(string collection, long through) => Volatile.Read(ref _store)?.DropHistory(collection, through);
+    public void ReportDamagedVersion(string collection, long through) => Store?.DropHistory(collection, through);
+
+    /// <summary>Reports that a read found a damaged entry in the log. It is replaced with a copy from a peer.</summary>
+    public void RepairEntry(long index)
+    {
+        if (Store is { } store)
+        {
+            _repair.Start(store, index);
+        }
+    }
 
     /// <summary>Whether a request with this key was applied here, as far as keys are remembered.</summary>
-    internal bool Knows(IdempotencyKey key) => Volatile.Read(ref _store)?.Knows(key) == true;
+    internal bool Knows(IdempotencyKey key) => Store?.Knows(key) == true;
 
     /// <summary>Reports that the connection to the leader <paramref name="peer"/> has ended.</summary>
     internal void ConnectionEnded(NodeName peer) => Post(() => Step(new ConnectionEnded(peer)));
@@ -284,7 +238,7 @@ public sealed partial class Node : IHostedService, IDisposable
         return _peerRequests.Wait(batch, PostAndCommit, cancellationToken).GetAwaiter().GetResult();
 
         bool PostAndCommit(RequestReceived received) =>
-            Volatile.Read(ref _store) is { } store && store.CommitOnThisThread(() => PostPeerRequest(received));
+            Store is { } store && store.CommitOnThisThread(() => PostPeerRequest(received));
     }
 
     private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));

@@ -1,6 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Replication.Status;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Reader;
 
@@ -30,7 +31,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
     {
         var status = node.Status;
         var ahead = status.Leads ? (long)status.View.Ahead.TotalMilliseconds : Now - node.Now.Wall;
-        return ahead >= Node.MaxAhead.TotalMilliseconds && time <= Now - ahead + ClientsAhead;
+        return ahead >= NodeStatus.MaxAhead.TotalMilliseconds && time <= Now - ahead + ClientsAhead;
     }
 
     /// <summary>

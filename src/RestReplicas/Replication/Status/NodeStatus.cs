@@ -19,6 +19,11 @@ public sealed record NodeStatus(
     bool Draining,
     IReadOnlyList<NodeName> ConfiguredVoters)
 {
+    /// <summary>
+    /// How far the cluster's time may be ahead of the voters' clocks without a warning. Clocks that NTP sets differ by less.
+    /// </summary>
+    internal static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
+
     /// <summary>The digest of the state at <see cref="Applied"/>.</summary>
     public StateDigest Digest { get; init; }
 

@@ -1,7 +1,6 @@
-using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 
-namespace RestReplicas.Tests.Replication.Pending;
+namespace RestReplicas.Tests.Replication.Status;
 
 public sealed class StatusWaitersTests
 {

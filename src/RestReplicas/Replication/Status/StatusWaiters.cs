@@ -1,6 +1,4 @@
-using RestReplicas.Replication.Status;
-
-namespace RestReplicas.Replication.Pending;
+namespace RestReplicas.Replication.Status;
 
 /// <summary>
 /// Requests that wait until the node's status meets a condition. Their number is limited. If there are only a few, the node's loop checks

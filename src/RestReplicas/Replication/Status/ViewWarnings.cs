@@ -1,0 +1,116 @@
+namespace RestReplicas.Replication.Status;
+
+/// <summary>Sets and clears the warnings that follow from a replica's view.</summary>
+/// <param name="directory">The path of the data directory.</param>
+internal sealed class ViewWarnings(
+    NodeWarnings warnings, ClusterOptions cluster, StorageOptions storage, string directory, TimeSpan slowRoundTrip)
+{
+    /// <summary>The warning about a slow machine. It contains no measured values, because every change of its text is logged.</summary>
+    private const string SlowMachine =
+        "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. "
+        + "Cloud volumes are slow when their burst credits are used up, and containers when they are over their limit. "
+        + "Leadership goes to another voter if one is much quicker, unless Replication:KeepSlowLeader is true.";
+
+    public void Update(ReplicaView view)
+    {
+        warnings.Set("level", WarnOfLevels(view));
+        warnings.Set("voters", WarnOfMissingVoters(view));
+        warnings.Set("clocks", WarnOfClocks(view.Ahead));
+        warnings.Set("storage", WarnOfStorage(view));
+        warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
+        warnings.Set("machine", view.IsSlow ? SlowMachine : null);
+    }
+
+    private string? WarnOfLevels(ReplicaView view)
+    {
+        if (view.Unreadable is { } level)
+        {
+            return $"This cluster is at level {level}, and this release, {ProductVersion.Version}, "
+                + $"reads levels up to {cluster.MaxLevel}. It gets no data. Install a newer release.";
+        }
+
+        if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)
+        {
+            return $"{outdated.Name} has a release that does not read this cluster's level. It gets no data. Upgrade it.";
+        }
+
+        return null;
+    }
+
+    /// <summary>Warns of nodes that have lost their votes, as in a restore, and will not get them back without the operator.</summary>
+    private string? WarnOfMissingVoters(ReplicaView view)
+    {
+        if (view is not { Serving: true, Configuration.Replacing: [_, ..] replacing })
+        {
+            return null;
+        }
+
+        var isManual = cluster.ReplaceDisks == DiskReplacement.Manual;
+        var missing = replacing.Intersect(cluster.VoterNames)
+            .Where(name => isManual || view.Followers.All(follower => follower.Name != name))
+            .ToList();
+        var votes = isManual ? "and give it its vote with PUT /cluster/voters/{name}" : "and it votes when it has caught up";
+        return missing.Count == 0 ? null
+            : $"Fewer copies protect the data, because these nodes do not vote yet: {string.Join(", ", missing)}. Start each with an "
+                + $"empty data directory, {votes}. DELETE /cluster/voters/{{name}} gives one up.";
+    }
+
+    /// <summary>The leader cannot tell whether its own network is slow or everybody's: followers do not talk to each other.</summary>
+    private string WarnOfNetwork() =>
+        "The network is slow: messages from this leader to a majority of the voters and back take "
+        + $"{slowRoundTrip.TotalMilliseconds:0} ms or more, and every write waits for that. "
+        + "Leadership does not move for this reason. If only this machine's network is slow, choose another leader: "
+        + "POST /cluster/transfer. If the voters are far apart on purpose, set Replication:ElectionSilence to more than ten round trips.";
+
+    private string? WarnOfStorage(ReplicaView view) => view switch
+    {
+        { OutOfSpace: true } => WarnOfFullDisk(),
+        { Low: true } => WarnOfLowDisk(),
+        _ => null,
+    };
+
+    private string WarnOfFullDisk()
+    {
+        var limit = FormatSize(storage.MaxDatabaseBytes);
+        var orLimit = storage.MaxDatabaseBytes > 0 ? $", or the database has reached Storage:MaxDatabaseBytes, {limit}" : "";
+        return $"'{directory}' has no space left, not even that of Storage:Reserve{orLimit}. "
+            + "This node falls behind, and cannot lead. It continues by itself when it has more space.";
+    }
+
+    private string WarnOfLowDisk()
+    {
+        var orLimit = storage.MaxDatabaseBytes > 0
+            ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {FormatSize(storage.MaxDatabaseBytes)}"
+            : "";
+        return $"'{directory}' has less free space than Storage:Reserve, which is {FormatSize(storage.Reserve)}{orLimit}. "
+            + "If most voters are short of space, only deletes are accepted, and all other writes get 507. "
+            + "Make room, or set Storage:Reserve lower if this volume is small: in addition to the data, it needs twice the reserve.";
+    }
+
+    /// <summary>Formats a size in MiB, or in a smaller unit if it is less than 1 MiB. Rounds down.</summary>
+    private static string FormatSize(long bytes) => bytes switch
+    {
+        >= 1 << 20 => $"{bytes >> 20} MiB",
+        >= 1 << 10 => $"{bytes >> 10} KiB",
+        _ => $"{bytes} bytes",
+    };
+
+    /// <summary>Warns if the cluster's time is ahead. The difference is rounded, because every change of the text is logged.</summary>
+    private static string? WarnOfClocks(TimeSpan ahead)
+    {
+        if (ahead < NodeStatus.MaxAhead)
+        {
+            return null;
+        }
+
+        var difference = ahead switch
+        {
+            { TotalHours: >= 2 } => $"{ahead.TotalHours:0} hours",
+            { TotalMinutes: >= 2 } => $"{ahead.TotalMinutes:0} minutes",
+            _ => "up to 2 minutes",
+        };
+        return $"The cluster's time is {difference} ahead of the clocks of most voters: "
+            + "they are slow now, or were fast when something was written. Check them. "
+            + "docs/troubleshooting.md says what else to do (After clocks were wrong).";
+    }
+}
