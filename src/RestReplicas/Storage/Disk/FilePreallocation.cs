@@ -15,8 +15,8 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// <summary>FALLOC_FL_KEEP_SIZE: the length of the file stays the same.</summary>
     private const int KeepSize = 1;
 
-    /// <summary>Bytes to write back at a time.</summary>
-    private const long PartBytes = 4 << 20;
+    /// <summary>Bytes to write back at a time. A sync of the WAL, and so a write, may wait for one such part.</summary>
+    private const long PartBytes = 256 << 10;
 
     /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER.</summary>
     private const uint WriteAndWait = 7;
