@@ -41,7 +41,7 @@ internal sealed class Followers(LocalState local)
     /// <param name="next">The first index of its first batch.</param>
     public Progress Add(NodeName name, long next, int maxLevel)
     {
-        var follower = new Progress(name, local.Log, next, local.Clock, local.Options.DigestEvery) { MaxLevel = maxLevel };
+        var follower = new Progress(name, local.Log, next, local.Clock, local.Options) { MaxLevel = maxLevel };
         _byName.Add(name, follower);
         return follower;
     }
@@ -61,7 +61,13 @@ internal sealed class Followers(LocalState local)
     /// <summary>Whether the follower was heard so recently that the log and snapshots are kept for it.</summary>
     public bool IsRecent(Progress follower) => local.Clock - follower.HeardAt < local.Options.SnapshotPin;
 
-    public bool HasNearlyAll(Progress follower) => local.Log.LastIndex - follower.Match <= MaxCatchUpGap;
+    /// <summary>Under load, a distant follower always has entries under way. They count as long as it keeps acknowledging.</summary>
+    public bool HasNearlyAll(Progress follower)
+    {
+        var isAcknowledging = local.Clock - follower.MatchedAt < local.Options.Heartbeat;
+        var reached = isAcknowledging ? follower.StreamedThrough : follower.Match;
+        return local.Log.LastIndex - reached <= MaxCatchUpGap;
+    }
 
     public bool NeedsSnapshot(Progress follower) => follower.State == ProgressState.Snapshot || follower == ToRepair;
 

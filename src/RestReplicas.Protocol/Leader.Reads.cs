@@ -3,12 +3,6 @@ namespace RestReplicas.Protocol;
 /// <summary>Linearizable reads with ReadIndex (dissertation §6.4): a majority must answer messages sent after the read arrived.</summary>
 internal sealed partial class Leader
 {
-    /// <summary>The sequence number of the last message before the current round of reads.</summary>
-    private long _confirmAfter;
-
-    /// <summary>The commit index when that round began.</summary>
-    private long _confirmIndex;
-
     /// <param name="isConfirmed">Whether the request itself has confirmed that this node leads.</param>
     public void Read(WaitingRead read, bool isConfirmed)
     {
@@ -30,33 +24,32 @@ internal sealed partial class Leader
         && _local.IsVoter
         && Followers.Find(other.From) is { } follower && follower.Disk == other.Disk && Followers.Counts(follower);
 
-    /// <summary>Starts a round if none is in progress. It ends when a majority has answered later messages.</summary>
+    /// <summary>Ends the rounds whose later messages a majority has answered, and starts one for the reads that wait.</summary>
     private void ConfirmReads()
     {
-        if (_reads.TryStartRound())
+        if (_reads.HasRound)
         {
-            _confirmAfter = _local.Sequence;
-            _confirmIndex = _local.Commit;
-            SendHeartbeatsToMajority();
+            _reads.Confirm(Followers.ReachedByMajority(long.MaxValue, 0L, f => f.AnsweredSequence));
         }
 
-        if (_reads.HasRound && Followers.ReachedByMajority(long.MaxValue, 0L, f => f.AnsweredSequence) > _confirmAfter)
+        if (_reads.CanStart)
         {
-            _reads.EndRound(_confirmIndex);
-            ConfirmReads();
+            _reads.Start();
+            SendHeartbeatsToMajority();
+            ConfirmReads(); // a single voter needs no reply
         }
     }
 
     /// <summary>
-    /// Sends heartbeats to as many voters as a majority needs: those that replied most recently. If one of them is silent now, the
-    /// next regular heartbeat, which goes to all followers, confirms the reads.
+    /// Sends heartbeats to as many voters as a majority needs: the quickest of those that answered the latest regular one. If one of them
+    /// is silent now, the next regular heartbeat, which goes to all followers, confirms the reads.
     /// </summary>
     private void SendHeartbeatsToMajority()
     {
-        var latestFirst = Followers.All.Where(Followers.Counts).OrderByDescending(f => f.AnsweredSentAt?.Clock);
-        foreach (var follower in latestFirst.Take(Followers.Required))
+        var quickestFirst = Followers.All.Where(Followers.Counts).OrderByDescending(f => f.AnsweredRegularAt).ThenBy(f => f.RoundTrip);
+        foreach (var follower in quickestFirst.Take(Followers.Required))
         {
-            SendHeartbeat(follower);
+            SendHeartbeat(follower, MessageKind.ExtraHeartbeat);
         }
     }
 }

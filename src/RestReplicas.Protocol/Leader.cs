@@ -217,7 +217,9 @@ internal sealed partial class Leader
     /// that cannot read the log's level never gets any.
     /// </summary>
     private bool HasBatchFor(Progress follower) =>
-        !follower.IsPaused && follower.Next <= Log.LastIndex && (!follower.Report.Low || IsStorageFull) && Followers.CanRead(follower);
+        !follower.IsPaused && HasUnsent(follower) && (!follower.Report.Low || IsStorageFull) && Followers.CanRead(follower);
+
+    private bool HasUnsent(Progress follower) => follower.NextToSend <= Log.LastIndex;
 
     /// <summary>
     /// Whether new entries for this follower can wait. They go immediately only to the fastest followers that a majority needs, and to the
@@ -243,7 +245,7 @@ internal sealed partial class Leader
         foreach (var follower in Followers.All)
         {
             follower.EndProbe();
-            SendHeartbeat(follower);
+            SendHeartbeat(follower, MessageKind.RegularHeartbeat);
         }
     }
 
@@ -254,29 +256,31 @@ internal sealed partial class Leader
         {
             if (!HasCommitIndex(follower))
             {
-                SendHeartbeat(follower);
+                SendHeartbeat(follower, MessageKind.ExtraHeartbeat);
             }
         }
     }
 
     /// <summary>Whether a message with the current commit index was sent to the follower, or a batch will soon bring it.</summary>
     private bool HasCommitIndex(Progress follower) =>
-        follower.HasBatchInFlight || HasBatchFor(follower) || follower.SentCommit >= Math.Min(_local.Commit, follower.Match);
+        (follower.HasBatchInFlight && HasUnsent(follower))
+        || HasBatchFor(follower)
+        || follower.SentCommit >= Math.Min(_local.Commit, follower.Match);
 
     private void SendBatch(Progress follower)
     {
-        var request = AppendRequestTo(follower, previous: follower.Next - 1, offer: null, mismatch: null);
-        var sequence = _local.Send(follower.Name, request, through: Log.LastIndex);
-        follower.Sent(sequence, _local.Now, through: Log.LastIndex, commit: _local.Commit);
+        var request = AppendRequestTo(follower, previous: follower.NextToSend - 1, offer: null, mismatch: null);
+        var sequence = _local.Send(follower.Name, request, through: Log.LastIndex, follows: follower.HasBatchInFlight);
+        follower.Sent(sequence, MessageKind.Batch, _local.Now, commit: _local.Commit);
     }
 
-    private void SendHeartbeat(Progress follower)
+    private void SendHeartbeat(Progress follower, MessageKind kind)
     {
-        if (follower.CanSend)
+        if (follower.CanSend(kind))
         {
             var request = AppendRequestTo(follower, previous: follower.Match, OfferTo(follower), follower.DigestMismatch);
             var sequence = _local.Send(follower.Name, request);
-            follower.Sent(sequence, _local.Now, through: 0, commit: Math.Min(_local.Commit, follower.Match));
+            follower.Sent(sequence, kind, _local.Now, commit: Math.Min(_local.Commit, follower.Match));
         }
     }
 

@@ -142,10 +142,11 @@ internal sealed class LocalState
 
     /// <summary>Returns the message's sequence number.</summary>
     /// <param name="through">The last index that a batch may contain; 0 for other messages.</param>
-    public long Send(NodeName to, Request request, long through = 0)
+    /// <param name="follows">See <see cref="Protocol.Send.Follows"/>.</param>
+    public long Send(NodeName to, Request request, long through = 0, bool follows = false)
     {
         Sequence++;
-        Emit(new Send(to, Sequence, request, through));
+        Emit(new Send(to, Sequence, request, through, follows));
         return Sequence;
     }
 

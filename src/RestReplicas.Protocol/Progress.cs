@@ -3,28 +3,40 @@ namespace RestReplicas.Protocol;
 /// <summary>How a leader brings entries to a follower. The names are those of etcd's <c>tracker</c>.</summary>
 internal enum ProgressState
 {
-    /// <summary>It gets the next batch as soon as it has answered the last one.</summary>
+    /// <summary>It gets the next batch as soon as its <see cref="BatchWindow"/> has room.</summary>
     Replicate,
 
-    /// <summary>Its last batch failed. The next one waits for the next round of heartbeats.</summary>
+    /// <summary>A batch failed. The next one waits for the next round of heartbeats, or for the success of an earlier one.</summary>
     Probe,
 
     /// <summary>Its next entry has been trimmed, so heartbeats offer it a snapshot.</summary>
     Snapshot,
 }
 
-/// <summary>A leader's view of one follower's progress. It tracks at most <see cref="MaxOutstanding"/> messages.</summary>
-/// <param name="log">The leader's log.</param>
-internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan since, long digestEvery)
+internal enum MessageKind
 {
-    /// <summary>The limit for messages without a reply. A healthy cluster never reaches it, because such messages time out.</summary>
-    public const int MaxOutstanding = 32;
+    Batch,
+
+    /// <summary>A heartbeat of the rounds that go to all followers.</summary>
+    RegularHeartbeat,
+
+    /// <summary>A heartbeat that confirms reads, or brings a new commit index.</summary>
+    ExtraHeartbeat,
+}
+
+/// <summary>A leader's view of one follower's progress. It tracks a window of batches, and <see cref="MaxHeartbeats"/>.</summary>
+/// <param name="log">The leader's log.</param>
+internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan since, ReplicaOptions options)
+{
+    /// <summary>The limit for heartbeats without a reply. A healthy cluster never reaches it, because such messages time out.</summary>
+    private const int MaxHeartbeats = 32;
+
+    /// <summary>The part of that limit which reads cannot use up.</summary>
+    private const int ReservedForRegular = 8;
 
     private readonly Dictionary<long, Outstanding> _outstanding = [];
-    private readonly RecentDigests _digests = new(digestEvery);
-
-    /// <summary>The sequence number of the batch without a reply; null if there is none. There is at most one at a time.</summary>
-    private long? _batchInFlight;
+    private readonly RecentDigests _digests = new(options.DigestEvery);
+    private readonly BatchWindow _window = new(options);
 
     public NodeName Name => name;
 
@@ -49,20 +61,29 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The time when <see cref="Match"/> reached its value.</summary>
     public TimeSpan MatchedAt { get; private set; }
 
-    /// <summary>The time when the last batch was sent; null if the follower has not acknowledged all of it, or has got none.</summary>
+    /// <summary>The time when the last batch was sent; null if it was cut short, or the follower has got none.</summary>
     public TimeSpan? CaughtUpAt { get; private set; }
 
     /// <summary>Entries up to here are sent without delay: a read, a client with <c>acks=all</c> or a transfer waits for them.</summary>
     public long RequiredIndex { get; set; }
 
-    /// <summary>Raft's nextIndex: the first index of the next batch.</summary>
+    /// <summary>Raft's nextIndex: the first index of the next batch if none is under way, as after a failure.</summary>
     public long Next { get; private set; } = next;
+
+    /// <summary>The first index of the next batch.</summary>
+    public long NextToSend => Math.Max(Next, StreamedThrough + 1);
+
+    /// <summary>The last index that is acknowledged, or known to be under way.</summary>
+    public long StreamedThrough => Math.Max(Match, _window.End ?? 0);
 
     /// <summary>The highest commit index that the follower can know from the messages sent to it.</summary>
     public long SentCommit { get; private set; }
 
     /// <summary>The time when the newest answered message was sent.</summary>
     public ClockReading? AnsweredSentAt { get; private set; }
+
+    /// <summary>The time when the newest answered regular heartbeat was sent.</summary>
+    public TimeSpan AnsweredRegularAt { get; private set; } = TimeSpan.MinValue;
 
     /// <summary>The highest sequence number of a message that the follower has answered.</summary>
     public long AnsweredSequence { get; private set; }
@@ -102,37 +123,44 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
 
     public int OutstandingCount => _outstanding.Count;
 
-    public bool CanSend => _outstanding.Count < MaxOutstanding;
-
-    public bool HasBatchInFlight => _batchInFlight is not null;
+    public bool HasBatchInFlight => _window.Count > 0;
 
     /// <summary>Whether it must not get a batch now.</summary>
-    public bool IsPaused => State != ProgressState.Replicate || HasBatchInFlight;
+    public bool IsPaused => State != ProgressState.Replicate || !_window.HasRoom;
+
+    public bool CanSend(MessageKind heartbeat) =>
+        _outstanding.Count - _window.Count < (heartbeat == MessageKind.RegularHeartbeat ? MaxHeartbeats : MaxHeartbeats - ReservedForRegular);
 
     /// <summary>Whether this follower has acknowledged more of the log than <paramref name="other"/>, or the same index earlier.</summary>
     public bool IsAheadOf(Progress other) => Match > other.Match || (Match == other.Match && MatchedAt < other.MatchedAt);
 
     /// <summary>Records a sent message.</summary>
-    /// <param name="through">The last index that the batch may contain; 0 for a heartbeat.</param>
     /// <param name="commit">The commit index that the follower can learn from it.</param>
-    public void Sent(long sequence, ClockReading now, long through, long commit)
+    public void Sent(long sequence, MessageKind kind, ClockReading now, long commit)
     {
-        var sent = new Outstanding(now, through, Disk);
-        _outstanding.Add(sequence, sent);
+        _outstanding.Add(sequence, new Outstanding(kind, now, log.LastIndex, Disk));
         SentCommit = Math.Max(SentCommit, commit);
-        if (sent.IsBatch)
+        if (kind == MessageKind.Batch)
         {
-            _batchInFlight = sequence;
+            _window.Add(sequence);
+        }
+    }
+
+    /// <summary>Records where a batch ends, so that the next one can follow it.</summary>
+    public void RecordStreamed(BatchStreamed streamed)
+    {
+        if (_window.RecordStreamed(streamed))
+        {
+            RecordEnd(_outstanding[streamed.Sequence], streamed.Through);
         }
     }
 
     /// <summary>Records that a message got no reply.</summary>
     public void Failed(long sequence)
     {
-        _outstanding.Remove(sequence);
-        if (_batchInFlight == sequence)
+        if (_outstanding.Remove(sequence, out var sent) && sent.IsBatch)
         {
-            _batchInFlight = null;
+            _window.Remove(sequence, isAccepted: false);
             State = ProgressState.Probe;
         }
     }
@@ -149,11 +177,16 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
 
         if (sent.IsBatch)
         {
-            _batchInFlight = null;
+            _window.Remove(sequence, isAccepted: response.Matched);
         }
         else
         {
             RoundTrip = now.Clock - sent.At.Clock;
+        }
+
+        if (sent.Kind == MessageKind.RegularHeartbeat && sent.At.Clock > AnsweredRegularAt)
+        {
+            AnsweredRegularAt = sent.At.Clock;
         }
 
         if (Disk != response.Header.Disk)
@@ -259,12 +292,19 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             if (sent.IsBatch)
             {
                 Next = Match + 1;
-                CaughtUpAt = Match >= sent.Through ? sent.At.Clock : null;
+                EndProbe();
+            }
+
+            if (sent.IsBatch && !HasBatchInFlight)
+            {
+                RecordEnd(sent, Match);
             }
         }
         else if (sent.IsBatch)
         {
-            Next = Math.Max(Match, log.LastAtOrBelow(response.Acknowledged).Index) + 1;
+            // A later batch of the window may get a higher hint than the first one, which must not undo what that has shown.
+            var shared = Math.Min(Next - 1, log.LastAtOrBelow(response.Acknowledged).Index);
+            Next = Math.Max(Match, shared) + 1;
         }
         else if (sent.Disk == Disk)
         {
@@ -279,8 +319,11 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         Next = Math.Max(Next, Math.Min(Report.Applied, Math.Max(log.Base, log.LastIndex - 1)) + 1);
     }
 
-    private readonly record struct Outstanding(ClockReading At, long Through, DiskId? Disk)
+    private void RecordEnd(Outstanding batch, long end) => CaughtUpAt = end >= batch.LastIndex ? batch.At.Clock : null;
+
+    /// <param name="LastIndex">The end of the leader's log when the message was sent.</param>
+    private readonly record struct Outstanding(MessageKind Kind, ClockReading At, long LastIndex, DiskId? Disk)
     {
-        public bool IsBatch => Through > 0;
+        public bool IsBatch => Kind == MessageKind.Batch;
     }
 }

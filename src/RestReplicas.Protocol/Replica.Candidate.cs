@@ -94,7 +94,7 @@ public sealed partial class Replica
     private Campaign BecomeCandidate(string? leaseToReplace, bool ordered)
     {
         _contact?.ForgetLeader();
-        FailReads();
+        _reads.FailAll();
         var configuration = _local.Configurations.InForce;
         _campaign = new(configuration, configuration is null ? BootstrapVoters : [.. configuration.Voters.Select(v => v.Name)])
         {

@@ -3,9 +3,6 @@ namespace RestReplicas.Protocol;
 /// <summary>Linearizable reads: a leader confirms them, and a follower asks its leader for their index (PROTOCOL.md, Reading).</summary>
 public sealed partial class Replica
 {
-    /// <summary>The sequence number of this follower's request for a read index; null if none is in flight.</summary>
-    private long? _readIndexRequest;
-
     private void OnRead(long id)
     {
         var read = new WaitingRead(id, Remote: false);
@@ -40,28 +37,22 @@ public sealed partial class Replica
         }
     }
 
-    /// <summary>Reads that arrive while a request is in flight wait for the next one.</summary>
     private void RequestReadIndex()
     {
-        if (KnownLeader is { } leader && _reads.TryStartRound())
+        if (KnownLeader is { } leader && _reads.CanStart)
         {
-            _readIndexRequest = _local.Send(leader.Name, new ReadIndexRequest(_local.Header));
+            _reads.Start();
+            _local.Send(leader.Name, new ReadIndexRequest(_local.Header));
         }
     }
 
+    /// <summary>A leader's rounds do not end with one message, because any later one can confirm them.</summary>
     private void OnReadIndexResponse(long sequence, long? index)
     {
-        if (_readIndexRequest == sequence)
+        if (_leader is null)
         {
-            _readIndexRequest = null;
-            _reads.EndRound(index);
+            _reads.EndRequest(sequence, index);
             RequestReadIndex();
         }
-    }
-
-    private void FailReads()
-    {
-        _readIndexRequest = null;
-        _reads.FailAll();
     }
 }

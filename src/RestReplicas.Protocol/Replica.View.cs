@@ -65,5 +65,6 @@ public sealed partial class Replica
         NeedsSnapshot: leader.Followers.NeedsSnapshot(follower),
         Outstanding: follower.OutstandingCount,
         CanRead: leader.Followers.CanRead(follower),
-        IsWell: leader.Slowness.IsWell(follower));
+        IsWell: leader.Slowness.IsWell(follower),
+        RoundTrip: follower.RoundTrip);
 }

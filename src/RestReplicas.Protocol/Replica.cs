@@ -103,6 +103,7 @@ public sealed partial class Replica
             case Read read: OnRead(read.Id); break;
             case RequestReceived received: OnRequest(received.Correlation, received.Request); break;
             case ResponseReceived received: OnResponse(received); break;
+            case BatchStreamed streamed: _leader?.Followers.Find(streamed.To)?.RecordStreamed(streamed); break;
             case RequestFailed failed: OnRequestFailed(failed); break;
             case Saved saved: OnSaved(saved.Ticket); break;
             case Applied applied: OnApplied(applied.Index, applied.Digests ?? []); break;
@@ -264,7 +265,7 @@ public sealed partial class Replica
         }
 
         _lease.Release();
-        FailReads();
+        _reads.FailAll();
     }
 
     /// <summary>Keeps what outlasts a leadership: how fresh the state is, and why it ended.</summary>

@@ -42,6 +42,13 @@ public sealed record RequestReceived(long Correlation, Request Request) : Input;
 /// <summary>The response to the <see cref="Send"/> with that sequence number.</summary>
 public sealed record ResponseReceived(NodeName From, long Sequence, Response Response) : Input;
 
+/// <summary>
+/// The batch with that sequence number was written to a stream that delivers in order, and takes more before it is answered.
+/// </summary>
+/// <param name="Through">The index of its last entry.</param>
+/// <param name="Bytes">The size of its frame.</param>
+public sealed record BatchStreamed(NodeName To, long Sequence, long Through, int Bytes) : Input;
+
 /// <summary>A <see cref="Send"/> got no response: it timed out, or there was no connection. It is not retried.</summary>
 public sealed record RequestFailed(NodeName To, long Sequence) : Input;
 

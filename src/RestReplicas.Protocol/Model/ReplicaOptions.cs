@@ -27,6 +27,15 @@ public sealed record ReplicaOptions
     /// <summary>The minimum interval between batches to a follower that is not needed for a majority.</summary>
     public TimeSpan SpareBatchEvery => Heartbeat / 4;
 
+    /// <summary>The most batches to one follower that may be without a response.</summary>
+    public int WindowBatches { get; init; } = 256;
+
+    /// <summary>A follower gets no further batch while those without a response have this many bytes.</summary>
+    public long WindowBytes { get; init; } = 8 << 20;
+
+    /// <summary>The most rounds of linearizable reads in progress. Each needs a connection of its own.</summary>
+    public int ReadRounds { get; init; } = 16;
+
     public TimeSpan ElectionSilence { get; init; } = TimeSpan.FromMilliseconds(1000);
 
     /// <summary>A network whose round trips take this long counts as slow.</summary>

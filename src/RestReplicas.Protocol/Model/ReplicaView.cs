@@ -117,6 +117,7 @@ public sealed record LeaseView(LeaseState State, string? Token);
 /// <param name="CanRead">Its release reads the log's level. If not, it gets no entries.</param>
 /// <param name="IsWell">It is a good successor: it can take over immediately, and its machine is quick.</param>
 /// <param name="Outstanding">The number of messages without a reply. It is bounded (PROTOCOL.md, Invariants).</param>
+/// <param name="RoundTrip">How long its last reply to a heartbeat took.</param>
 public sealed record FollowerView(
     NodeName Name,
     DiskId? Disk,
@@ -129,4 +130,5 @@ public sealed record FollowerView(
     bool NeedsSnapshot = false,
     int Outstanding = 0,
     bool CanRead = true,
-    bool IsWell = false);
+    bool IsWell = false,
+    TimeSpan RoundTrip = default);

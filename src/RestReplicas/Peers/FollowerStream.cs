@@ -9,18 +9,17 @@ namespace RestReplicas.Peers;
 /// </summary>
 internal sealed class FollowerStream : IDisposable
 {
-    private const int BufferBytes = 64 * 1024;
-
     /// <summary>The limit of each read and write. It ends the stream of a leader that has vanished.</summary>
     private static readonly int TimeoutMilliseconds = (int)(StreamProtocol.IdleLimit * 1.5).TotalMilliseconds;
 
     private readonly Stream _connection;
-    private readonly BufferedStream _input;
+    private readonly ReceiveBuffer _input;
+    private readonly ArrayBufferWriter<byte> _output = new();
 
-    private FollowerStream(Stream connection)
+    private FollowerStream(Stream connection, Socket socket)
     {
         _connection = connection;
-        _input = new BufferedStream(connection, BufferBytes);
+        _input = new ReceiveBuffer(connection, () => socket.Available);
     }
 
     /// <summary>Connects to the leader, sends the request for an upgrade, and answers the first frame.</summary>
@@ -37,7 +36,7 @@ internal sealed class FollowerStream : IDisposable
                 secure.AuthenticateAsClient(tls!);
             }
 
-            var stream = new FollowerStream(connection);
+            var stream = new FollowerStream(connection, network.Socket);
             stream.Upgrade(upgrade);
             StreamProtocol.Read(stream._input, maxBytes: 0);
             connection.Write(StreamProtocol.Frame([]));
@@ -50,9 +49,33 @@ internal sealed class FollowerStream : IDisposable
         }
     }
 
-    public BatchFrame Read(int maxBytes) => WireFormat.DecodeStreamedBatch(StreamProtocol.Read(_input, maxBytes));
+    /// <summary>Waits for the next batch, and returns it together with the later ones that have arrived.</summary>
+    /// <param name="maxBytes">The limit for a frame. No further one is read once they have that size together.</param>
+    public List<BatchFrame> ReadArrived(int maxBatches, int maxBytes)
+    {
+        var batches = new List<BatchFrame>();
+        var bytes = 0L;
+        do
+        {
+            var message = StreamProtocol.Read(_input, maxBytes);
+            batches.Add(WireFormat.DecodeStreamedBatch(message));
+            bytes += message.Length;
+        }
+        while (batches.Count < maxBatches && bytes < maxBytes && StreamProtocol.HasFrame(_input));
+        return batches;
+    }
 
-    public void Write(Response response) => _connection.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response).Span));
+    /// <summary>Sends the responses with one write.</summary>
+    public void Write(IEnumerable<Response> responses)
+    {
+        _output.ResetWrittenCount();
+        foreach (var response in responses)
+        {
+            _output.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response).Span));
+        }
+
+        _connection.Write(_output.WrittenSpan);
+    }
 
     public void Dispose() => _connection.Dispose();
 
@@ -101,7 +124,7 @@ internal sealed class FollowerStream : IDisposable
         var head = new byte[PeerClient.MaxResponseBytes];
         for (var length = 1; length <= head.Length; length++)
         {
-            _input.ReadExactly(head, length - 1, 1);
+            _input.Read(head.AsSpan(length - 1, 1));
             if (head.AsSpan(0, length).EndsWith("\r\n\r\n"u8))
             {
                 return Encoding.ASCII.GetString(head, 0, length);

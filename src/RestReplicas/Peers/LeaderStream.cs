@@ -1,14 +1,16 @@
 namespace RestReplicas.Peers;
 
 /// <summary>
-/// The leader's end of a stream. It never blocks a thread. One batch at a time is under way, and a batch without a response ends the
-/// stream, so that no response can be taken for that of a later batch.
+/// The leader's end of a stream. It never blocks a thread. Responses come in the order of the batches, and a batch without a response
+/// ends the stream, so that no response can be taken for that of another batch.
 /// </summary>
 /// <param name="abort">Ends the connection, and with it all reads and writes. It may be called at any time, and repeatedly.</param>
-internal sealed class LeaderStream(Stream connection, Action abort)
+/// <param name="isPipelined">Whether the follower takes a batch before it has answered the previous one.</param>
+internal sealed class LeaderStream(Stream connection, Action abort, bool isPipelined)
 {
     private readonly Lock _lock = new();
-    private TaskCompletionSource<byte[]?>? _response;
+    private readonly Queue<StreamedBatch> _unanswered = new();
+    private volatile bool _isWriting;
     private volatile bool _isClosed;
 
     public bool IsClosed => _isClosed;
@@ -30,7 +32,7 @@ internal sealed class LeaderStream(Stream connection, Action abort)
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or WireFormatException)
         {
-            // The batch is repeated as a POST, which reports a lasting fault.
+            // The oldest batch is repeated as a POST, which reports a lasting fault.
         }
         finally
         {
@@ -38,54 +40,85 @@ internal sealed class LeaderStream(Stream connection, Action abort)
         }
     }
 
-    /// <summary>Sends a batch. Returns null if the stream is closed or in use.</summary>
-    public Task<Response>? TrySend(BatchFrame batch, CancellationToken cancellationToken)
+    /// <summary>Sends a batch. Returns null if the stream is closed, or cannot take a batch now.</summary>
+    /// <param name="written">Called with the size of the frame as soon as another batch may follow it.</param>
+    public StreamedBatch? TrySend(BatchFrame batch, Action<int> written)
     {
-        // The continuation runs on the thread that read the response, as that of a POST does.
-        var response = new TaskCompletionSource<byte[]?>();
+        var sent = new StreamedBatch(this);
         lock (_lock)
         {
-            if (_isClosed || _response is not null)
+            if (_isClosed || _isWriting || (!isPipelined && _unanswered.Count > 0))
             {
                 return null;
             }
 
-            _response = response;
+            _isWriting = true;
+            _unanswered.Enqueue(sent);
+            if (_unanswered.Count == 1)
+            {
+                sent.BecomeOldest();
+            }
         }
 
-        return Exchange(batch, response.Task, cancellationToken);
+        sent.Written = Write(batch, written);
+        return sent;
     }
 
+    /// <summary>Ends the stream. The oldest batch fails, and the later ones are canceled.</summary>
     public void Close()
     {
+        List<StreamedBatch> unanswered;
         lock (_lock)
         {
             _isClosed = true;
+            unanswered = [.. _unanswered];
+            _unanswered.Clear();
         }
 
         abort();
-        TryDeliver(null);
+        foreach (var later in unanswered.Skip(1))
+        {
+            later.Cancel();
+        }
+
+        unanswered.FirstOrDefault()?.Complete(response: null);
     }
 
-    private bool TryDeliver(byte[]? message) => Volatile.Read(ref _response)?.TrySetResult(message) == true;
-
-    private async Task<Response> Exchange(BatchFrame batch, Task<byte[]?> response, CancellationToken cancellationToken)
+    /// <summary>Returns false if no batch waits for a response.</summary>
+    private bool TryDeliver(byte[] response)
     {
+        StreamedBatch? oldest;
+        StreamedBatch? next;
+        lock (_lock)
+        {
+            _unanswered.TryDequeue(out oldest);
+            _unanswered.TryPeek(out next);
+        }
+
+        oldest?.Complete(response);
+        next?.BecomeOldest();
+        return oldest is not null;
+    }
+
+    private async Task Write(BatchFrame batch, Action<int> written)
+    {
+        byte[] frame;
         try
         {
-            using var closing = cancellationToken.Register(Close);
-            await connection.WriteAsync(StreamProtocol.Frame(WireFormat.EncodeForStream(batch).Span), CancellationToken.None);
-            return WireFormat.DecodeStreamedResponse(await response ?? throw new EndOfStreamException());
+            frame = StreamProtocol.Frame(WireFormat.EncodeForStream(batch).Span);
+            await connection.WriteAsync(frame, CancellationToken.None);
         }
-        catch (Exception e)
+        catch (Exception)
         {
+            // The connection has ended, or Kestrel has disposed its stream. The batches learn that from their missing responses.
             Close();
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new IOException($"The stream of batches has ended: {e.Message}", e);
+            return;
         }
-        finally
+
+        _isWriting = false;
+        if (isPipelined)
         {
-            Volatile.Write(ref _response, null);
+            written(frame.Length);
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed partial class PeerClient
     {
         foreach (var link in _peers.Values)
         {
-            link.DropBatch();
+            link.DropBatches();
             link.Stream.Reset();
             WarningChanged?.Invoke(link.BatchesTopic, null);
         }
@@ -19,19 +19,29 @@ public sealed partial class PeerClient
 
     /// <summary>Returns null if this node did not send the batch, or canceled it. That says nothing about the peer.</summary>
     private async Task<Response?> SendBatch(
-        PeerLink link, AppendRequest append, Func<AppendRequest, AppendRequest?> fill, CancellationToken replaced)
+        PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
     {
-        if (fill(append) is not { } filled)
+        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
         {
             return null;
         }
 
         using var spans = BatchSpans.Send(Traces, filled, link.Name);
+        var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
+        var through = filled.Previous.Index + filled.Entries.Count;
+        var streamed = link.Stream.Current?.TrySend(batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes)));
+
+        // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
+        var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();
+        return isOldest ? await CompleteOldest(link, batch, streamed, replaced) : null;
+    }
+
+    /// <param name="streamed">The first attempt, if the batch went on a stream. All other attempts are <c>POST</c>s.</param>
+    private async Task<Response?> CompleteOldest(PeerLink link, BatchFrame batch, StreamedBatch? streamed, CancellationToken replaced)
+    {
         try
         {
-            var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
-            var response = await link.Batches.ExecuteAsync(
-                attempt => new ValueTask<Response>(AttemptBatch(link, batch, attempt)), replaced);
+            var response = await link.Batches.ExecuteAsync(attempt => new ValueTask<Response>(Attempt(attempt)), replaced);
             WarningChanged?.Invoke(link.BatchesTopic, null);
             return response;
         }
@@ -52,10 +62,15 @@ public sealed partial class PeerClient
         {
             return null;
         }
-    }
+        finally
+        {
+            // Null unless Polly made no attempt.
+            streamed?.Abandon();
+        }
 
-    private Task<Response> AttemptBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation) =>
-        link.Stream.Current?.TrySend(batch, cancellation) ?? PostBatch(link, batch, cancellation);
+        Task<Response> Attempt(CancellationToken attempt) =>
+            Interlocked.Exchange(ref streamed, null)?.WaitForResponse(attempt) ?? PostBatch(link, batch, attempt);
+    }
 
     private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)
     {

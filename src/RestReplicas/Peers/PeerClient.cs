@@ -115,7 +115,10 @@ public sealed partial class PeerClient : IDisposable
 
     public Uri? UrlOf(NodeName name) => _peers.GetValueOrDefault(name)?.Url;
 
-    /// <summary>Sends a request, and passes its response or failure to <paramref name="answer"/>. Does not block.</summary>
+    /// <summary>
+    /// Sends a request, and passes its response or failure to <paramref name="answer"/>, possibly after <see cref="BatchStreamed"/>. Does
+    /// not block.
+    /// </summary>
     /// <param name="fill">For a batch: returns the request with its entries, or null if it is obsolete.</param>
     /// <param name="fillOnThreadPool">
     /// Fill the batch on another thread, because it must read the disk. Otherwise the request is sent immediately.
@@ -135,12 +138,12 @@ public sealed partial class PeerClient : IDisposable
             return;
         }
 
-        var cancellation = send.IsBatch ? link.BeginBatch() : default;
+        var cancellation = send.IsBatch ? link.BeginBatch(send.Follows) : default;
         var exchange = fillOnThreadPool ? Task.Run(StartExchange, CancellationToken.None) : StartExchange();
         _ = CompleteExchange(link, send, exchange, answer);
 
         Task<Response?> StartExchange() =>
-            send.IsBatch ? SendBatch(link, (AppendRequest)send.Request, fill, cancellation) : SendOnce(link, send.Request);
+            send.IsBatch ? SendBatch(link, send, fill, answer, cancellation) : SendOnce(link, send.Request);
     }
 
     public void Dispose()

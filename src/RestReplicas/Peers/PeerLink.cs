@@ -33,7 +33,7 @@ internal sealed class PeerLink
 
     private readonly Lock _lock = new();
     private readonly CircuitBreakerManualControl _breaker = new();
-    private CancellationTokenSource? _batch;
+    private CancellationTokenSource? _batches;
     private int _failures;
 
     public PeerLink(NodeName name, ReplicationOptions options, TimeProvider time)
@@ -99,16 +99,21 @@ internal sealed class PeerLink
     /// <summary>The latest URL that the peer has reported and this node cannot use.</summary>
     public string? UnusableUrl { get; set; }
 
-    /// <summary>Starts a batch and cancels the previous one, for which the replica no longer waits.</summary>
-    public CancellationToken BeginBatch()
+    /// <summary>Starts a batch. Unless it follows the earlier ones, it cancels them, because the replica no longer waits for them.</summary>
+    public CancellationToken BeginBatch(bool follows)
     {
+        if (follows)
+        {
+            return Volatile.Read(ref _batches)?.Token ?? new CancellationToken(canceled: true);
+        }
+
         var mine = new CancellationTokenSource();
-        Interlocked.Exchange(ref _batch, mine)?.Cancel();
+        Interlocked.Exchange(ref _batches, mine)?.Cancel();
         return mine.Token;
     }
 
-    /// <summary>Cancels the batch in progress and its retries.</summary>
-    public void DropBatch() => Interlocked.Exchange(ref _batch, null)?.Cancel();
+    /// <summary>Cancels the batches in progress and their retries.</summary>
+    public void DropBatches() => Interlocked.Exchange(ref _batches, null)?.Cancel();
 
     /// <summary>Records the result of an exchange. True if the state changed.</summary>
     public bool Notice(PeerState state)

@@ -4,7 +4,7 @@ namespace RestReplicas.Peers;
 
 /// <summary>
 /// The stream on which a leader sends batches to a follower (PROTOCOL.md, The stream of batches). A frame is a message of
-/// <see cref="WireFormat"/> after its length. The follower answers each frame with one frame. The first ones are empty.
+/// <see cref="WireFormat"/> after its length. The follower answers each frame with one frame, in order. The first ones are empty.
 /// </summary>
 internal static class StreamProtocol
 {
@@ -13,6 +13,9 @@ internal static class StreamProtocol
 
     /// <summary>The header with which a leader invites a follower to open a stream, and with which the follower accepts.</summary>
     public const string InvitationHeader = "Replica-Stream";
+
+    /// <summary>The header of an upgrade with which a follower offers to take batches before it has answered the earlier ones.</summary>
+    public const string PipeliningHeader = "Replica-Pipelining";
 
     /// <summary>The time after which a leader closes an unused stream, before a firewall silently drops its connection.</summary>
     public static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(60);
@@ -28,14 +31,18 @@ internal static class StreamProtocol
     }
 
     /// <summary>Returns the message of the next frame. Throws <see cref="IOException"/> or <see cref="WireFormatException"/>.</summary>
-    public static byte[] Read(Stream stream, int maxBytes)
+    public static byte[] Read(ReceiveBuffer input, int maxBytes)
     {
         Span<byte> prefix = stackalloc byte[PrefixBytes];
-        stream.ReadExactly(prefix);
+        input.Read(prefix);
         var message = Allocate(prefix, maxBytes);
-        stream.ReadExactly(message);
+        input.Read(message);
         return message;
     }
+
+    /// <summary>Whether all of the next frame has arrived, so that <see cref="Read"/> does not wait for the network.</summary>
+    public static bool HasFrame(ReceiveBuffer input) =>
+        input.HasArrived(PrefixBytes) && input.HasArrived(PrefixBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(input.Peek(PrefixBytes)));
 
     /// <inheritdoc cref="Read"/>
     public static async ValueTask<byte[]> ReadAsync(Stream stream, int maxBytes)

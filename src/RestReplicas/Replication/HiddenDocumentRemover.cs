@@ -16,7 +16,7 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
 {
     private const int DocumentsPerStep = 200;
 
-    /// <summary>A full step delays the writes behind it, so it is followed by a pause that is this many times as long.</summary>
+    /// <summary>A full step delays the writes behind it, so a pause follows that is this many times as long as its work.</summary>
     private const int PauseFactor = 3;
 
     /// <summary>The interval between two searches for expired documents.</summary>
@@ -40,9 +40,17 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
             var began = NodeClock.Elapsed;
             seen = status.Applied.Index;
             step = CanRemove(status) ? await Remove(step, stoppingToken) : null;
-            var pause = step is { IsFull: true } ? (NodeClock.Elapsed - began) * PauseFactor : Pause;
+            var pause = step is { IsFull: true } ? WorkSince(began) * PauseFactor : Pause;
             await Task.Delay(pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>The duration of a step without its time on the network, during which it delays nobody.</summary>
+    private TimeSpan WorkSince(TimeSpan began)
+    {
+        var network = node.Status.View.Followers.Where(follower => follower.Counts).Min(follower => (TimeSpan?)follower.RoundTrip);
+        var work = NodeClock.Elapsed - began - (network ?? TimeSpan.Zero);
+        return work > TimeSpan.Zero ? work : TimeSpan.Zero;
     }
 
     private bool CanRemove(NodeStatus status) =>

@@ -7,6 +7,9 @@ namespace RestReplicas.Replication;
 /// <summary>Starts and stops the node.</summary>
 public sealed partial class Node
 {
+    /// <summary>The bytes that may be under way to a follower, as a multiple of <c>Replication:BatchBytes</c>.</summary>
+    private const int FullBatchesInWindow = 8;
+
     /// <summary>How long a stopping node waits for pending writes.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromMilliseconds(500);
 
@@ -209,6 +212,7 @@ public sealed partial class Node
         CampaignLimit = _options.CampaignLimit,
         SaveLimit = _options.SaveLimit,
         MaxEntryBytes = _options.MaxEntryBytes,
+        WindowBytes = (long)_options.BatchBytes * FullBatchesInWindow,
         DigestEvery = _options.DigestEvery,
         SnapshotPin = _options.SnapshotPin,
         KeepsSlowLeader = _options.KeepSlowLeader,

@@ -25,7 +25,6 @@ public sealed partial class Node
     private ReplicaView? _lastView;
     private ClockReading _now = NodeClock.Now;
     private TimeSpan _tickAt;
-    private TimeSpan _proposeAt = TimeSpan.MaxValue;
     private Position _applied;
     private StateDigest _digest;
     private bool _draining;
@@ -66,6 +65,8 @@ public sealed partial class Node
         if (isTick)
         {
             Step(new Tick(_now.Clock - _tickAt));
+            _writeGate.Open();
+            _readGate.Open();
         }
 
         Propose();
@@ -84,7 +85,6 @@ public sealed partial class Node
         }
 
         ScheduleTick(isTick);
-        ScheduleProposal();
         _tail.Trim(View.Saved);
         Publish();
         _peers.Traces.Review(View, _applied.Index);
@@ -117,20 +117,6 @@ public sealed partial class Node
             if (!ticked)
             {
                 // Wake the node's own thread, which would otherwise sleep for too long.
-                _wake.Set();
-            }
-        }
-    }
-
-    /// <summary>Makes the node's own thread wake up when group commit stops waiting for more writes.</summary>
-    private void ScheduleProposal()
-    {
-        var due = _proposer.WaitsUntil(View, _now.Clock);
-        if (due != _proposeAt)
-        {
-            _proposeAt = due;
-            if (due < _tickAt)
-            {
                 _wake.Set();
             }
         }
@@ -177,13 +163,13 @@ public sealed partial class Node
 
     private void Propose()
     {
-        if (_draining)
+        if (_draining || View.Role != Role.Leader)
         {
-            Writes.RefuseQueued();
+            _proposer.RefuseQueued();
         }
         else
         {
-            _proposer.Propose(View, _now.Clock);
+            _proposer.ProposeQueued(View, _directory.Constraints, _now.Clock);
         }
     }
 

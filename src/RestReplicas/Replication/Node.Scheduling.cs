@@ -13,10 +13,11 @@ public sealed partial class Node
     private readonly Lock _loopLock = new();
     private readonly AutoResetEvent _wake = new(false);
     private readonly Inbox<Action> _inbox = new();
+    private readonly BacklogGate _writeGate;
+    private readonly BacklogGate _readGate;
     private readonly Thread _thread;
-    private int _woken; // 1: the node's own thread is signaled and has not started its iteration yet
 
-    private bool HasWork => !_inbox.IsEmpty || _reads.AreDue || _proposer.Inbox.AreDue;
+    private bool HasWork => !_inbox.IsEmpty || _reads.AreDue || _proposer.AreDue;
 
     /// <summary>
     /// Posts a message and runs the loop on this thread, unless another thread is running it. That thread checks for new messages
@@ -43,10 +44,7 @@ public sealed partial class Node
         }
     });
 
-    /// <summary>
-    /// Posts a write. Runs the loop immediately if no other write is pending, or if this is the last write that group commit waits for.
-    /// Earlier writes need no iteration. Later writes are left to the node's own thread, which batches them.
-    /// </summary>
+    /// <summary>Queues a write, and runs the loop if the write can be proposed now.</summary>
     private bool Submit(PendingWrite write)
     {
         if (!_proposer.Inbox.Post(write))
@@ -54,14 +52,9 @@ public sealed partial class Node
             return false;
         }
 
-        var writes = _proposer.Inbox.PendingCount;
-        if (writes == 1 || writes == _proposer.Inbox.MinPendingToWake)
+        if (_proposer.AreDue)
         {
             RunIterations();
-        }
-        else if (_proposer.Inbox.AreDue && Interlocked.Exchange(ref _woken, 1) == 0)
-        {
-            _wake.Set();
         }
 
         return true;
@@ -71,17 +64,16 @@ public sealed partial class Node
     {
         for (var iterations = 1; !_loopLock.IsHeldByCurrentThread && HasWork && _loopLock.TryEnter(); iterations++)
         {
-            bool again;
             try
             {
-                again = TryRunIteration();
+                TryRunIteration();
             }
             finally
             {
                 _loopLock.Exit();
             }
 
-            if (again || iterations == MaxIterations)
+            if (iterations == MaxIterations)
             {
                 // The node's own thread does the rest.
                 _wake.Set();
@@ -96,17 +88,15 @@ public sealed partial class Node
         _log.Started(_name, ProductVersion.Version, View.Last, _applied, _disk);
         while (!_stopping.IsCancellationRequested)
         {
-            bool again;
             lock (_loopLock)
             {
-                again = TryRunIteration();
+                TryRunIteration();
             }
 
-            if (!again && !HasWork)
+            if (!HasWork)
             {
                 // Round up to whole milliseconds: zero would not wait at all.
-                var next = _proposeAt < _tickAt ? _proposeAt : _tickAt;
-                var milliseconds = (int)Math.Ceiling((next - NodeClock.Elapsed).TotalMilliseconds);
+                var milliseconds = (int)Math.Ceiling((_tickAt - NodeClock.Elapsed).TotalMilliseconds);
                 _wake.WaitOne(Math.Max(1, milliseconds));
             }
         }
@@ -117,14 +107,11 @@ public sealed partial class Node
         }
     }
 
-    /// <returns>True if another iteration is due immediately, for writes that did not fit into this proposal.</returns>
-    private bool TryRunIteration()
+    private void TryRunIteration()
     {
         try
         {
-            Volatile.Write(ref _woken, 0);
             RunIteration();
-            _proposer.UpdateInbox(View, _now.Clock);
         }
         catch (Exception e)
         {
@@ -132,7 +119,5 @@ public sealed partial class Node
             Halt(e.Message, e);
             Publish();
         }
-
-        return _proposer.DueAt(View) <= _now.Clock;
     }
 }

@@ -65,8 +65,10 @@ public sealed partial class Node : IHostedService, IDisposable
         Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;
         _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
-        _proposer = new Proposer(_name, _options, _tickEvery, directory, peers.Traces, Step);
-        _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue);
+        _writeGate = BacklogGate.ForThreadPool(Post);
+        _readGate = BacklogGate.ForThreadPool(Post);
+        _proposer = new Proposer(_replicaOptions, _options.BatchBytes, _writeGate, peers.Traces, Step);
+        _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue, _replicaOptions.ReadRounds, _readGate);
         _peerRequests = new PendingPeerRequests(_options.PeerQueue);
         _addresses = new PeerAddresses(peers, _options.QuorumTimeout);
         _identity = new NodeIdentity(node, cluster, directory, peers, Warnings);
@@ -230,15 +232,23 @@ public sealed partial class Node : IHostedService, IDisposable
         _peerRequests.Wait(request, PostPeerRequest, cancellationToken);
 
     /// <summary>
-    /// Like <see cref="HandlePeerRequest"/>, but writes the entries on this thread if the store is idle. It blocks while the disk hangs,
-    /// so only the thread of a stream may call it.
+    /// Like <see cref="HandlePeerRequest"/>, but for batches that share one sync, which this thread makes if the store is idle. It blocks
+    /// while the disk hangs, so only the thread of a stream may call it. Returns null unless all batches get a response.
     /// </summary>
-    internal Response? SaveBatch(AppendRequest batch, CancellationToken cancellationToken)
+    internal List<Response>? SaveBatches(List<AppendRequest> batches, CancellationToken cancellationToken)
     {
-        return _peerRequests.Wait(batch, PostAndCommit, cancellationToken).GetAwaiter().GetResult();
+        var pending = Store?.CommitOnThisThread(PostAll);
+        var responses = pending?.Select(response => response.GetAwaiter().GetResult()).OfType<Response>().ToList();
+        return responses?.Count == batches.Count ? responses : null;
 
-        bool PostAndCommit(RequestReceived received) =>
-            Store is { } store && store.CommitOnThisThread(() => PostPeerRequest(received));
+        List<Task<Response?>> PostAll()
+        {
+            var waits = batches.ConvertAll(batch => _peerRequests.Wait(batch, Enqueue, cancellationToken));
+            RunIterations();
+            return waits;
+        }
+
+        bool Enqueue(RequestReceived received) => _inbox.Post(() => OnPeerRequest(received));
     }
 
     private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));

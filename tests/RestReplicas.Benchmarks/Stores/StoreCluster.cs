@@ -9,6 +9,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ExitLimit = TimeSpan.FromSeconds(30);
     private readonly ChildProcess?[] _processes = new ChildProcess?[Testbed.Members];
+    private readonly int[] _processIds = new int[Testbed.Members];
 
     public IReadOnlyList<Uri> Urls { get; } = [.. Enumerable.Range(0, Testbed.Members).Select(testbed.ForClients)];
 
@@ -17,8 +18,8 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     /// <summary>Whether the members use TLS between them, with certificates on both sides.</summary>
     public bool HasPeerTls { get; init; }
 
-    /// <summary>The process id of each member; 0 for one that was not started.</summary>
-    public IEnumerable<int> MemberProcesses => _processes.Select(process => process?.Id ?? 0);
+    /// <summary>The process id of each member; 0 for one that was never started.</summary>
+    public IReadOnlyList<int> MemberProcesses => _processIds;
 
     protected string Logs => logs;
 
@@ -64,6 +65,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
         var (program, arguments, environment) = Command(member);
         string[] words = [.. Testbed.Entering(member), program, .. arguments];
         _processes[member] = new ChildProcess(words[0], words[1..], environment, Path.Combine(logs, $"{Name(member)}.log"));
+        _processIds[member] = Process(member).Id;
     }
 
     public ChildProcess Process(int member) => _processes[member]!;

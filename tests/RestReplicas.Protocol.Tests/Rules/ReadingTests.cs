@@ -15,8 +15,54 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void Reads_that_arrive_during_a_heartbeat_round_are_confirmed_together_by_the_next_round()
+    public void A_read_starts_its_round_during_an_earlier_one_whose_response_does_not_confirm_it()
     {
+        Driver.ElectAndServe();
+        var first = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(1))));
+        var second = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(2))));
+        Assert.Equal([new ReadConfirmed(1, 2)], Driver.Ack(2, first));
+        Assert.Equal([new ReadConfirmed(2, 2)], Driver.Ack(2, second));
+    }
+
+    [Fact]
+    public void The_response_of_a_later_round_confirms_a_read_whose_own_heartbeat_failed()
+    {
+        Driver.ElectAndServe();
+        var first = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(1))));
+        var second = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(2))));
+        Assert.Empty(Driver.Step(new RequestFailed(first.To, first.Sequence)));
+        Assert.Equal([new ReadConfirmed(1, 2), new ReadConfirmed(2, 2)], Driver.Ack(2, second));
+    }
+
+    [Fact]
+    public void Reads_leave_room_for_regular_heartbeats_to_a_follower_that_does_not_respond()
+    {
+        Driver = new(terms: [1], voters: 2, with: options => options with { ReadRounds = 100 });
+        Driver.ElectAndServe();
+        var sent = Enumerable.Range(1, 100).SelectMany(id => Driver.Step(new Read(id))).OfType<Send>().ToList();
+        Assert.Equal(24, sent.Count);
+
+        var regular = Assert.Single(Driver.TickFor(100).OfType<Send>());
+        Assert.Equal(100, Driver.Ack(2, regular).OfType<ReadConfirmed>().Count());
+    }
+
+    [Fact]
+    public void A_read_is_confirmed_with_the_nearer_of_two_followers()
+    {
+        Driver.ElectAndServe();
+        Driver.RoundTrips[2] = 60;
+        Driver.RoundTrips[3] = 10;
+        for (var id = 1; id <= 20; id++)
+        {
+            Driver.RunFor(id == 1 ? 300 : 70);
+            Assert.Equal(Peers.Name(3), Assert.Single(Driver.Step(new Read(id)).OfType<Send>()).To);
+        }
+    }
+
+    [Fact]
+    public void Reads_that_find_all_rounds_in_progress_are_confirmed_together_by_the_next_round()
+    {
+        Driver = new(terms: [1], with: options => options with { ReadRounds = 1 });
         Driver.ElectAndServe();
         Driver.Step(new Read(1));
         var first = Driver.LastHeartbeat(2);
@@ -127,8 +173,19 @@ public sealed class ReadingTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_has_only_one_ReadIndex_request_in_flight()
+    public void A_follower_has_several_ReadIndex_requests_in_flight_and_each_response_confirms_only_its_own_reads()
     {
+        Driver.ReceiveHeartbeat();
+        var first = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(1))));
+        var second = Assert.IsType<Send>(Assert.Single(Driver.Step(new Read(2))));
+        Assert.Equal([new ReadConfirmed(1, 7)], Driver.Respond(first, new ReadIndexResponse(Peers.Header(2, 1), 0, 7)));
+        Assert.Equal([new ReadConfirmed(2, 8)], Driver.Respond(second, new ReadIndexResponse(Peers.Header(2, 1), 0, 8)));
+    }
+
+    [Fact]
+    public void A_followers_read_waits_while_all_its_ReadIndex_requests_are_in_flight()
+    {
+        Driver = new(terms: [1], with: options => options with { ReadRounds = 1 });
         Driver.ReceiveHeartbeat();
         Driver.Step(new Read(1));
         var first = Driver.LastSent(2);

@@ -12,6 +12,9 @@ internal sealed record FaultMix
     /// <summary>Entries in a batch, at most.</summary>
     public int Batch { get; init; }
 
+    /// <summary>Per batch that follows none: it goes on a stream, and not as a POST.</summary>
+    public double Streams { get; init; }
+
     public double Loss { get; init; }
 
     public double Duplication { get; init; }
@@ -71,6 +74,7 @@ internal sealed record FaultMix
         {
             Delay = random.Chance(0.3) ? 20 : 1,
             Batch = random.Pick([1, 3, 6]),
+            Streams = random.Pick([0, 0.7, 1, 1]),
             Loss = Maybe(0.1),
             Duplication = Maybe(0.1),
             LongDelay = Maybe(0.05),

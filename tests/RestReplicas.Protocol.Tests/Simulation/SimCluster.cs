@@ -193,14 +193,16 @@ internal sealed class SimCluster
 
     public int MaxBatchEntries => FaultsStopped ? 64 : _mix.Batch;
 
+    public bool HasStream() => Random.Chance(_mix.Streams);
+
     public bool SaveFails() => !FaultsStopped && Random.Chance(_mix.FailedSave);
 
     public TimeSpan SaveTime() => !FaultsStopped && Random.Chance(_mix.SlowSave) ? Random.Delay(800) : Random.Delay(1);
 
-    public void Exchange(SimNode from, NodeName to, Request request, Action<Response?> done)
+    public void Exchange(SimNode from, NodeName to, Request request, bool isStreamed, Action<Response?> done)
     {
         var receiver = Nodes.Find(n => n.Name == to)!;
-        Network.Exchange(from, receiver, answer => receiver.ReceiveRequest(request, answer), done);
+        Network.Exchange(from, receiver, isStreamed, answer => receiver.ReceiveRequest(request, answer), done);
     }
 
     public long DigestEvery => Timing.DigestEvery;
@@ -253,6 +255,9 @@ internal sealed class SimCluster
             DigestEvery = Random.Pick([4, 16, 1024]),
             StandBack = TimeSpan.FromMilliseconds(100),
             MaxEntryBytes = 1000,
+            WindowBatches = Random.Pick([2, 4, standard.WindowBatches]),
+            WindowBytes = Random.Pick([200, standard.WindowBytes]),
+            ReadRounds = Random.Pick([1, 2, standard.ReadRounds]),
             SnapshotPin = Random.Milliseconds(500, 20_000),
             CampaignLimit = shortTimeouts ? Random.Milliseconds(100, 1000) : standard.CampaignLimit,
             Lease = Random.Chance(0.85) ? new LeaseRules { StepDownOnLoss = Random.Chance(0.15) } : null,
@@ -281,6 +286,6 @@ internal sealed class SimCluster
 
     private static string Describe(SimNode node) => node.IsRunning
         ? $"{node} {node.View.Role} term {node.View.Term} last {node.View.Last} commit {node.View.Commit} applied {node.Applied} base {node.View.Base} {(node.Disk.IsCorrupt ? "corrupt " : "")}{node.View.Damaged} digest {node.State.Digest:x}"
-            + $" lease {node.View.Lease} {node.View.Refusal}"
+            + $" lease {node.View.Lease} {node.View.Refusal} {node.HandoverReason}"
         : $"{node} is down";
 }

@@ -8,7 +8,13 @@ internal sealed class SimNetwork(Schedule schedule, SimRandom random, FaultMix f
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMilliseconds(900);
 
+    /// <summary>Later messages on a stream overtake one that takes longer than this.</summary>
+    private static readonly TimeSpan Overtaken = TimeSpan.FromMilliseconds(80);
+
     private readonly HashSet<(NodeName From, NodeName To)> _cuts = [];
+
+    /// <summary>The time when the last message on each stream arrives.</summary>
+    private readonly Dictionary<(SimNode From, SimNode To), TimeSpan> _streams = [];
 
     public bool FaultsStopped { get; set; }
 
@@ -18,9 +24,10 @@ internal sealed class SimNetwork(Schedule schedule, SimRandom random, FaultMix f
 
     public bool IsCut(NodeName from, NodeName to) => _cuts.Contains((from, to));
 
+    /// <param name="isStreamed">Whether the request and its answer stay behind earlier ones, unless they are very late.</param>
     /// <param name="ask">Delivers the request at the receiver, which answers through the action, now or later.</param>
     /// <param name="done">The answer; null: none in time, or the connection was refused.</param>
-    public void Exchange(SimNode from, SimNode to, Action<Action<Response>> ask, Action<Response?> done)
+    public void Exchange(SimNode from, SimNode to, bool isStreamed, Action<Action<Response>> ask, Action<Response?> done)
     {
         var ended = false;
         void End(Response? response)
@@ -45,23 +52,23 @@ internal sealed class SimNetwork(Schedule schedule, SimRandom random, FaultMix f
                 return;
             }
 
-            to.WhenUnfrozen(() => ask(response => Pass(to, from, () => End(response))));
+            to.WhenUnfrozen(() => ask(response => Pass(to, from, isStreamed, () => End(response))));
         }
 
-        Pass(from, to, Deliver);
+        Pass(from, to, isStreamed, Deliver);
         if (!FaultsStopped && random.Chance(faults.Duplication))
         {
-            Pass(from, to, Deliver);
+            Pass(from, to, isStreamed: false, Deliver);
         }
 
         schedule.In(Limit * random.Between(0.5, 1), () => End(null));
     }
 
-    private void Pass(SimNode from, SimNode to, Action deliver)
+    private void Pass(SimNode from, SimNode to, bool isStreamed, Action deliver)
     {
         if (!IsCut(from.Name, to.Name) && (FaultsStopped || !random.Chance(faults.Loss)))
         {
-            schedule.In(Delay(), () =>
+            schedule.In(isStreamed ? DelayOnStream(from, to) : Delay(), () =>
             {
                 if (!IsCut(from.Name, to.Name))
                 {
@@ -69,6 +76,19 @@ internal sealed class SimNetwork(Schedule schedule, SimRandom random, FaultMix f
                 }
             });
         }
+    }
+
+    private TimeSpan DelayOnStream(SimNode from, SimNode to)
+    {
+        var delay = Delay();
+        if (delay > Overtaken)
+        {
+            return delay;
+        }
+
+        var arrival = TimeSpan.FromTicks(Math.Max((schedule.Now + delay).Ticks, _streams.GetValueOrDefault((from, to)).Ticks));
+        _streams[(from, to)] = arrival;
+        return arrival - schedule.Now;
     }
 
     private TimeSpan Delay() =>

@@ -18,7 +18,7 @@ internal sealed partial class SimNode
             case ReadConfirmed read: WhenApplied(read.Index, TakeRead(read.Id)); break;
             case ReadFailed read: TakeRead(read.Id)(-1); break;
             case TransferRefused or ConfigurationRefused: break;
-            case HandsOver: cluster.Observer.Count(Observer.DegradedLeaders); break;
+            case HandsOver(_, var why): HandoverReason = why; cluster.Observer.Count(Observer.DegradedLeaders); break;
             case ConfigurationChanged: cluster.Observer.Count("changes of voters"); break;
             case LeaseCall call: CallRedis(call); break;
             case Trim trim: _log.Trim(trim.Through); Disk.Trim(trim.Through); cluster.Observer.Count("trims"); break;
@@ -154,13 +154,47 @@ internal sealed partial class SimNode
 
     private void Exchange(Send send)
     {
-        var request = send.Request is AppendRequest append && send.IsBatch
-            ? append with { Entries = Batch(append.Previous.Index, send.Through) }
-            : send.Request;
+        if (send.IsBatch)
+        {
+            SendBatch(send);
+        }
+        else
+        {
+            Exchange(send, send.Request, isStreamed: false);
+        }
+    }
+
+    /// <summary>Unlike a real stream, this one may also lose, repeat or reorder single batches, and report them late.</summary>
+    private void SendBatch(Send send)
+    {
+        var append = (AppendRequest)send.Request;
+        var entries = Batch(append.Previous.Index, send.Through);
+        var bytes = entries.Sum(entry => entry.Payload.Length + 1);
+        if (_window.Sent(send, bytes) > 2)
+        {
+            cluster.Observer.Count(Observer.PipelinedBatches);
+        }
+
+        var isStreamed = send.Follows || cluster.HasStream();
+        Exchange(send, append with { Entries = entries }, isStreamed);
+        if (isStreamed)
+        {
+            Later(cluster.Random.Delay(0.2), () =>
+            {
+                _window.Streamed(send);
+                Step(new BatchStreamed(send.To, send.Sequence, entries[^1].Index, bytes));
+            });
+        }
+    }
+
+    private void Exchange(Send send, Request request, bool isStreamed)
+    {
         var process = Process;
-        cluster.Exchange(this, send.To, request, response => IfSameProcess(process, () => Step(response is null
-            ? new RequestFailed(send.To, send.Sequence)
-            : new ResponseReceived(send.To, send.Sequence, response))));
+        cluster.Exchange(this, send.To, request, isStreamed, response => IfSameProcess(process, () =>
+        {
+            _window.Ended(send);
+            Step(response is null ? new RequestFailed(send.To, send.Sequence) : new ResponseReceived(send.To, send.Sequence, response));
+        }));
     }
 
     private List<Entry> Batch(long after, long through) =>

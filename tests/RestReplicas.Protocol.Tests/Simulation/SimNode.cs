@@ -1,3 +1,5 @@
+using RestReplicas.Protocol.Tests.Simulation.Checks;
+
 namespace RestReplicas.Protocol.Tests.Simulation;
 
 /// <summary>What a simulated client hears of its write. No answer at all (the process died) is the fourth.</summary>
@@ -20,6 +22,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
     private readonly List<(long Index, Action Act)> _whenApplied = [];
     private readonly Dictionary<long, Action<Response>> _pendingRequests = [];
     private Replica? _replica;
+    private BoundedWindow _window = null!; // until the start
     private SimState _state = new();
     private Action<WriteOutcome, Position>? _proposing;
     private TimeSpan _frozenUntil;
@@ -42,6 +45,11 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
     public int Process { get; private set; }
 
     public int MaxEntryBytes => cluster.Timing.MaxEntryBytes;
+
+    public int WindowBatches => cluster.Timing.WindowBatches;
+
+    /// <summary>Why it last handed over because of its machine; null if it never did.</summary>
+    public string? HandoverReason { get; private set; }
 
     public long CommitSeen { get; set; }
 
@@ -73,6 +81,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
         _state = Disk.State();
         CommitSeen = 0;
         _applyThrough = Disk.Applied;
+        _window = new(cluster.Timing);
         _replica = new(cluster.OptionsOf(this), boot, Now);
         Tick(Process);
         if (Disk.IsCorrupt && !Disk.IsMarkedDamaged && _evident)

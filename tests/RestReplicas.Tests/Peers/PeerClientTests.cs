@@ -4,7 +4,7 @@ using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Tests.Peers;
 
-public sealed class PeerClientTests : IDisposable
+public sealed partial class PeerClientTests : IDisposable
 {
     private static readonly NodeName Peer = new("n2");
 

@@ -39,9 +39,9 @@ public sealed class StreamFrameTests
     {
         var frame = StreamProtocol.Frame([1, 2, 3]);
 
-        Assert.Equal([1, 2, 3], StreamProtocol.Read(new MemoryStream(frame), maxBytes: 3));
-        Assert.Throws<WireFormatException>(() => StreamProtocol.Read(new MemoryStream(frame[..4]), maxBytes: 2));
-        Assert.Throws<WireFormatException>(() => StreamProtocol.Read(new MemoryStream([255, 255, 255, 255]), int.MaxValue));
+        Assert.Equal([1, 2, 3], StreamProtocol.Read(Arrived(frame), maxBytes: 3));
+        Assert.Throws<WireFormatException>(() => StreamProtocol.Read(Arrived(frame[..4]), maxBytes: 2));
+        Assert.Throws<WireFormatException>(() => StreamProtocol.Read(Arrived([255, 255, 255, 255]), int.MaxValue));
     }
 
     [Fact]
@@ -63,5 +63,32 @@ public sealed class StreamFrameTests
                 Assert.True(Record.Exception(() => decode(message)) is null or WireFormatException, $"mutation {i}");
             }
         }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    [InlineData(65_530)]
+    [InlineData(200_000)]
+    public void A_follower_knows_whether_all_of_the_next_frame_has_arrived(int length)
+    {
+        var message = new byte[length];
+        new Random(length).NextBytes(message);
+        var frame = StreamProtocol.Frame(message);
+        foreach (var partOfThird in (int[])[0, 3, frame.Length - 1])
+        {
+            var input = Arrived([.. frame, .. frame, .. frame[..partOfThird]]);
+
+            Assert.Equal(message, StreamProtocol.Read(input, length));
+            Assert.True(StreamProtocol.HasFrame(input));
+            Assert.Equal(message, StreamProtocol.Read(input, length));
+            Assert.False(StreamProtocol.HasFrame(input));
+        }
+    }
+
+    private static ReceiveBuffer Arrived(byte[] bytes)
+    {
+        var connection = new MemoryStream(bytes);
+        return new ReceiveBuffer(connection, () => (int)(connection.Length - connection.Position));
     }
 }

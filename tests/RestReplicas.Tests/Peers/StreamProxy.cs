@@ -20,14 +20,20 @@ public enum UpgradeSupport
 
     /// <summary>The response 101 passes, and nothing after it.</summary>
     SwallowsFrames,
+
+    /// <summary>The follower seems to be of release 1.0.1785.</summary>
+    WithoutPipelining,
 }
 
-/// <summary>A proxy before a peer port. It passes all requests, and breaks a frame of a stream on command.</summary>
+/// <summary>A proxy before a peer port. It passes all requests, and breaks or holds back frames of a stream on command.</summary>
 internal sealed class StreamProxy : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly ConcurrentDictionary<bool, FrameFault> _faults = new();
     private readonly UpgradeSupport _support;
+    private readonly List<byte[]> _held = [];
+    private bool _holds;
+    private Stream? _toFollower;
     private int _upgrades;
     private int _batches;
 
@@ -49,6 +55,31 @@ internal sealed class StreamProxy : IDisposable
     public int Batches => Volatile.Read(ref _batches);
 
     public bool HasPendingFault => !_faults.IsEmpty;
+
+    public int HeldBatches
+    {
+        get
+        {
+            lock (_held)
+            {
+                return _held.Count;
+            }
+        }
+    }
+
+    /// <summary>Keeps the leader's next frames until <see cref="Release"/>.</summary>
+    public void Hold() => Volatile.Write(ref _holds, true);
+
+    /// <summary>Passes the held frames on with one write, and holds no more.</summary>
+    public void Release()
+    {
+        lock (_held)
+        {
+            _toFollower!.Write([.. _held.SelectMany(frame => frame)]);
+            _held.Clear();
+            _holds = false;
+        }
+    }
 
     public void BreakNextFrame(FrameFault fault, bool ofLeader) => _faults[ofLeader] = fault;
 
@@ -118,6 +149,11 @@ internal sealed class StreamProxy : IDisposable
             head = string.Join("\r\n", head.Split("\r\n").Where(line => !line.Contains("Upgrade", StringComparison.Ordinal)));
         }
 
+        if (_support == UpgradeSupport.WithoutPipelining)
+        {
+            head = head.Replace($"{StreamProtocol.PipeliningHeader}: true\r\n", "", StringComparison.Ordinal);
+        }
+
         await leader.WriteAsync(Encoding.ASCII.GetBytes(head));
         await follower.WriteAsync(Encoding.ASCII.GetBytes(await ReadHead(leader)));
         Interlocked.Increment(ref _upgrades);
@@ -141,7 +177,24 @@ internal sealed class StreamProxy : IDisposable
                 Interlocked.Increment(ref _batches);
             }
 
-            await to.WriteAsync(StreamProtocol.Frame(message));
+            if (!ofLeader || !TryHold(message, to))
+            {
+                await to.WriteAsync(StreamProtocol.Frame(message));
+            }
+        }
+    }
+
+    private bool TryHold(byte[] message, Stream follower)
+    {
+        lock (_held)
+        {
+            if (_holds)
+            {
+                _held.Add(StreamProtocol.Frame(message));
+                _toFollower = follower;
+            }
+
+            return _holds;
         }
     }
 }

@@ -4,7 +4,7 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Tests.Peers;
 
 /// <summary>The stream between two real nodes. With two voters, each write needs the follower's acknowledgement.</summary>
-public sealed class StreamTests : FolderTest
+public sealed partial class StreamTests : FolderTest
 {
     private const string Secret = "a secret of this cluster";
     private static readonly string[] Names = ["n1", "n2"];

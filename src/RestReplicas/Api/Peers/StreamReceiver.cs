@@ -71,9 +71,10 @@ internal sealed class StreamReceiver(
 
         try
         {
-            while (Answer(stream.Read(options.MessageBytes), ended.Token) is { } response)
+            // Half of the queue is left to heartbeats and votes.
+            while (Answer(stream.ReadArrived(options.PeerQueue / 2, options.MessageBytes), ended.Token) is { } responses)
             {
-                stream.Write(response);
+                stream.Write(responses);
             }
         }
         catch (WireFormatException e)
@@ -82,7 +83,7 @@ internal sealed class StreamReceiver(
         }
         catch (Exception e)
         {
-            // As in a request, no exception may end the process. The leader repeats its batch as a POST.
+            // As in a request, no exception may end the process. The leader repeats its oldest batch as a POST.
             log.StreamEnded(attempt.Leader, e.Message);
         }
     }
@@ -109,17 +110,24 @@ internal sealed class StreamReceiver(
         }
     }
 
-    // Step 5 of "The life of a write" (PROTOCOL.md): the leader's batch arrives at a follower.
-    private Response? Answer(BatchFrame batch, CancellationToken ended)
+    // Step 5 of "The life of a write" (PROTOCOL.md): the leader's batches arrive at a follower.
+    private List<Response>? Answer(List<BatchFrame> batches, CancellationToken ended)
     {
-        using var spans = BatchSpans.Receive(batch.Traces, node.Status.Name);
-        var response = node.SaveBatch(batch.Request, ended);
-        if (response is AppendResponse && batch.Request.Header.Cluster is { } cluster)
+        var spans = batches.ConvertAll(batch => BatchSpans.Receive(batch.Traces, node.Status.Name));
+        try
         {
-            node.RecordLineage(cluster, batch.RestoredFrom);
-        }
+            var responses = node.SaveBatches(batches.ConvertAll(batch => batch.Request), ended);
+            if (responses is [.., AppendResponse] && batches[^1].Request.Header.Cluster is { } cluster)
+            {
+                node.RecordLineage(cluster, batches[^1].RestoredFrom);
+            }
 
-        return response;
+            return responses;
+        }
+        finally
+        {
+            spans.ForEach(ofBatch => ofBatch?.Dispose());
+        }
     }
 
     /// <param name="Failures">The number of earlier attempts at this invitation.</param>

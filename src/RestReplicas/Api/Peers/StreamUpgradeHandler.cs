@@ -26,7 +26,9 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
             return;
         }
 
-        var stream = new LeaderStream(await upgrade.UpgradeAsync(), context.Features.GetRequiredFeature<OpenConnection>().Abort);
+        var isPipelined = context.Request.Headers[StreamProtocol.PipeliningHeader] == "true";
+        var connection = context.Features.GetRequiredFeature<OpenConnection>();
+        var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort, isPipelined);
         var stopping = context.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
         await using var closesAtShutdown = stopping.Register(stream.Close);
         await using var closesAtChange = credentialsChanged.Register(stream.Close);

@@ -1,31 +1,34 @@
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Linearizable reads that wait for an index from the leader, or until this node has applied that index. All waiting reads share
-/// one request to the leader, but no read joins a request that is in progress. A failed request is repeated until the reads time
-/// out. The loop owns this class, except for members that are marked as safe for any thread.
+/// Linearizable reads that wait for an index from the leader, or until this node has applied that index. No read joins a request that is
+/// in progress: it starts the next one, together with the reads that wait for a processor. A failed request is repeated until the reads
+/// time out. The loop owns this class, except for members that are marked as safe for any thread.
 /// </summary>
 /// <param name="retryAfter">The delay before a failed request is repeated. A change of the node's status ends it early.</param>
 /// <param name="most">The maximum number of waiting reads.</param>
-internal sealed class PendingReads(TimeSpan retryAfter, int most)
+/// <param name="maxRequests">The maximum number of requests in progress.</param>
+internal sealed class PendingReads(TimeSpan retryAfter, int most, int maxRequests, BacklogGate gate)
 {
     private readonly Inbox<PendingRead> _inbox = new();
     private readonly PriorityQueue<List<PendingRead>, long> _confirmed = new();
     private readonly List<PendingRequest<long?>> _completed = [];
+
+    /// <summary>The reads of each request in progress, by its id.</summary>
+    private readonly Dictionary<long, List<PendingRead>> _requested = [];
     private List<PendingRead> _waiting = [];
-    private List<PendingRead> _requested = [];
     private TimeSpan _retryAt;
     private long _requestId;
-    private volatile bool _requestInProgress;
+    private volatile bool _isFull;
     private int _count;
 
-    public bool IsEmpty => !_requestInProgress && _confirmed.Count == 0 && _waiting.Count == 0;
+    public bool IsEmpty => _requested.Count == 0 && _confirmed.Count == 0 && _waiting.Count == 0;
 
     /// <summary>
-    /// Whether new reads need an iteration. False during a request to the leader, because the iteration that ends the request dequeues the
-    /// new reads. Safe for any thread.
+    /// Whether new reads need an iteration. False while no request can start, because the iteration that changes this dequeues the new
+    /// reads. Safe for any thread.
     /// </summary>
-    public bool AreDue => !_requestInProgress && !_inbox.IsEmpty;
+    public bool AreDue => !_isFull && !gate.IsClosed && !_inbox.IsEmpty;
 
     /// <summary>Queues a read. Returns false if too many reads wait, or the node is stopping. Can be called from any thread.</summary>
     public bool Post(PendingRead read)
@@ -44,31 +47,28 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
     /// <summary>Starts a request to the replica for all waiting reads, and returns its id; null if none is due.</summary>
     public long? Ask(bool statusChanged, TimeSpan now)
     {
-        if (_requestInProgress)
-        {
-            return null;
-        }
-
         DequeueNew();
-        if (_waiting.Count == 0 || (!statusChanged && now < _retryAt))
+        if (statusChanged)
+        {
+            _retryAt = TimeSpan.Zero;
+        }
+
+        if (_isFull || _waiting.Count == 0 || now < _retryAt || !gate.TryPass(Volatile.Read(ref _count)))
         {
             return null;
         }
 
-        var spare = _requested;
-        _requested = _waiting;
-        _waiting = spare;
-        _requestInProgress = true;
-        return ++_requestId;
+        _requested.Add(++_requestId, _waiting);
+        _waiting = [];
+        _isFull = _requested.Count >= maxRequests;
+        return _requestId;
     }
 
     public void Confirmed(long requestId, long index, long applied)
     {
-        if (_requestInProgress && requestId == _requestId)
+        if (EndRequest(requestId) is { } reads)
         {
-            _confirmed.Enqueue(_requested, index);
-            _requested = [];
-            _requestInProgress = false;
+            _confirmed.Enqueue(reads, index);
             _retryAt = TimeSpan.Zero;
             Applied(applied);
         }
@@ -76,17 +76,15 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
 
     public void Failed(long requestId, TimeSpan now)
     {
-        if (_requestInProgress && requestId == _requestId)
+        if (EndRequest(requestId) is { } reads)
         {
-            _waiting.AddRange(_requested);
-            _requested.Clear();
-            _requestInProgress = false;
+            _waiting.AddRange(reads);
             _retryAt = now + retryAfter;
         }
     }
 
-    /// <summary>Treats the request in progress as failed, so that it is repeated, because the replica was replaced.</summary>
-    public void Restarted(TimeSpan now) => Failed(_requestId, now);
+    /// <summary>Treats the requests in progress as failed, so that they are repeated, because the replica was replaced.</summary>
+    public void Restarted(TimeSpan now) => _requested.Keys.ToList().ForEach(requestId => Failed(requestId, now));
 
     public void Applied(long index)
     {
@@ -102,8 +100,15 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
     {
         DequeueNew();
         Expire(_waiting, now, maxWait);
-        Expire(_requested, now, maxWait);
-        _requestInProgress = _requested.Count > 0; // if all its reads have timed out, the request must not delay the next one
+        foreach (var (requestId, reads) in _requested)
+        {
+            Expire(reads, now, maxWait);
+            if (reads.Count == 0)
+            {
+                EndRequest(requestId); // it must not delay later reads
+            }
+        }
+
         foreach (var (reads, _) in _confirmed.UnorderedItems.ToList())
         {
             Expire(reads, now, maxWait);
@@ -119,6 +124,14 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most)
     {
         Interlocked.Add(ref _count, -_completed.Count);
         PendingRead.Notify(_completed);
+    }
+
+    /// <summary>Returns the reads of a request; null if it has ended before.</summary>
+    private List<PendingRead>? EndRequest(long requestId)
+    {
+        _requested.Remove(requestId, out var reads);
+        _isFull = _requested.Count >= maxRequests;
+        return reads;
     }
 
     private void DequeueNew() => _waiting.AddRange(_inbox.Take());

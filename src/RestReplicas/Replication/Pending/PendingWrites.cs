@@ -32,9 +32,7 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>The number of writes that are in the log and not completed.</summary>
     public int ProposedCount { get; private set; }
 
-    /// <summary>
-    /// Whether writes with <c>acks=leader</c> are queued. They are proposed immediately, because their clients do not wait for other nodes.
-    /// </summary>
+    /// <summary>Whether writes with <c>acks=leader</c> are queued.</summary>
     public bool HasLeaderAckWrites => _leaderAckCount > 0;
 
     public bool IsEmpty => _queued.Count == 0 && ProposedCount == 0;

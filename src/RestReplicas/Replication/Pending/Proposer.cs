@@ -1,81 +1,78 @@
 using RestReplicas.Common.Tracing;
-using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Replication.Pending;
 
-/// <summary>Takes clients' writes into the log, in batches. The loop owns this class, except for <see cref="Inbox"/>.</summary>
+/// <summary>
+/// Takes clients' writes into the log. A write waits while this node's disk saves earlier ones, or while other requests wait for a
+/// processor, and all that have waited share one proposal. It waits for other nodes only if the window is full.
+/// </summary>
+/// <remarks>The loop owns this class, except for <see cref="Inbox"/> and <see cref="AreDue"/>.</remarks>
 internal sealed class Proposer
 {
-    private readonly ConstraintTracker _constraints = new();
-    private readonly GroupCommit _groupCommit;
-    private readonly DataDirectory _directory;
-    private readonly TracedWrites _traces;
+    private readonly ConstraintTracker _constraintTracker = new();
+    private readonly ProposalWindow _window;
     private readonly int _batchBytes;
+    private readonly BacklogGate _gate;
+    private readonly TracedWrites _traces;
     private readonly Func<Propose, Effect?> _step;
+    private volatile bool _isSaving;
 
     /// <param name="step">Passes a proposal to the replica, and returns its answer.</param>
-    public Proposer(
-        NodeName self, ReplicationOptions options, TimeSpan tickEvery, DataDirectory directory, TracedWrites traces, Func<Propose, Effect?> step)
+    public Proposer(ReplicaOptions options, int batchBytes, BacklogGate gate, TracedWrites traces, Func<Propose, Effect?> step)
     {
-        _groupCommit = new GroupCommit(tickEvery);
-        _directory = directory;
+        _window = new ProposalWindow(options.WindowBatches, options.WindowBytes);
+        _batchBytes = batchBytes;
+        _gate = gate;
         _traces = traces;
-        _batchBytes = options.BatchBytes;
         _step = step;
-        Writes = new PendingWrites(self, disk: default, Inbox);
+        Writes = new PendingWrites(options.Name, disk: default, Inbox);
     }
 
     public WriteInbox Inbox { get; } = new();
 
     public PendingWrites Writes { get; }
 
-    /// <summary>The time at which queued writes are proposed. Null if nothing is queued, or nothing can be proposed now.</summary>
-    public TimeSpan? DueAt(ReplicaView view)
-    {
-        if (Writes.QueuedCount == 0 || !Accepts(view))
-        {
-            return null;
-        }
-
-        return Writes.HasLeaderAckWrites ? TimeSpan.Zero : _groupCommit.DueAt(Writes.QueuedCount);
-    }
-
-    /// <summary>The end of group commit's wait for more writes; the maximum value if it does not wait.</summary>
-    public TimeSpan WaitsUntil(ReplicaView view, TimeSpan now) =>
-        Accepts(view) && _groupCommit.WaitsUntil(now) is { } until ? until : TimeSpan.MaxValue;
-
-    public void UpdateInbox(ReplicaView view, TimeSpan now) =>
-        Inbox.MinPendingToWake = Accepts(view) ? _groupCommit.MinPendingToWake(Writes.ProposedCount, now) : 0;
+    /// <summary>Whether new writes need an iteration. False during a wait, because the iteration that ends it takes them.</summary>
+    public bool AreDue => !_isSaving && !_gate.IsClosed && !Inbox.IsEmpty;
 
     public void QueueArrived() => Inbox.Take().ForEach(Writes.Queue);
 
-    /// <summary>Proposes the queued writes together if they are due: one append, one save. Refuses them if this node does not lead.</summary>
-    public void Propose(ReplicaView view, TimeSpan now)
+    /// <summary>Proposes the queued writes together if they are due: one append, one save.</summary>
+    /// <param name="constraints">The constraints of the applied state.</param>
+    public void ProposeQueued(ReplicaView view, ConstraintSet constraints, TimeSpan now)
     {
-        _groupCommit.Review(view.Term, view.Applied, Writes.QueuedCount, now);
-        if (view.Role != Role.Leader)
+        _window.RemoveEnded(view.Term, view.Applied);
+        _isSaving = view.Saved < view.Last.Index;
+        if (CanPropose(view) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
         {
-            Writes.RefuseQueued();
-        }
-        else if (DueAt(view) <= now && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
-        {
-            Propose(batch, view, now);
+            Propose(batch, view, constraints);
         }
     }
 
-    private static bool Accepts(ReplicaView view) => view is { Serving: true, HoldsWrites: false };
+    /// <summary>Refuses the queued writes, because this node does not lead, or stops.</summary>
+    public void RefuseQueued()
+    {
+        _isSaving = false;
+        Writes.RefuseQueued();
+    }
 
-    private void Propose(List<PendingWrite> batch, ReplicaView view, TimeSpan now)
+    /// <summary>A write with <c>acks=leader</c> ignores the window, because its client does not wait for other nodes.</summary>
+    private bool CanPropose(ReplicaView view) =>
+        Writes.QueuedCount > 0 && !_isSaving && view is { Serving: true, HoldsWrites: false } && (_window.HasRoom || Writes.HasLeaderAckWrites);
+
+    private void Propose(List<PendingWrite> batch, ReplicaView view, ConstraintSet constraints)
     {
         var next = new Position(view.Term, view.Last.Index + 1);
         RecordTracedPositions(batch, next);
-        _constraints.Review(batch, next.Index, view.Applied, _directory.Constraints);
+        _constraintTracker.Review(batch, next.Index, view.Applied, constraints);
         var namesPositions = PendingWrite.ResolveBases(batch, next);
         var proposal = new Propose([.. batch.Select(write => write.Payload)], ToAll: batch.Exists(write => write.Acks == Acks.All));
         if (_step(namesPositions ? proposal with { OnlyAt = next } : proposal) is Proposed(var first, _))
         {
             Writes.Proposed(batch, first);
-            _groupCommit.Proposed(first, batch.Count, Writes.QueuedCount > 0, now);
+            _window.Add(batch[^1].Position!.Value, batch.Sum(write => (long)write.Payload.Length));
+            _isSaving = true;
         }
         else
         {

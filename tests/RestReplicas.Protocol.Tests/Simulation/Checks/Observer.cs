@@ -25,6 +25,7 @@ internal sealed class Observer(Schedule schedule)
 
     /// <summary>In <see cref="Counters"/>: leaders that handed over because of their machine.</summary>
     public const string DegradedLeaders = "handovers from degraded machines";
+    public const string PipelinedBatches = "batches behind two others";
 
     public long Handovers => Counters.GetValueOrDefault(DegradedLeaders);
 

@@ -53,11 +53,20 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "while (known < entries.Count && Log.Contains(entries[known].Position))",
             "while (false)",
             2),
-        new("a mismatch teaches nothing", "Next = Math.Max(Match, log.LastAtOrBelow(response.Acknowledged).Index) + 1;", ";", 1),
+        new("a mismatch teaches nothing", "Next = Math.Max(Match, shared) + 1;", ";", 1),
+
+        // The window.
+        new("an entry under way counts as acknowledged", "0L, f => f.Match)", "0L, f => f.StreamedThrough)", 1),
+        new("a failed batch is not sent again", "_hasGap = false; End = null;", "_hasGap = false;", 1),
+        new("a failed batch keeps its place in the window", "_window.Remove(sequence, isAccepted: false);", "", 1),
+        new("a window has any number of batches", "&& Count < options.WindowBatches", "", 1),
+        new("a window has any number of bytes", "&& Bytes < options.WindowBytes", "", 1),
+        new("a batch follows one whose end is unknown", "_newest = sequence; End = null;", "_newest = sequence;", 1),
 
         // Reading.
-        new("a read is confirmed by messages from before it", "f => f.AnsweredSequence) > _confirmAfter", "f => f.AnsweredSequence) > -1", 382),
-        new("a read joins a confirmation under way", "_confirmAfter = _local.Sequence;", "_confirmAfter = _local.Sequence - 12;", 382),
+        new("a read is confirmed by messages from before it", "oldest.FirstSequence <= answered", "true", 382),
+        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 382),
+        new("a follower's read takes the index of an earlier request", "round.FirstSequence == sequence", "round.FirstSequence > sequence", 1),
         new("a learner's question confirms its reads", "&& follower.Disk == other.Disk && Followers.Counts(follower)", "", 2145),
         new("a leader serves before its noop is applied", "Serving => _local.Applied >= NoopIndex &&", "Serving =>", 23),
 

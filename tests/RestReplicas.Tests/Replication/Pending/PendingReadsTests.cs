@@ -8,7 +8,7 @@ public sealed class PendingReadsTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(100);
 
-    private readonly PendingReads _reads = new(Retry, most: 4);
+    private readonly PendingReads _reads = new(Retry, most: 4, maxRequests: 2, new BacklogGate(() => false, _ => { }));
 
     [Fact]
     public async Task A_confirmed_read_waits_until_its_read_index_is_applied()
@@ -24,21 +24,37 @@ public sealed class PendingReadsTests
     }
 
     [Fact]
-    public async Task A_read_that_arrives_during_a_read_index_request_waits_for_the_next_request()
+    public async Task A_read_that_arrives_during_a_read_index_request_gets_its_own_request_and_index()
     {
         PendingRead[] first = [Post(), Post()];
-        Assert.True(_reads.AreDue);
-        var question = Ask();
+        var earlier = Ask();
 
         var late = Post();
-        Assert.False(_reads.AreDue); // the turn that ends the question takes it
-        Assert.Null(_reads.Ask(statusChanged: true, Start));
-        _reads.Confirmed(question, index: 1, applied: 1);
+        Assert.True(_reads.AreDue);
+        var later = Ask();
+        _reads.Confirmed(earlier, index: 1, applied: 2);
+        Assert.False(late.IsSettled);
+        _reads.Confirmed(later, index: 2, applied: 2);
         _reads.Notify();
 
         Assert.All(await Task.WhenAll(first.Select(read => read.Answer)), result => Assert.Equal(1, result));
+        Assert.Equal(2, await late.Answer);
+    }
+
+    [Fact]
+    public void A_read_waits_while_the_maximum_number_of_requests_is_in_progress()
+    {
+        Post();
+        var oldest = Ask();
+        Post();
+        Ask();
+
+        var late = Post();
+        Assert.False(_reads.AreDue);
+        Assert.Null(_reads.Ask(statusChanged: true, Start));
+        _reads.Confirmed(oldest, index: 1, applied: 1);
+
         Assert.False(late.IsSettled);
-        Assert.True(_reads.AreDue);
         _reads.Confirmed(Ask(), index: 1, applied: 1);
         Assert.True(late.IsSettled);
     }

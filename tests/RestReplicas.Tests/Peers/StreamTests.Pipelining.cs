@@ -1,0 +1,98 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Tests.Peers;
+
+/// <summary>Several batches under way. The proxy holds them back, as a long network would.</summary>
+public sealed partial class StreamTests
+{
+    [Fact]
+    public async Task Writes_are_sent_without_waiting_for_responses_and_those_that_arrive_together_share_a_sync()
+    {
+        var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
+        var syncs = 0;
+        _follower.Node.SaveCompleted = _ => Interlocked.Increment(ref syncs);
+
+        var writes = await ProposeOneByOne(20, bytes: 10);
+        await Eventually.Holds(() => proxy.HeldBatches == 20);
+        Assert.DoesNotContain(writes, write => write.IsCompleted);
+        proxy.Release();
+
+        Assert.All(await Task.WhenAll(writes), result => Assert.IsType<WriteResult.Applied>(result));
+        await Eventually.Holds(() => Volatile.Read(ref syncs) > 0);
+        Assert.InRange(Volatile.Read(ref syncs), 1, 10); // one, unless the store was busy and took the first saves by themselves
+    }
+
+    [Fact]
+    public async Task A_follower_that_does_not_offer_pipelining_gets_one_batch_at_a_time()
+    {
+        var proxy = await StartAndHoldBatches(UpgradeSupport.WithoutPipelining);
+
+        var writes = await ProposeOneByOne(20, bytes: 10);
+        await Eventually.Holds(() => proxy.HeldBatches > 0);
+        Assert.Equal(1, proxy.HeldBatches);
+        proxy.Release();
+
+        Assert.All(await Task.WhenAll(writes), result => Assert.IsType<WriteResult.Applied>(result));
+    }
+
+    [Theory]
+    [InlineData(10, 256)]
+    [InlineData(600_000, 14)]
+    public async Task While_a_follower_stalls_the_log_grows_by_one_window_and_later_writes_time_out_without_effect(int bytes, int window)
+    {
+        var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
+        var writes = await ProposeOneByOne(window, bytes);
+        await Eventually.Holds(() => proxy.HeldBatches == window);
+
+        var late = await _leader.Node.Write(WebNode.Put("late", "{}"), Acks.Majority, TimeSpan.FromMilliseconds(200), Cancelled);
+
+        Assert.IsType<WriteResult.TooSlow>(late);
+        Assert.IsType<WriteResult.Accepted>(await _leader.Write("unreplicated", acks: Acks.Leader));
+        Assert.Equal(window, proxy.HeldBatches);
+        proxy.Release();
+        Assert.All(await Task.WhenAll(writes), result => Assert.IsType<WriteResult.Applied>(result));
+        Assert.Null(_leader.Body("late"));
+    }
+
+    [Fact]
+    public async Task Patches_of_one_document_are_under_way_together()
+    {
+        var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
+        var patches = new List<Task<TestResponse>>();
+        for (var i = 1; i <= 10; i++)
+        {
+            patches.Add(_leader.Merge("/v1/things/d1?timeout=60000", $$"""{"p{{i}}":1}"""));
+            await Eventually.Holds(() => proxy.HeldBatches == i);
+        }
+
+        var last = _leader.Status.View.Last;
+        proxy.Release();
+
+        Assert.All(await Task.WhenAll(patches), response => Assert.Equal(200, response.Status));
+        Assert.Equal(11, JsonNode.Parse(_leader.Body("d1")!)!.AsObject().Count);
+        Assert.Equal(last, _leader.Status.View.Last); // none was stale, and computed again
+    }
+
+    private async Task<StreamProxy> StartAndHoldBatches(UpgradeSupport support)
+    {
+        var proxy = await StartBehindProxies(support, NoBatchTimeout);
+        await WriteUntilStreamIsOpen();
+        proxy.Hold();
+        return proxy;
+    }
+
+    /// <summary>Starts each write when the previous one is on the leader's disk, so that it gets a proposal of its own.</summary>
+    private async Task<List<Task<WriteResult>>> ProposeOneByOne(int count, int bytes)
+    {
+        var json = $$"""{"text":"{{new string('x', bytes)}}"}""";
+        var writes = new List<Task<WriteResult>>();
+        for (var i = 0; i < count; i++)
+        {
+            var saved = _leader.Status.View.Saved;
+            writes.Add(_leader.Node.Write(WebNode.Put($"held{i}", json), Acks.Majority, Eventually.Limit * 2, Cancelled).AsTask());
+            await _leader.Until(status => status.View.Saved > saved);
+        }
+
+        return writes;
+    }
+}
