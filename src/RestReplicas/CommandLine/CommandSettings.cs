@@ -12,6 +12,7 @@ internal sealed class CommandSettings
 
     public CommandSettings(ParseResult parsed, Invocation invocation)
     {
+        RefuseMisspelledSections(parsed);
         var configuration = new ConfigurationBuilder().AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"));
         invocation.AddSettings(configuration);
         var overrides = parsed.UnmatchedTokens.Where(argument => !Sets(argument, KeyFileSetting));
@@ -35,6 +36,20 @@ internal sealed class CommandSettings
         var reader = new SettingsReader(_settings);
         var backups = (BackupOptions)reader.Section(typeof(BackupOptions), nameof(Settings.Backups));
         return reader.Errors is [var first, ..] ? throw new StartupException(first) : backups;
+    }
+
+    /// <summary>With <c>--Clustr:Name=drill</c>, a drill would restore the cluster under its real name.</summary>
+    private static void RefuseMisspelledSections(ParseResult parsed)
+    {
+        var known = typeof(Settings).GetProperties().Select(section => section.Name).ToList();
+        var given = parsed.UnmatchedTokens.Where(CommandWithSettings.IsSetting).Select(setting => setting.Split(':')[0].TrimStart('-'));
+        foreach (var section in given.Except(known, StringComparer.OrdinalIgnoreCase))
+        {
+            if (SpellingSuggestion.Suggest(section, known, " Did you mean {0}?") is { Length: > 0 } hint)
+            {
+                throw new StartupException($"{section} is not a section of the settings.{hint} Nothing was done.");
+            }
+        }
     }
 
     private static bool Sets(string argument, string key) => argument.StartsWith($"--{key}=", StringComparison.OrdinalIgnoreCase);

@@ -30,7 +30,8 @@ internal sealed class CommandWithSettings : CommandWithExamples
         foreach (var argument in arguments)
         {
             var followsKey = joined is [.., var last] && IsSettingWithoutValue(last);
-            if (followsKey && !argument.StartsWith("--", StringComparison.Ordinal))
+            var isOption = argument.StartsWith("--", StringComparison.Ordinal) || argument is "-h" or "-?";
+            if (followsKey && !isOption)
             {
                 joined[^1] += $"={argument}";
             }

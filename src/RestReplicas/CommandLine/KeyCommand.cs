@@ -162,6 +162,7 @@ internal static class KeyCommand
         }
 
         editor.Save();
-        parsed.InvocationConfiguration.Output.WriteLine($"The key is removed. {editor.DeliveryAdvice}");
+        var which = parsed.ValueOf<bool>(Previous) ? "previous key" : "key";
+        parsed.InvocationConfiguration.Output.WriteLine($"The {which} is removed. {editor.DeliveryAdvice}");
     }
 }

@@ -36,7 +36,7 @@ public sealed class CommandParserTests
     [InlineData("--data=a=b:c", "a=b:c")]
     [InlineData("--data first --force --data last --force", "last")]
     [InlineData("--node:datadirectory=d", "d")]
-    [InlineData("--Node:DataDirectory -h", "-h")]
+    [InlineData("--Node:DataDirectory=-h", "-h")]
     public void An_unusual_value_is_taken_as_it_is(string options, string data)
     {
         var arguments = ReadRecover(["--name", "n1", .. options.Split(' ')]);
@@ -46,7 +46,7 @@ public sealed class CommandParserTests
 
     [Theory]
     [InlineData("backups")]
-    [InlineData("-h")]
+    [InlineData("-x")]
     [InlineData("@secret")]
     [InlineData("")]
     public void The_value_of_a_setting_reaches_the_node(string value) =>
@@ -55,6 +55,7 @@ public sealed class CommandParserTests
     [Theory]
     [InlineData("recover -h", "recover [options] [--Section:Key=value ...]\n")]
     [InlineData("recover --data d --unknown --help", "--dry-run")]
+    [InlineData("recover --from a.db --name n1 --Node:DataDirectory -h", "--dry-run")]
     [InlineData("open -h", "TMPDIR")]
     [InlineData("backups -?", "dotnet RestReplicas.dll backups --from")]
     [InlineData("key create -h", "--scopes")]
@@ -62,6 +63,16 @@ public sealed class CommandParserTests
     [InlineData("serve -h", "Node__Name=n1")]
     public void Each_command_has_its_help(string line, string part) =>
         Assert.Contains(part, Run(line.Split(' ')).Output, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("--Clustr:Name=drill", "Cluster")]
+    [InlineData("--Backup:KeyFile k", "Backups")]
+    public void A_misspelled_section_is_refused_by_a_command_that_reads_only_some_sections(string setting, string meant)
+    {
+        var refusal = Assert.Throws<StartupException>(() => ReadRecover(["--name", "n1", "--data", "d", .. setting.Split(' ')]));
+
+        Assert.Contains($"Did you mean {meant}?", refusal.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_version_is_printed_beside_other_options() =>
