@@ -35,14 +35,14 @@ public readonly struct ReadConsistency
     public static ReadConsistency AtLeast(string version) => new($"minPosition={Uri.EscapeDataString(version)}");
 
     /// <summary>
-    /// Reads the past: the documents as they were at the last stored moment before this time. A moment is stored every ten seconds, and
+    /// Reads the history: the documents as they were at the last restore point before this time. There is one every ten seconds, and
     /// before each change of many documents.
     /// </summary>
     /// <param name="time">A time that is not later than the cluster's clock.</param>
     public static ReadConsistency AsOf(DateTimeOffset time) => AsOf(WireFormat.Write(time));
 
-    /// <param name="moment">A time or a position, in the format of the nodes.</param>
-    internal static ReadConsistency AsOf(string moment) => new($".at={Uri.EscapeDataString(moment)}");
+    /// <param name="at">A time or a position, in the format of the nodes.</param>
+    internal static ReadConsistency AsOf(string at) => new($".at={Uri.EscapeDataString(at)}");
 
     /// <param name="minPosition">The position that the data must include for <see cref="Session"/>; null for none.</param>
     internal string? Query(string? minPosition) => _query ?? (minPosition is null ? null : $"minPosition={minPosition}");

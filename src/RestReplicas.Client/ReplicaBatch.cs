@@ -127,7 +127,9 @@ public sealed class ReplicaBatch
         try
         {
             var answer = await PatchSender.Send(_store, Create, attempts, cancellationToken).ConfigureAwait(false);
-            return answer.Read(WireFormat.Default.BatchAnswer).Position; // not from the header, which has the position of the last attempt
+
+            // Not from the header, which has the position of the last attempt.
+            return answer.Read(WireFormat.Default.BatchResponse).Position;
         }
         catch (ReplicaStoreException refusal) when (_fences.FindLost(refusal, _count) is { } lost)
         {

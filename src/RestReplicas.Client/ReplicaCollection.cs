@@ -80,7 +80,7 @@ public sealed partial class ReplicaCollection<T>
         for (var next = request; next is not null;)
         {
             var answer = await SendQuery(next, cancellationToken).ConfigureAwait(false);
-            var step = answer.Read(WireFormat.Default.RestoreAnswer);
+            var step = answer.Read(WireFormat.Default.RestoreResponse);
             result = result.Add(step);
             next = request.After(step.Next);
         }
@@ -224,7 +224,7 @@ public sealed partial class ReplicaCollection<T>
         return document is null ? null : Read(document, answer, unknown);
     }
 
-    private Document<T> Read(ListItem item, Answer answer, List<JsonProperty>? unknown = null)
+    private Document<T> Read(ListItem item, Response answer, List<JsonProperty>? unknown = null)
     {
         var json = item.Document.Of(answer.Body);
         var value = Read(item.Id, item.Version, position: null, json);

@@ -154,7 +154,7 @@ public sealed partial class ReplicaStore : IDisposable
     /// <summary>Returns a <see cref="ChangePage"/> of the changes after a position. Retries until the cluster answers.</summary>
     /// <param name="collection">Null for all collections.</param>
     /// <param name="wait">How long the node may wait for the first change.</param>
-    internal Task<Answer> GetChanges(string? collection, string since, TimeSpan wait, CancellationToken cancelled)
+    internal Task<Response> GetChanges(string? collection, string since, TimeSpan wait, CancellationToken cancelled)
     {
         var request = new Request(HttpMethod.Get, collection is null ? "/v1/_changes" : $"/v1/{Names.Check(collection)}/_changes")
         {
@@ -175,9 +175,9 @@ public sealed partial class ReplicaStore : IDisposable
 
     internal Deadline Deadline() => Sending.Deadline.After(_options.Timeout);
 
-    internal Task<Answer> Send(Request request, CancellationToken cancelled) => Send(request, Deadline(), cancelled);
+    internal Task<Response> Send(Request request, CancellationToken cancelled) => Send(request, Deadline(), cancelled);
 
-    internal Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled)
+    internal Task<Response> Send(Request request, Deadline deadline, CancellationToken cancelled)
     {
         if (request.IsWrite && (_actor ?? _options.Actor) is { } actor)
         {

@@ -30,7 +30,7 @@ public sealed record RestoreResult(long Restored, long Changed)
     public override int GetHashCode() => HashCode.Combine(Restored, Changed, Conflicts);
 
     /// <summary>Returns the result after one more request of the same restore.</summary>
-    internal RestoreResult Add(RestoreAnswer step) => new(Restored + step.Restored, Skipped + (step.Skipped ?? step.Changed))
+    internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + (step.Skipped ?? step.Changed))
     {
         Conflicts = Conflicts + step.Conflicts,
         Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxConflicting)],

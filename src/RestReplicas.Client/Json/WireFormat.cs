@@ -38,17 +38,18 @@ internal sealed record ProblemError(string? Pointer, string? Detail);
 internal sealed record IndexDefinition(string Path);
 
 /// <summary>The answer to the definition of an index or a schema.</summary>
-internal sealed record RuleAnswer(string? Hint);
+internal sealed record ConstraintResponse(string? Hint);
 
 /// <param name="Next">The cursor with which the deletion or the patch continues; null if it is complete.</param>
-internal sealed record SelectionAnswer(long Deleted, long Patched, long Unfit, string? Next)
+internal sealed record BulkChangeResponse(long Deleted, long Patched, long Unfit, string? Next)
 {
-    public SelectionAnswer Add(SelectionAnswer step) => new(Deleted + step.Deleted, Patched + step.Patched, Unfit + step.Unfit, step.Next);
+    public BulkChangeResponse Add(BulkChangeResponse step) =>
+        new(Deleted + step.Deleted, Patched + step.Patched, Unfit + step.Unfit, step.Next);
 }
 
-internal sealed record BatchAnswer(string Position);
+internal sealed record BatchResponse(string Position);
 
-internal sealed record WriteAnswer(string Version);
+internal sealed record WriteResponse(string Version);
 
 /// <param name="Next">The cursor of the next page; null on the last one.</param>
 internal sealed record ListPage(IReadOnlyList<ListItem> Items, string? Next, string? Hint = null);
@@ -65,7 +66,7 @@ internal sealed record ListItem(
 
 /// <param name="Next">As for a list.</param>
 /// <param name="Skipped">Null from nodes of earlier releases, which call it <paramref name="Changed"/>.</param>
-internal sealed record RestoreAnswer(
+internal sealed record RestoreResponse(
     long Restored, long? Skipped, long Changed, long Conflicts, IReadOnlyList<RestoreConflict>? Conflicting, long Invalid, string? Next);
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
@@ -95,14 +96,14 @@ internal sealed record DocumentChange(
 /// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]
 [JsonSerializable(typeof(Problem))]
-[JsonSerializable(typeof(BatchAnswer))]
-[JsonSerializable(typeof(WriteAnswer))]
+[JsonSerializable(typeof(BatchResponse))]
+[JsonSerializable(typeof(WriteResponse))]
 [JsonSerializable(typeof(IndexDefinition))]
-[JsonSerializable(typeof(RuleAnswer))]
-[JsonSerializable(typeof(SelectionAnswer))]
+[JsonSerializable(typeof(ConstraintResponse))]
+[JsonSerializable(typeof(BulkChangeResponse))]
 [JsonSerializable(typeof(Guid))] // for the values of typed ids
 [JsonSerializable(typeof(ListPage))]
-[JsonSerializable(typeof(RestoreAnswer))]
+[JsonSerializable(typeof(RestoreResponse))]
 [JsonSerializable(typeof(ChangePage))]
 [JsonSerializable(typeof(SummaryPage))]
 internal sealed partial class WireFormat : JsonSerializerContext

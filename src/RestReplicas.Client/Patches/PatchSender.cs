@@ -7,7 +7,7 @@ internal static class PatchSender
 {
     /// <param name="create">Creates the request with the variants that are chosen now.</param>
     /// <param name="attempts">By the number of their operation in a batch; the patch of a single document has 0.</param>
-    public static async Task<Answer> Send(
+    public static async Task<Response> Send(
         ReplicaStore store, Func<Request> create, Dictionary<int, PatchAttempt> attempts, CancellationToken cancelled)
     {
         var deadline = store.Deadline();

@@ -53,7 +53,7 @@ internal sealed class Failures(Request request)
     }
 
     /// <summary>Adds a response after which another attempt may succeed.</summary>
-    public void Add(Node node, Answer answer)
+    public void Add(Node node, Response answer)
     {
         _count++;
         if (answer.IsRedirect)
@@ -94,7 +94,7 @@ internal sealed class Failures(Request request)
     }
 
     /// <summary>Returns the exception for a response that will not change if the request is repeated.</summary>
-    public ReplicaStoreException Refusal(Answer answer)
+    public ReplicaStoreException Refusal(Response answer)
     {
         // A refusal says nothing about earlier attempts, unless it has a position: then the write is in the log, and the refusal is the
         // outcome of all attempts.

@@ -29,7 +29,7 @@ internal sealed class NodeFinder(HttpClient http, NodeList nodes, TimeSpan limit
             using var list = await Get("servers.json").ConfigureAwait(false);
             using var document = list.IsSuccessStatusCode ? null : await Get("swagger.json").ConfigureAwait(false);
             var response = document ?? list;
-            if (response.Headers.Contains(Answer.ClusterHeader))
+            if (response.Headers.Contains(Response.ClusterHeader))
             {
                 return; // the nodes of one of several clusters: only the load balancer knows which collections are in it
             }

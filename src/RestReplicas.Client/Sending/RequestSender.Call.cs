@@ -18,21 +18,21 @@ internal sealed partial class RequestSender
 
         private Failures Failures => field ??= new(request);
 
-        public async ValueTask<Answer> Run()
+        public async ValueTask<Response> Run()
         {
             while (true)
             {
                 // The position is sent only if the node is not known to have it: checking it costs the node as much as the read.
                 var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
                 var attempt = await sender.Ask(_node, request, minPosition, deadline.AtMost(_timeout), cancelled).ConfigureAwait(false);
-                if (attempt.Answer is { IsTemporary: false } answer)
+                if (attempt.Response is { IsTemporary: false } answer)
                 {
                     if (TryAccept(answer, hasSentPosition: minPosition is not null))
                     {
                         return answer;
                     }
                 }
-                else if (!TryFollowRedirect(attempt.Answer))
+                else if (!TryFollowRedirect(attempt.Response))
                 {
                     RecordFailure(attempt);
                     await MoveToNextNode().ConfigureAwait(false);
@@ -41,7 +41,7 @@ internal sealed partial class RequestSender
         }
 
         /// <summary>Returns false if the same node must be asked again, and throws if it has refused the request.</summary>
-        private bool TryAccept(Answer answer, bool hasSentPosition)
+        private bool TryAccept(Response answer, bool hasSentPosition)
         {
             var session = sender.SessionOf(answer.Cluster);
             if (answer.Cluster is not null && request.ReadsOwnWrites)
@@ -73,7 +73,7 @@ internal sealed partial class RequestSender
             return true;
         }
 
-        private bool TryFollowRedirect(Answer? answer)
+        private bool TryFollowRedirect(Response? answer)
         {
             var leader = answer is { IsRedirect: true } ? sender.Nodes.Find(_node, answer.Location, request.Path) : null;
             if (leader is not { Backoff.Ticks: 0 } || _redirects == MaxRedirects)
@@ -88,7 +88,7 @@ internal sealed partial class RequestSender
 
         private void RecordFailure(Attempt attempt)
         {
-            if (attempt.Answer is { } answer)
+            if (attempt.Response is { } answer)
             {
                 Failures.Add(_node, answer);
                 return;

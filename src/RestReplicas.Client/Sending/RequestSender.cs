@@ -27,7 +27,7 @@ internal sealed partial class RequestSender(HttpClient http, NodeList nodes, Rep
     /// <summary>Sends the request. Returns a successful answer, or a 404 if <see cref="Request.MayFindNothing"/> is set.</summary>
     /// <exception cref="ReplicaStoreException">The cluster refused the request, or did not answer before the deadline.</exception>
     /// <exception cref="OperationCanceledException">The inner exception says whether a write happened.</exception>
-    public async Task<Answer> Send(Request request, Deadline deadline, CancellationToken cancelled)
+    public async Task<Response> Send(Request request, Deadline deadline, CancellationToken cancelled)
     {
         using var activity = Telemetry.Start(request);
         cancelled.ThrowIfCancellationRequested();
@@ -67,14 +67,14 @@ internal sealed partial class RequestSender(HttpClient http, NodeList nodes, Rep
         {
             using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, silence.Token)
                 .ConfigureAwait(false);
-            return new(await Answer.Read(response, silence, limit).ConfigureAwait(false), Error: null, WasSent: true);
+            return new(await Response.Read(response, silence, limit).ConfigureAwait(false), Error: null, WasSent: true);
         }
         catch (Exception error) when (error is HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
-            return new(Answer: null, error, request.IsWrite && message.Content is RequestBody { WasSent: true });
+            return new(Response: null, error, request.IsWrite && message.Content is RequestBody { WasSent: true });
         }
     }
 
     /// <summary>A node's response, or the error and whether the node may have received any part of the request.</summary>
-    private readonly record struct Attempt(Answer? Answer, Exception? Error, bool WasSent);
+    private readonly record struct Attempt(Response? Response, Exception? Error, bool WasSent);
 }

@@ -57,7 +57,7 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
         throw new PositionLostException(cause: null);
     }
 
-    private static async Task<Answer> FromFeed(Task<Answer> call)
+    private static async Task<Response> FromFeed(Task<Response> call)
     {
         try
         {

@@ -6,7 +6,7 @@ namespace RestReplicas.Local.Export;
 
 /// <summary>Reads one state of a cluster, and writes it.</summary>
 /// <param name="since">The position of an earlier export, to write only the changes since then; null for all documents.</param>
-/// <param name="at">A time or a position of the past, in the format of the nodes; null for the present.</param>
+/// <param name="at">A time or a position in the history, in the format of the nodes; null for the present.</param>
 /// <param name="filter">Selects the documents; null for all.</param>
 internal sealed class ExportRun(
     Uri node,
@@ -96,9 +96,9 @@ internal sealed class ExportRun(
         file.Complete();
 
         var position = await reading;
-        var moment = at is null ? $"position {position}" : position;
+        var restorePoint = at is null ? $"position {position}" : position;
         await Console.Error.WriteLineAsync(areChanges
             ? $"{count:N0} changes and deletions up to position {position}. There are {collections.Values.Sum():N0} documents now."
-            : $"{count:N0} documents, as they were at {moment}.");
+            : $"{count:N0} documents, as they were at {restorePoint}.");
     }
 }

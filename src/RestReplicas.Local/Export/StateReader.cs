@@ -9,7 +9,7 @@ namespace RestReplicas.Local.Export;
 /// <summary>Reads the documents of a cluster page by page, and all changes that are made meanwhile.</summary>
 /// <param name="collection">Null for all collections.</param>
 /// <param name="since">The position of an earlier state: only what changed after it is read. Null for all documents.</param>
-/// <param name="at">The moment of the past that is read; null for the present.</param>
+/// <param name="at">The restore point that is read; null for the present.</param>
 /// <param name="filter">Selects the documents; null for all.</param>
 internal sealed class StateReader(
     ReplicaStore store, string? collection, ConsistentState state, string? since = null, string? at = null, ExportFilter? filter = null)
@@ -110,9 +110,9 @@ internal sealed class StateReader(
             item.GetProperty("count") is { ValueKind: JsonValueKind.Number } count ? count.GetInt64() : 0;
     }
 
-    private async Task<JsonDocument> Get(string path, string? moment = null)
+    private async Task<JsonDocument> Get(string path, string? restorePoint = null)
     {
-        var consistency = moment is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(moment);
+        var consistency = restorePoint is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(restorePoint);
         var answer = await store.Send(new Request(HttpMethod.Get, path) { Consistency = consistency }, CancellationToken.None);
         return JsonDocument.Parse(answer.Body);
     }
@@ -136,14 +136,14 @@ internal sealed class StateReader(
         return page.Next;
     }
 
-    private async Task<Answer> List(string name, string? cursor)
+    private async Task<Response> List(string name, string? cursor)
     {
         var consistency = at is null ? ReadConsistency.Session : ReadConsistency.AsOf(at);
         var first = new Request(HttpMethod.Get, $"/v1/{name}") { Query = $"limit={PageSize}", Consistency = consistency };
         return await store.Send(first.After(cursor) ?? first, CancellationToken.None);
     }
 
-    private async Task<Answer> Find(string name, byte[] query)
+    private async Task<Response> Find(string name, byte[] query)
     {
         try
         {

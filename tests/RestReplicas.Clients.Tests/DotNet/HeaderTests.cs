@@ -78,7 +78,7 @@ public sealed class HeaderTests
         using var response = new HttpResponseMessage((HttpStatusCode)status) { Headers = { Location = new("http://n9/v1/counters/a"), RetryAfter = new(TimeSpan.FromSeconds(retryAfter)) } };
         var failures = new Failures(Write);
 
-        failures.Add(new("http://n1"), await Client.Sending.Answer.Read(response, silence, TimeSpan.FromSeconds(1)));
+        failures.Add(new("http://n1"), await Client.Sending.Response.Read(response, silence, TimeSpan.FromSeconds(1)));
 
         Assert.Equal((true, milliseconds), (failures.Reason.ContainsAll("http://n1 ", reason), failures.Backoff.TotalMilliseconds));
     }

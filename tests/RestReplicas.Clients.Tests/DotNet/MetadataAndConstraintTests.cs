@@ -70,7 +70,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
         Assert.Equal(stored, await counters.GetAsync("a", cancellationToken: Cancelled));
         Assert.Equal(HttpStatusCode.OK, (await Send(""" "ifMatch":null,"ifNoneMatch":null """)).Status);
 
-        Task<Answer> Send(string conditions)
+        Task<Response> Send(string conditions)
         {
             var body = Encoding.UTF8.GetBytes($$"""{"operations":[{"collection":"null-versions","id":"a",{{members}},{{conditions}}}]}""");
             return _store.Send(new Request(HttpMethod.Post, "/v1/_batch") { IdempotencyKey = Names.Create(), Body = body }, Cancelled);

@@ -10,8 +10,8 @@ internal sealed class ConstraintSteps(World world, Writing writing)
 
     public Task Do(ConstraintStep step) => step switch
     {
-        UniqueStep unique => Define(unique, UniqueRule.All[unique.Rule]),
-        SchemaStep schema => Define(schema, SchemaRule.All[schema.Schema]),
+        UniqueStep unique => Define(unique, UniqueConstraint.All[unique.Rule]),
+        SchemaStep schema => Define(schema, SchemaConstraint.All[schema.Schema]),
         _ => Drop((DropStep)step),
     };
 
@@ -42,16 +42,16 @@ internal sealed class ConstraintSteps(World world, Writing writing)
         return $"by-{index.Id} {paths} {unique is not null} {(unique is { HasFailed: true } ? "failed" : "")}";
     }
 
-    private Task Define(UniqueStep step, UniqueRule rule)
+    private Task Define(UniqueStep step, UniqueConstraint rule)
     {
         // Between the steps of a check, the outcome of a write depends on how far the check has come, unless it wants no value.
         var isDecidedAtOnce = Model.RowsOf(step.Collection) < RowsOfOneStep;
-        var isUnaffected = step.Rule == UniqueRule.OfMany && !Model.HasDuplicates(step.Collection, rule);
+        var isUnaffected = step.Rule == UniqueConstraint.OfMany && !Model.HasDuplicates(step.Collection, rule);
         var request = new Request("PUT", step.Collection, $"_indexes/by-{rule.Member}", rule.Json) { Level = rule.Level };
         return Send(request, step.IsBesideWrites && (isDecidedAtOnce || isUnaffected), answer => Defined(step.Collection, rule, answer));
     }
 
-    private void Defined(string collection, UniqueRule rule, TestResponse answer)
+    private void Defined(string collection, UniqueConstraint rule, TestResponse answer)
     {
         var index = new DocumentAt(collection, rule.Member);
         var found = Model.UniqueIndexes.GetValueOrDefault(index);
@@ -75,7 +75,7 @@ internal sealed class ConstraintSteps(World world, Writing writing)
         }
     }
 
-    private Task Define(SchemaStep step, SchemaRule schema)
+    private Task Define(SchemaStep step, SchemaConstraint schema)
     {
         var request = new Request("PUT", step.Collection, "_schema", schema.Json);
         return Send(request, step.IsBesideWrites, answer =>

@@ -20,7 +20,7 @@ internal static class StepGenerator
         """where={"$or":[{"w":null},{"w":{"$gt":"2026-12-22T00:00:00Z"}}]}""",
     ];
 
-    private static readonly string[] Selections = ["n=1", "n[gt]=1", "n[lte]=2&g=1", "g[exists]=true", World.Invalid, .. JsonSelections];
+    private static readonly string[] BulkFilters = ["n=1", "n[gt]=1", "n[lte]=2&g=1", "g[exists]=true", World.Invalid, .. JsonSelections];
 
     private static readonly string[] Sorts = ["", "", "n", "-n", "g", "g,-n", "w", "-w"];
     private static readonly string[] Fields = ["", "n", "g,t"];
@@ -67,7 +67,7 @@ internal static class StepGenerator
 
     /// <summary>Each unique index of level 6 meets writes, a change by a JSON filter, and its undo.</summary>
     private static IEnumerable<Step> ArrayAndFilterConflicts(Random random) =>
-        UniqueRule.All.Index().Where(rule => rule.Item.Level > ClusterLevel.Constraints).SelectMany(rule => (Step[])
+        UniqueConstraint.All.Index().Where(rule => rule.Item.Level > ClusterLevel.Constraints).SelectMany(rule => (Step[])
         [
             new EmptyStep("b", KeepsIndexes: false, HasKey: false),
             new UniqueStep("b", rule.Index, IsBesideWrites: true),
@@ -81,7 +81,7 @@ internal static class StepGenerator
     private static Step[] Exchanges(Random random) =>
     [
         new EmptyStep("many", KeepsIndexes: true, HasKey: false),
-        new UniqueStep("many", UniqueRule.OfMany, IsBesideWrites: false),
+        new UniqueStep("many", UniqueConstraint.OfMany, IsBesideWrites: false),
         LargeBurst,
         .. UndoneExchange(random, count: 2),
         .. UndoneExchange(random, count: 250),
@@ -132,8 +132,9 @@ internal static class StepGenerator
             [write, After(random, write, first.At, KeyUse.Fresh), After(random, write, first.At, KeyUse.None), After(random, write, first.At, KeyUse.Repeated)],
         (PageStep page, 0) when page.Sort.TrimStart('-') is [var member, ..] =>
             [new IndexStep(page.Collection, $"{member}", IsThere: true), page with { Filter = One(random, [.. Filters.Where(filter => filter.StartsWith(member))]) }],
-        (UniqueStep { Collection: "many", Rule: UniqueRule.OfMany } unique, 0) => [LargeBurst, unique, .. UndoAfterWrites(random, "many")],
-        (UniqueStep { Collection: "many", Rule: UniqueRule.OfMany } unique, 1) => [LargeBurst, unique, .. UndoneExchange(random)],
+        (UniqueStep { Collection: "many", Rule: UniqueConstraint.OfMany } unique, 0) =>
+            [LargeBurst, unique, .. UndoAfterWrites(random, "many")],
+        (UniqueStep { Collection: "many", Rule: UniqueConstraint.OfMany } unique, 1) => [LargeBurst, unique, .. UndoneExchange(random)],
         (UniqueStep unique, > 0) =>
             [new EmptyStep(unique.Collection, KeepsIndexes: true, HasKey: false), unique, .. UndoAfterWrites(random, unique.Collection)],
         (SchemaStep schema, 0) => [schema, .. UndoAfterWrites(random, schema.Collection)],
@@ -224,18 +225,18 @@ internal static class StepGenerator
     {
         var collection = One(random, Collections);
         var isBesideWrites = random.Next(3) == 0;
-        var rule = collection == "many" && random.Next(4) > 0 ? UniqueRule.OfMany : random.Next(UniqueRule.All.Length);
+        var rule = collection == "many" && random.Next(4) > 0 ? UniqueConstraint.OfMany : random.Next(UniqueConstraint.All.Length);
         return random.Next(10) switch
         {
             < 4 => new UniqueStep(collection, rule, isBesideWrites),
-            < 6 => new SchemaStep(collection, random.Next(SchemaRule.All.Length), isBesideWrites),
+            < 6 => new SchemaStep(collection, random.Next(SchemaConstraint.All.Length), isBesideWrites),
             _ => new DropStep(random.Next(100), isBesideWrites),
         };
     }
 
     private static BulkChangeStep DrawSelection(Random random) => new(
         One(random, Collections),
-        One(random, Selections),
+        One(random, BulkFilters),
         One<Kind?>(random, [null, Kind.Merge, Kind.Operations]),
         random.Next(Values),
         Limit: random.Next(3) * 7,

@@ -35,10 +35,10 @@ internal sealed record IndexStep(string Collection, string Path, bool IsThere) :
 /// <param name="IsBesideWrites">Whether many clients write to the collection at the same time.</param>
 internal abstract record ConstraintStep(bool IsBesideWrites) : Step;
 
-/// <param name="Rule">Its place in <see cref="UniqueRule.All"/>.</param>
+/// <param name="Rule">Its place in <see cref="UniqueConstraint.All"/>.</param>
 internal sealed record UniqueStep(string Collection, int Rule, bool IsBesideWrites) : ConstraintStep(IsBesideWrites);
 
-/// <param name="Schema">Its place in <see cref="SchemaRule.All"/>.</param>
+/// <param name="Schema">Its place in <see cref="SchemaConstraint.All"/>.</param>
 internal sealed record SchemaStep(string Collection, int Schema, bool IsBesideWrites) : ConstraintStep(IsBesideWrites);
 
 /// <summary>Deletes one of the unique indexes and schemas that exist.</summary>

@@ -12,7 +12,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// <param name="Progress">The bulk change, and what the latest attempt has done to it.</param>
 /// <param name="QueryKey">The parts of the query that the cursor of the response belongs to.</param>
 public sealed record BulkChangeRequest(
-    BulkChangeWriter Selections, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
+    BulkChangeWriter Writer, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
     : WriteRequest(Conditions)
 {
     public override bool HasPatches => Progress.BulkChange.Operation.WritesDocuments;
@@ -20,7 +20,7 @@ public sealed record BulkChangeRequest(
     public override bool MayHaveWritten => Progress.Changed > 0;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
-        Selections.Write(attempt, Progress, reserve);
+        Writer.Write(attempt, Progress, reserve);
 
     public override WriteResponse Answer(WriteResponse result)
     {

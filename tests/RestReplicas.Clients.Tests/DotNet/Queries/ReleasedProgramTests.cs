@@ -94,7 +94,7 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
             var answer = await PutIndex($"\"where\":\"{released}\"");
             await accounts.PutIndexAsync("email", a => a.Email, unique: true, false, where, Cancelled);
 
-            Assert.Contains("keeps its 'filter'", answer.Read(WireFormat.Default.RuleAnswer).Hint, StringComparison.Ordinal);
+            Assert.Contains("keeps its 'filter'", answer.Read(WireFormat.Default.ConstraintResponse).Hint, StringComparison.Ordinal);
             Assert.Equal("not-unique", await ProblemOf(Put("2", """{"email":"a","deletedAt":null}""")));
             await Store.Send(IndexRequest(HttpMethod.Delete), Cancelled);
         }
@@ -129,12 +129,12 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
         Assert.Equal("refused", await ProblemOf(PutIndex($"\"where\":\"{where}\",\"ignoreCase\":{ignoresCase}")));
     }
 
-    private async Task<Answer> Send(HttpMethod method, string query, string? key = null) =>
+    private async Task<Response> Send(HttpMethod method, string query, string? key = null) =>
         await Store.Send(new Request(method, $"/v1/{Name}") { Query = query, IdempotencyKey = key }, Cancelled);
 
     private Request IndexRequest(HttpMethod method) => new(method, $"/v1/{Name}/_indexes/email") { IdempotencyKey = $"{Guid.NewGuid()}" };
 
-    private async Task<Answer> PutIndex(string fields)
+    private async Task<Response> PutIndex(string fields)
     {
         var body = Encoding.UTF8.GetBytes($$"""{"path":"email","unique":true,{{fields}}}""");
         return await Store.Send(IndexRequest(HttpMethod.Put) with { Body = body }, Cancelled);

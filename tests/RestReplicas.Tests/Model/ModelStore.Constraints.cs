@@ -11,20 +11,20 @@ internal sealed partial record ModelStore
     /// <summary>They are in <see cref="Indexes"/>, too.</summary>
     public ImmutableDictionary<DocumentAt, DefinedIndex> UniqueIndexes { get; private set; } = [];
 
-    public ImmutableDictionary<string, SchemaRule> Schemas { get; set; } = [];
+    public ImmutableDictionary<string, SchemaConstraint> Schemas { get; set; } = [];
 
     public bool HasRule(string collection) => Schemas.ContainsKey(collection) || EnforcedIn(collection).Any();
 
     public bool Fits(string collection, SmallDocument document) => Schemas.GetValueOrDefault(collection)?.Fits(document) ?? true;
 
-    public bool HasDuplicates(string collection, UniqueRule rule)
+    public bool HasDuplicates(string collection, UniqueConstraint rule)
     {
         var values = In(collection).SelectMany(item => rule.ValuesOf(item.Stored.Document).Distinct());
         return values.CountBy(value => value).Any(count => count.Value > 1);
     }
 
     /// <summary>Returns false if the stored documents break the index.</summary>
-    public bool Define(DocumentAt index, UniqueRule rule)
+    public bool Define(DocumentAt index, UniqueConstraint rule)
     {
         var hasFailed = HasDuplicates(index.Collection, rule);
         Indexes = Indexes.Add(index);
@@ -68,7 +68,7 @@ internal sealed partial record ModelStore
         return RefuseDuplicates([.. rest.Keys]) is null ? [.. rest.Keys] : [];
     }
 
-    private IEnumerable<(DocumentAt At, UniqueRule Rule)> EnforcedIn(string collection) =>
+    private IEnumerable<(DocumentAt At, UniqueConstraint Rule)> EnforcedIn(string collection) =>
         from index in UniqueIndexes
         where index.Key.Collection == collection && !index.Value.HasFailed
         select (index.Key, index.Value.Rule);

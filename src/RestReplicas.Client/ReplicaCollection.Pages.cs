@@ -53,7 +53,7 @@ public sealed partial class ReplicaCollection<T>
     private string WithType(string query) => FilterText.Query(query, WhereJson.ToParameter(Format.TypeFilter));
 
     /// <summary>Sends a request for many documents, with its query in the body if a URL cannot have it.</summary>
-    private async Task<Answer> SendQuery(Request request, CancellationToken cancelled)
+    private async Task<Response> SendQuery(Request request, CancellationToken cancelled)
     {
         var needsBody = QueryBody.IsNeeded(request);
         try
@@ -88,7 +88,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     /// <summary>Converts the documents one by one, so that those before an unreadable one are returned.</summary>
-    private IEnumerable<Document<T>> DocumentsOf(ListPage page, Answer answer, string? id)
+    private IEnumerable<Document<T>> DocumentsOf(ListPage page, Response answer, string? id)
     {
         foreach (var item in page.Items)
         {

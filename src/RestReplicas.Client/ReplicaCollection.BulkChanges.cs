@@ -102,14 +102,14 @@ public sealed partial class ReplicaCollection<T>
         return change.Query == "" ? change with { Query = "all=true&keep=indexes" } : change;
     }
 
-    private async Task<SelectionAnswer> ChangeAll(Request change, QueryParts query, CancellationToken cancelled)
+    private async Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled)
     {
         var request = Confirmed(change with { Query = WithType(query.Filters), IdempotencyKey = change.IdempotencyKey ?? Names.Create() });
-        var total = new SelectionAnswer(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
+        var total = new BulkChangeResponse(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
         for (var next = request; next is not null; next = request.After(total.Next))
         {
             var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
-            total = total.Add(answer.Read(WireFormat.Default.SelectionAnswer));
+            total = total.Add(answer.Read(WireFormat.Default.BulkChangeResponse));
         }
 
         return total;

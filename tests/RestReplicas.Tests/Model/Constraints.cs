@@ -3,12 +3,12 @@ namespace RestReplicas.Tests.Model;
 /// <summary>A unique index that a world can define. Its name is that of the plain index on its first path.</summary>
 /// <param name="Options">More members of its definition.</param>
 /// <param name="ValuesOf">Returns the values that a document holds, in a form in which equal values have equal texts.</param>
-internal sealed record UniqueRule(string[] Paths, string Options, Func<SmallDocument, IEnumerable<string>> ValuesOf)
+internal sealed record UniqueConstraint(string[] Paths, string Options, Func<SmallDocument, IEnumerable<string>> ValuesOf)
 {
     /// <summary>The only index that the documents of many clients do not break.</summary>
     public const int OfMany = 0;
 
-    public static readonly UniqueRule[] All =
+    public static readonly UniqueConstraint[] All =
     [
         new(["u"], "", document => Values(document, "u")),
         new(["n"], "", document => Values(document, "n")),
@@ -32,7 +32,7 @@ internal sealed record UniqueRule(string[] Paths, string Options, Func<SmallDocu
 
     public bool HaveCommonValue(SmallDocument a, SmallDocument b) => ValuesOf(a).Intersect(ValuesOf(b)).Any();
 
-    private static UniqueRule Filtered(string path, string filter, Func<SmallDocument, bool> matches) =>
+    private static UniqueConstraint Filtered(string path, string filter, Func<SmallDocument, bool> matches) =>
         new([path], $""","filter":{filter}""", document => matches(document) ? Values(document, path) : [])
         {
             Level = ClusterLevel.UniqueFilters,
@@ -58,9 +58,9 @@ internal sealed record UniqueRule(string[] Paths, string Options, Func<SmallDocu
 }
 
 /// <summary>A schema that a world can define.</summary>
-internal sealed record SchemaRule(string Json, Func<SmallDocument, bool> Fits)
+internal sealed record SchemaConstraint(string Json, Func<SmallDocument, bool> Fits)
 {
-    public static readonly SchemaRule[] All =
+    public static readonly SchemaConstraint[] All =
     [
         new("""{"required":["g"]}""", document => document.Raw("g") is not null),
         new("""{"properties":{"n":{"type":"integer","maximum":5}}}""", document => decimal.IsInteger(document.N) && document.N <= 5),
@@ -68,7 +68,7 @@ internal sealed record SchemaRule(string Json, Func<SmallDocument, bool> Fits)
     ];
 }
 
-internal sealed record DefinedIndex(UniqueRule Rule, bool HasFailed);
+internal sealed record DefinedIndex(UniqueConstraint Rule, bool HasFailed);
 
 /// <summary>A document wants a value that another one holds.</summary>
 /// <param name="Holder">Empty for a document that gets its id from the same request.</param>

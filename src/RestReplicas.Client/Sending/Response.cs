@@ -4,7 +4,7 @@ using RestReplicas.Client.Json;
 namespace RestReplicas.Client.Sending;
 
 /// <summary>A response that has been read to its end.</summary>
-internal sealed class Answer
+internal sealed class Response
 {
     /// <summary>Names the cluster that answered. Set by a load balancer that distributes collections over several clusters.</summary>
     public const string ClusterHeader = "Replica-Cluster";
@@ -18,7 +18,7 @@ internal sealed class Answer
     private readonly bool _saysExpiry;
     private readonly bool _mayExpire;
 
-    private Answer(HttpResponseMessage response)
+    private Response(HttpResponseMessage response)
     {
         Status = response.StatusCode;
         Position = Header(response, "Replica-Position");
@@ -68,9 +68,9 @@ internal sealed class Answer
     public ReadOnlyMemory<byte> Body { get; private set; }
 
     /// <param name="silence">Cancels the request when nothing has arrived for <paramref name="limit"/>.</param>
-    public static async ValueTask<Answer> Read(HttpResponseMessage response, CancellationTokenSource silence, TimeSpan limit)
+    public static async ValueTask<Response> Read(HttpResponseMessage response, CancellationTokenSource silence, TimeSpan limit)
     {
-        var answer = new Answer(response);
+        var answer = new Response(response);
         var expected = response.Content.Headers.ContentLength;
         var body = new ArrayBufferWriter<byte>();
         var stream = await response.Content.ReadAsStreamAsync(silence.Token).ConfigureAwait(false);
@@ -108,7 +108,7 @@ internal sealed class Answer
     public bool SaysNotFound() => Status == HttpStatusCode.NotFound && ReadProblem().Type == "not-found";
 
     /// <summary>Returns the version that a write made.</summary>
-    public string ReadVersion() => Version ?? Read(WireFormat.Default.WriteAnswer).Version;
+    public string ReadVersion() => Version ?? Read(WireFormat.Default.WriteResponse).Version;
 
     /// <summary>Reads the problem in the body. Returns an empty one if a proxy answered.</summary>
     public Problem ReadProblem()

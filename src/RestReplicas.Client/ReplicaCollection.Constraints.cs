@@ -120,6 +120,6 @@ public sealed partial class ReplicaCollection<T>
             answer = await _store.Send(request, cancelled).ConfigureAwait(false);
         }
 
-        LogHint(request, answer.Body.IsEmpty ? null : answer.Read(WireFormat.Default.RuleAnswer).Hint);
+        LogHint(request, answer.Body.IsEmpty ? null : answer.Read(WireFormat.Default.ConstraintResponse).Hint);
     }
 }
