@@ -26,6 +26,8 @@ public abstract record BackupCopy
 /// </summary>
 public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage) : IDisposable
 {
+    private static readonly TimeSpan SaveKeysLimit = TimeSpan.FromSeconds(30);
+
     private readonly SemaphoreSlim _making = new(1);
 
     /// <param name="files">The disk must have room for this many files of the copy's size.</param>
@@ -86,6 +88,20 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         return CopySize.FitsWithoutHistory(connection, (directory.FreeBytes() - storage.Reserve) / files);
     }
 
+    /// <summary>Returns false, and leaves no file, if a damaged log entry may have cost the copy an idempotency key.</summary>
+    private bool TryCopyWithAllKeys(string file, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        if (SnapshotFile.CopyForBackup(connection, file, cancellation.ThrowIfCancellationRequested))
+        {
+            return true;
+        }
+
+        File.Delete(file);
+        return false;
+    }
+
     private BackupCopy Copy(int files, CancellationToken cancellation)
     {
         var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
@@ -96,13 +112,15 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 return new BackupCopy.DiskFull();
             }
 
-            cancellation.ThrowIfCancellationRequested();
-            using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
+            var hasAllKeys = TryCopyWithAllKeys(file, cancellation);
+            if (!hasAllKeys)
             {
-                SnapshotFile.CopyForBackup(connection, file, cancellation.ThrowIfCancellationRequested);
+                // The running node still has the key of the damaged entry in memory.
+                node.Store?.SaveKeys().Wait(SaveKeysLimit, cancellation);
+                hasAllKeys = TryCopyWithAllKeys(file, cancellation);
             }
 
-            return new BackupCopy.Made(file, SnapshotFile.Check(file).Applied);
+            return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file).Applied) : new BackupCopy.Damaged();
         }
         catch (Exception e)
         {

@@ -64,15 +64,16 @@ internal sealed class IdempotencyKeys(
     }
 
     /// <summary>
-    /// Saves the keys of all applied entries in a backup or a recovered database. A damaged entry loses its key, because the documents
-    /// matter more there, and no other node can supply the key.
+    /// Saves the keys of all applied entries in a backup or a recovered database. Returns false if a damaged entry may have lost its key.
     /// </summary>
-    public static void SaveReadable(SqliteConnection connection)
+    public static bool SaveReadable(SqliteConnection connection)
     {
+        var hasAllKeys = true;
         var applied = connection.QuerySingle<long>("SELECT idx FROM applied");
-        var keys = new IdempotencyKeys(connection, new RunningDigest()) { EntrySkipped = _ => { } };
+        var keys = new IdempotencyKeys(connection, new RunningDigest()) { EntrySkipped = _ => hasAllKeys = false };
         keys.Reload(applied);
         keys.SaveThrough(applied, applied);
+        return hasAllKeys;
     }
 
     /// <summary>

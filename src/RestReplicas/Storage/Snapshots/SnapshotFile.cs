@@ -48,13 +48,14 @@ internal static class SnapshotFile
     /// Copies a single state for a backup: without the history, and without the log, because both may contain documents that were
     /// forgotten. Below <see cref="ClusterLevel.Erasure"/>, backups keep their log.
     /// </summary>
-    public static void CopyForBackup(SqliteConnection connection, string into, Action check)
+    /// <returns>False if the copy may lack an idempotency key, because a log entry is damaged.</returns>
+    public static bool CopyForBackup(SqliteConnection connection, string into, Action check)
     {
         if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Erasure)
         {
             CopyTables(connection, into, check, rowsOf: _ => "TRUE");
             Strip(into);
-            return;
+            return true;
         }
 
         // The latest idempotency keys are only in the log, and so are the last configuration and timestamp.
@@ -67,19 +68,21 @@ internal static class SnapshotFile
             _ => "TRUE",
         });
         Strip(into);
-        DropLog(into);
+        return DropLog(into);
     }
 
     /// <summary>Saves the idempotency keys of the log, and removes all else that may quote a document. It is overwritten.</summary>
-    private static void DropLog(string file)
+    /// <returns>Whether all keys could be read.</returns>
+    private static bool DropLog(string file)
     {
         using var connection = SqliteConnections.OpenScratch(file);
         connection.Execute("PRAGMA secure_delete = ON");
         using var transaction = connection.BeginTransaction();
         var log = new LogTable(connection);
+        var hasAllKeys = true;
         if (log.LastIndex > log.Base)
         {
-            IdempotencyKeys.SaveReadable(connection);
+            hasAllKeys = IdempotencyKeys.SaveReadable(connection);
             log.TrimThrough(log.LastIndex);
         }
 
@@ -88,6 +91,7 @@ internal static class SnapshotFile
         // Deleting rows one by one leaves copies of some in the table's first page. Without a condition, SQLite clears that page.
         connection.Execute("DELETE FROM log; DELETE FROM outcomes");
         transaction.Commit();
+        return hasAllKeys;
     }
 
     /// <param name="rowsOf">Returns the condition for the rows of a table that are copied.</param>

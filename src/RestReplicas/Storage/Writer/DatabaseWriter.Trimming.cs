@@ -55,31 +55,58 @@ public sealed partial class DatabaseWriter
     public void Trim(long through) => Wake(() => _trimThrough = Math.Max(_trimThrough, through));
 
     /// <summary>
-    /// Trims without a sync: the WAL keeps transactions in order, so if a trim survives a crash, the saves before it do too.
+    /// Tries to save the idempotency keys that are only in memory and in the log. The task never ends if the store stops first, or if this
+    /// method is called again meanwhile.
     /// </summary>
+    public Task SaveKeys()
+    {
+        var tried = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Request("keys", () =>
+        {
+            if (!IsDamaged)
+            {
+                TryWriteKeys(() => _stateMachine.Keys.SaveThrough(_stateMachine.LastIndex, _stateMachine.LastIndex));
+            }
+
+            tried.SetResult();
+        });
+        return tried.Task;
+    }
+
     private void TrimEntries(long through)
     {
         var started = _time.GetTimestamp();
+        if (TryWriteKeys(() => TrimAndSaveKeys(through, started)))
+        {
+            _trimFoundNoSpace = false;
+            _logSizes.Trim(_log.Base);
+        }
+    }
+
+    /// <summary>
+    /// Runs a transaction that saves keys, and returns false if it has found damage or no space. It needs no sync: the WAL keeps
+    /// transactions in order, so if a trim survives a crash, the saves before it do too.
+    /// </summary>
+    private bool TryWriteKeys(Action write)
+    {
         try
         {
-            RunTransaction(syncs: false, () => TrimAndSaveKeys(through, started));
+            RunTransaction(syncs: false, write);
+            return true;
         }
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
         {
             _log.Load();
             OnDamaged(reason);
-            return;
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
         {
             Reload();
             _trimFoundNoSpace = true;
             _trimAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
-            return;
         }
 
-        _trimFoundNoSpace = false;
-        _logSizes.Trim(_log.Base);
+        return false;
     }
 
     /// <summary>
