@@ -29,7 +29,9 @@ public sealed class PlantedFaultTests
             for (var i = 0; i < Seeds; i++)
             {
                 var seed = fault.Seed + i;
-                if (findViolation((ulong)seed, Steps) is { } found)
+
+                // A violation counts only if the same run has none without the fault.
+                if (findViolation((ulong)seed, Steps) is { } found && SimCluster.FindViolation((ulong)seed, Steps) is null)
                 {
                     TestContext.Current.SendDiagnosticMessage($"{fault}: seed {seed}, {clock.Elapsed.TotalSeconds:0.0} s: {found}");
                     return;
