@@ -3,7 +3,7 @@ namespace RestReplicas.Protocol;
 /// <summary>A leader's followers and learners, and what a majority of the voters has reached.</summary>
 internal sealed class Followers(LocalState local)
 {
-    /// <summary>A node counts as caught up if it lacks at most this many entries: one batch, if they are small.</summary>
+    /// <summary>A node counts as caught up if it lacks at most this many entries.</summary>
     private const long MaxCatchUpGap = 1024;
 
     private readonly Dictionary<NodeName, Progress> _byName = [];
@@ -61,13 +61,9 @@ internal sealed class Followers(LocalState local)
     /// <summary>Whether the follower was heard so recently that the log and snapshots are kept for it.</summary>
     public bool IsRecent(Progress follower) => local.Clock - follower.HeardAt < local.Options.SnapshotPin;
 
-    /// <summary>Under load, a distant follower always has entries under way. They count as long as it keeps acknowledging.</summary>
-    public bool HasNearlyAll(Progress follower)
-    {
-        var isAcknowledging = local.Clock - follower.MatchedAt < local.Options.Heartbeat;
-        var reached = isAcknowledging ? follower.StreamedThrough : follower.Match;
-        return local.Log.LastIndex - reached <= MaxCatchUpGap;
-    }
+    /// <summary>Under load, a distant follower always lacks many entries. It is enough that it has the whole log of a moment ago.</summary>
+    public bool HasNearlyAll(Progress follower) =>
+        local.Log.LastIndex - follower.Match <= MaxCatchUpGap || local.Clock - follower.HasLogOf < local.Options.Heartbeat * 2;
 
     public bool NeedsSnapshot(Progress follower) => follower.State == ProgressState.Snapshot || follower == ToRepair;
 

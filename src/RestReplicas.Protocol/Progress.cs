@@ -64,6 +64,9 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The time when the last batch was sent; null if it was cut short, or the follower has got none.</summary>
     public TimeSpan? CaughtUpAt { get; private set; }
 
+    /// <summary>A time at which the leader's log had only entries that the follower has acknowledged; null if none is known.</summary>
+    public TimeSpan? HasLogOf { get; private set; }
+
     /// <summary>Entries up to here are sent without delay: a read, a client with <c>acks=all</c> or a transfer waits for them.</summary>
     public long RequiredIndex { get; set; }
 
@@ -71,10 +74,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     public long Next { get; private set; } = next;
 
     /// <summary>The first index of the next batch.</summary>
-    public long NextToSend => Math.Max(Next, StreamedThrough + 1);
-
-    /// <summary>The last index that is acknowledged, or known to be under way.</summary>
-    public long StreamedThrough => Math.Max(Match, _window.End ?? 0);
+    public long NextToSend => Math.Max(Next, (_window.End ?? 0) + 1);
 
     /// <summary>The highest commit index that the follower can know from the messages sent to it.</summary>
     public long SentCommit { get; private set; }
@@ -128,8 +128,11 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>Whether it must not get a batch now.</summary>
     public bool IsPaused => State != ProgressState.Replicate || !_window.HasRoom;
 
-    public bool CanSend(MessageKind heartbeat) =>
-        _outstanding.Count - _window.Count < (heartbeat == MessageKind.RegularHeartbeat ? MaxHeartbeats : MaxHeartbeats - ReservedForRegular);
+    public bool CanSend(MessageKind heartbeat)
+    {
+        var limit = heartbeat == MessageKind.RegularHeartbeat ? MaxHeartbeats : MaxHeartbeats - ReservedForRegular;
+        return _outstanding.Count - _window.Count < limit;
+    }
 
     /// <summary>Whether this follower has acknowledged more of the log than <paramref name="other"/>, or the same index earlier.</summary>
     public bool IsAheadOf(Progress other) => Match > other.Match || (Match == other.Match && MatchedAt < other.MatchedAt);
@@ -208,6 +211,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         TrustedDisk = disk;
         DiskSince = since;
         Match = 0;
+        HasLogOf = null;
         AnsweredSentAt = null;
         AnsweredSequence = 0;
         SentCommit = 0;
@@ -287,6 +291,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             {
                 Match = response.Acknowledged.Index;
                 MatchedAt = now;
+                HasLogOf = Match >= sent.LastIndex ? sent.At.Clock : HasLogOf;
             }
 
             if (sent.IsBatch)
@@ -311,6 +316,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             // The previous position of a heartbeat is one that this disk acknowledged in this term, so the disk has lost entries since.
             TrustedDisk = null;
             Match = 0;
+            HasLogOf = null;
             Next = log.LastAtOrBelow(response.Acknowledged).Index + 1;
         }
 

@@ -44,7 +44,8 @@ internal sealed class BenchmarkCommand(string name, string description, string e
                 List<int> numbers = [];
                 foreach (var text in result.Tokens.SelectMany(token => token.Value.Split(',')))
                 {
-                    if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number < least || number > most)
+                    var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+                    if (!isNumber || number < least || number > most)
                     {
                         result.AddError($"{name} takes whole numbers from {least} to {most}, not '{text}'.");
                     }

@@ -99,7 +99,7 @@ internal sealed class PeerLink
     /// <summary>The latest URL that the peer has reported and this node cannot use.</summary>
     public string? UnusableUrl { get; set; }
 
-    /// <summary>Starts a batch. Unless it follows the earlier ones, it cancels them, because the replica no longer waits for them.</summary>
+    /// <summary>Starts a batch. Unless it follows the earlier ones, it cancels them: the replica no longer waits for them.</summary>
     public CancellationToken BeginBatch(bool follows)
     {
         if (follows)

@@ -42,7 +42,8 @@ internal static class StreamProtocol
 
     /// <summary>Whether all of the next frame has arrived, so that <see cref="Read"/> does not wait for the network.</summary>
     public static bool HasFrame(ReceiveBuffer input) =>
-        input.HasArrived(PrefixBytes) && input.HasArrived(PrefixBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(input.Peek(PrefixBytes)));
+        input.HasArrived(PrefixBytes)
+        && input.HasArrived(PrefixBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(input.Peek(PrefixBytes)));
 
     /// <inheritdoc cref="Read"/>
     public static async ValueTask<byte[]> ReadAsync(Stream stream, int maxBytes)

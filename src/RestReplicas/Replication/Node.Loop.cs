@@ -189,7 +189,8 @@ public sealed partial class Node
             _peers.CancelBatches();
         }
 
-        _status.Publish(new LoopState(view, _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason), _now.Clock);
+        var state = new LoopState(view, HasReplica: _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason);
+        _status.Publish(state, _now.Clock);
     }
 
     /// <summary>

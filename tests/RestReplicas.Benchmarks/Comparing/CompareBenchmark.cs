@@ -1,7 +1,8 @@
 namespace RestReplicas.Benchmarks.Comparing;
 
 /// <param name="Out">The folder for the table, the picture and the logs.</param>
-internal sealed record ComparePlan(int Rounds, TimeSpan WarmUp, TimeSpan Time, IReadOnlyList<Row> Rows, IReadOnlyList<Store> Without, string Out)
+internal sealed record ComparePlan(
+    int Rounds, TimeSpan WarmUp, TimeSpan Time, IReadOnlyList<Row> Rows, IReadOnlyList<Store> Without, string Out)
 {
     /// <summary>The RestReplicas.dll of a build that runs beside this one in every row; null for none.</summary>
     public string? OtherBuild { get; init; }
@@ -34,8 +35,8 @@ internal sealed class CompareBenchmark(ComparePlan plan)
             foreach (var result in alike)
             {
                 var row = result.Row;
-                result.Rounds.AddRange(
-                    await Rounds.Run(plan.Rounds, row.Sides.Count, (side, round) => Measure(stores, row, row.Sides[side], round, cancelled)));
+                result.Rounds.AddRange(await Rounds.Run(
+                    plan.Rounds, row.Sides.Count, (side, round) => Measure(stores, row, row.Sides[side], round, cancelled)));
             }
         }
 

@@ -44,10 +44,12 @@ internal static class CompareChart
               <title>Operations in a second, RestReplicas beside its peers on one machine</title>
               <style>
                 text { fill: #1f2328 } .head { font-weight: 600 } .name { text-anchor: end } .figure, .unit { fill: #59636e }
-                .Ours, .OtherBuild { fill: #0969da } .Etcd { fill: #8c959f } .Grpc { fill: #57606a } .Postgres { fill: #8250df } .Bare { fill: #d4a72c }
+                .Ours, .OtherBuild { fill: #0969da }
+                .Etcd { fill: #8c959f } .Grpc { fill: #57606a } .Postgres { fill: #8250df } .Bare { fill: #d4a72c }
                 @media (prefers-color-scheme: dark) {
                   text { fill: #f0f6fc } .figure, .unit { fill: #9198a1 }
-                  .Ours, .OtherBuild { fill: #4493f8 } .Etcd { fill: #656c76 } .Grpc { fill: #9198a1 } .Postgres { fill: #a371f7 } .Bare { fill: #9e6a03 }
+                  .Ours, .OtherBuild { fill: #4493f8 }
+                  .Etcd { fill: #656c76 } .Grpc { fill: #9198a1 } .Postgres { fill: #a371f7 } .Bare { fill: #9e6a03 }
                 }
               </style>
               <text class="unit" x="10" y="20">operations in a second; longer is better; each group to its own scale</text>

@@ -26,6 +26,7 @@ internal static class CompareCommand
         var beside = command.Beside();
         var withoutEtcd = command.WithoutEtcd();
         var withoutPostgres = command.Takes(new Option<bool>("--without-postgresql") { Description = "Leave out PostgreSQL" });
+        var leftOut = new Dictionary<Option<bool>, Store> { [withoutEtcd] = Store.Etcd, [withoutPostgres] = Store.Postgres };
         return command.Runs((parsed, folder, cancelled) =>
         {
             var rows = Row.All.Concat(DistantRows.For(parsed.GetValue(roundTrips)!, parsed.GetValue(rates)!));
@@ -34,7 +35,7 @@ internal static class CompareCommand
                 TimeSpan.FromSeconds(parsed.GetValue(warmUp)),
                 TimeSpan.FromSeconds(parsed.GetValue(seconds)),
                 [.. rows.Where(row => parsed.GetValue(only)?.Contains(row.Word) ?? true)],
-                [.. parsed.GetValue(withoutEtcd) ? [Store.Etcd] : Array.Empty<Store>(), .. parsed.GetValue(withoutPostgres) ? [Store.Postgres] : Array.Empty<Store>()],
+                [.. leftOut.Where(option => parsed.GetValue(option.Key)).Select(option => option.Value)],
                 folder);
             return new CompareBenchmark(plan with { OtherBuild = parsed.GetValue(beside)?.FullName }).Run(cancelled);
         });

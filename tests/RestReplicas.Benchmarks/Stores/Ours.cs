@@ -22,7 +22,9 @@ internal class Ours(
     {
         if (HasRedis)
         {
-            string[] arguments = ["--bind", Testbed.Here, "--port", _redis.Split(':')[1], "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
+            var port = _redis.Split(':')[1];
+            string[] arguments =
+                ["--bind", Testbed.Here, "--port", port, "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
             _redisProcess = new ChildProcess(Needed.Redis, arguments, log: Path.Combine(Logs, "redis.log"));
             await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
         }

@@ -137,15 +137,19 @@ public sealed class PipeliningTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_with_many_entries_under_way_is_a_good_successor_only_while_it_acknowledges()
+    public void A_follower_with_many_entries_under_way_is_a_good_successor_only_if_it_has_the_log_of_a_moment_ago()
     {
-        var batch = Assert.Single(Write(count: 5000));
-        Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1));
-        Assert.True(Driver.Follower(2)!.IsWell);
+        var slow = WriteAndStream();
+        Driver.TickAndAckFor(300);
+        var quick = WriteAndStream();
+        Driver.Propose(count: 5000);
+        Driver.Step(new BatchStreamed(quick.To, Driver.LastBatch(2).Sequence, Driver.View.Last.Index, Bytes: 1));
 
-        Driver.TickAndAckFor(200);
-
+        Driver.Ack(2, slow);
         Assert.False(Driver.Follower(2)!.IsWell);
+
+        Driver.Ack(2, quick);
+        Assert.True(Driver.Follower(2)!.IsWell);
     }
 
     [Fact]

@@ -9,8 +9,8 @@ namespace RestReplicas.Replication.Identity;
 /// Knows which cluster a node belongs to, and why it must not lead: a related cluster may take precedence, or backups may forbid an empty
 /// one. It also checks whether this disk is another node's, and whether most disks are lost. The loop owns the mutable members.
 /// </summary>
-internal sealed class NodeIdentity(NodeOptions node, ClusterOptions options, DataDirectory directory, PeerClient peers, NodeWarnings warnings)
-    : IDisposable
+internal sealed class NodeIdentity(
+    NodeOptions node, ClusterOptions options, DataDirectory directory, PeerClient peers, NodeWarnings warnings) : IDisposable
 {
     private const string ChecksFirst = "It first checks whether a related cluster has replaced this one.";
     private const string BootstrapIsHeld = "It bootstraps no cluster while its backups may have documents.";

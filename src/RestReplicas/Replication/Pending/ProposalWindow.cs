@@ -1,22 +1,29 @@
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Limits the proposals that are in the log and not applied. So a leader's log stays bounded while no majority saves, and further writes
-/// stay in the queue, where they can time out without any effect.
+/// Limits the proposals that are in the log and not applied, by their number, their size and their age. While no majority saves, further
+/// writes stay in the queue. There they can be refused with certainty, whereas a write in the log has an unknown outcome.
 /// </summary>
-internal sealed class ProposalWindow(int maxProposals, long maxBytes)
+internal sealed class ProposalWindow(ReplicaOptions options)
 {
-    private readonly Queue<(Position Last, long Bytes)> _proposals = new();
+    private readonly Queue<Proposal> _proposals = new();
     private long _bytes;
 
-    public bool HasRoom => _proposals.Count < maxProposals && _bytes < maxBytes;
+    /// <summary>By default 200 ms: twice the round trip of a network that counts as slow.</summary>
+    private TimeSpan MaxAge => options.QuorumTimeout / 4;
 
-    /// <summary>Records a proposal, unless the window is full anyway.</summary>
-    public void Add(Position last, long bytes)
+    public bool HasRoom(TimeSpan now)
     {
-        if (HasRoom)
+        var isStalled = _proposals.TryPeek(out var oldest) && now - oldest.At > MaxAge;
+        return !isStalled && _proposals.Count < options.WindowBatches && _bytes < options.WindowBytes;
+    }
+
+    /// <summary>Records a proposal, unless it was made without room, for a write with <c>acks=leader</c>. These have no limit.</summary>
+    public void Add(Position last, long bytes, TimeSpan now)
+    {
+        if (HasRoom(now))
         {
-            _proposals.Enqueue((last, bytes));
+            _proposals.Enqueue(new(last, bytes, now));
             _bytes += bytes;
         }
     }
@@ -29,4 +36,6 @@ internal sealed class ProposalWindow(int maxProposals, long maxBytes)
             _bytes -= _proposals.Dequeue().Bytes;
         }
     }
+
+    private readonly record struct Proposal(Position Last, long Bytes, TimeSpan At);
 }

@@ -5,7 +5,7 @@ namespace RestReplicas.Replication.Pending;
 
 /// <summary>
 /// Takes clients' writes into the log. A write waits while this node's disk saves earlier ones, or while other requests wait for a
-/// processor, and all that have waited share one proposal. It waits for other nodes only if the window is full.
+/// processor, and all that have waited share one proposal. It waits for other nodes only if the window has no room.
 /// </summary>
 /// <remarks>The loop owns this class, except for <see cref="Inbox"/> and <see cref="AreDue"/>.</remarks>
 internal sealed class Proposer
@@ -21,7 +21,7 @@ internal sealed class Proposer
     /// <param name="step">Passes a proposal to the replica, and returns its answer.</param>
     public Proposer(ReplicaOptions options, int batchBytes, BacklogGate gate, TracedWrites traces, Func<Propose, Effect?> step)
     {
-        _window = new ProposalWindow(options.WindowBatches, options.WindowBytes);
+        _window = new ProposalWindow(options);
         _batchBytes = batchBytes;
         _gate = gate;
         _traces = traces;
@@ -44,9 +44,9 @@ internal sealed class Proposer
     {
         _window.RemoveEnded(view.Term, view.Applied);
         _isSaving = view.Saved < view.Last.Index;
-        if (CanPropose(view) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
+        if (CanPropose(view, now) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
         {
-            Propose(batch, view, constraints);
+            Propose(batch, view, constraints, now);
         }
     }
 
@@ -58,10 +58,13 @@ internal sealed class Proposer
     }
 
     /// <summary>A write with <c>acks=leader</c> ignores the window, because its client does not wait for other nodes.</summary>
-    private bool CanPropose(ReplicaView view) =>
-        Writes.QueuedCount > 0 && !_isSaving && view is { Serving: true, HoldsWrites: false } && (_window.HasRoom || Writes.HasLeaderAckWrites);
+    private bool CanPropose(ReplicaView view, TimeSpan now) =>
+        Writes.QueuedCount > 0
+        && !_isSaving
+        && view is { Serving: true, HoldsWrites: false }
+        && (_window.HasRoom(now) || Writes.HasLeaderAckWrites);
 
-    private void Propose(List<PendingWrite> batch, ReplicaView view, ConstraintSet constraints)
+    private void Propose(List<PendingWrite> batch, ReplicaView view, ConstraintSet constraints, TimeSpan now)
     {
         var next = new Position(view.Term, view.Last.Index + 1);
         RecordTracedPositions(batch, next);
@@ -71,7 +74,7 @@ internal sealed class Proposer
         if (_step(namesPositions ? proposal with { OnlyAt = next } : proposal) is Proposed(var first, _))
         {
             Writes.Proposed(batch, first);
-            _window.Add(batch[^1].Position!.Value, batch.Sum(write => (long)write.Payload.Length));
+            _window.Add(batch[^1].Position!.Value, batch.Sum(write => (long)write.Payload.Length), now);
             _isSaving = true;
         }
         else

@@ -220,7 +220,7 @@ public sealed class PendingWritesTests
         Assert.Equal(0, _inbox.PendingCount);
     }
 
-    /// <summary>Their number tells group commit when to begin, so none may be counted for ever.</summary>
+    /// <summary>Their number is a metric, and tells whether a write is alone, so none may be counted for ever.</summary>
     [Fact]
     public void The_pending_count_returns_to_zero_for_every_way_a_write_can_end()
     {

@@ -17,6 +17,7 @@ public sealed class ProposerTests
     private long _last;
     private long _saved;
     private long _applied;
+    private TimeSpan _now;
 
     public ProposerTests()
     {
@@ -79,6 +80,20 @@ public sealed class ProposerTests
     }
 
     [Fact]
+    public void Writes_stay_in_the_queue_while_a_proposal_is_overdue()
+    {
+        WriteAndSave();
+        _now += TimeSpan.FromMilliseconds(201);
+        WriteAndSave();
+        Assert.Equal([1], _proposals);
+
+        _applied++;
+        Iterate();
+
+        Assert.Equal([1, 1], _proposals);
+    }
+
+    [Fact]
     public void Writes_that_do_not_fit_into_a_batch_are_proposed_after_its_save()
     {
         Write();
@@ -125,6 +140,6 @@ public sealed class ProposerTests
     {
         var view = Views.Leading(_term, _saved, 0) with { Last = new(new(_term), _last), Applied = _applied };
         _proposer.QueueArrived();
-        _proposer.ProposeQueued(view, ConstraintSet.None, TimeSpan.Zero);
+        _proposer.ProposeQueued(view, ConstraintSet.None, _now);
     }
 }
