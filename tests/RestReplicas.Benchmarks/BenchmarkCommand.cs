@@ -36,7 +36,7 @@ internal sealed class BenchmarkCommand(string name, string description, string e
     public Option<IReadOnlyList<int>> Numbers(string name, string description, int least, int most, IReadOnlyList<int> usual) =>
         Takes(new Option<IReadOnlyList<int>>(name)
         {
-            Description = $"{description}, each {least} to {most}",
+            Description = $"{description}, with commas between them, each {least} to {most}",
             HelpName = "N,N",
             DefaultValueFactory = _ => usual,
             CustomParser = result =>

@@ -13,7 +13,11 @@ namespace RestReplicas.Documents;
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
 public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas, Scheduler scheduler, DocumentReader reader)
 {
+    private const int ChainedTries = 2;
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(5);
+
+    /// <summary>The idempotency keys of the queued patches. The values are not used.</summary>
+    private readonly ConcurrentDictionary<KeyHash, bool> _queuedKeys = new();
 
     /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
     private bool CanWrite => node.Status is { Leads: true, Damage: null };
@@ -62,13 +66,22 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     }
 
     /// <summary>
-    /// Like <see cref="ComputeAndWrite"/>, but concurrent patches of a document share a commit. If the first try is stale, the patch waits
-    /// for those before it. So one failure costs each patch that was computed from it only one more entry.
+    /// Like <see cref="ComputeAndWrite"/>, but concurrent patches of a document do not wait for each other's commits. If two such tries are
+    /// stale, the write does wait, so that failures of other patches cannot starve it.
     /// </summary>
-    public async ValueTask<WriteResult> Patch(WriteAttempt attempt, DocumentPatch patch, MemoryReserver reserve)
+    public async ValueTask<WriteResult> Patch(WriteAttempt attempt, PatchingWrite write, MemoryReserver reserve)
     {
-        var result = CanWrite ? await PatchAfterQueued(attempt, patch, reserve) : new WriteResult.NotLeader();
-        return ShouldRepeat(result, attempt) ? await ComputeAndWrite(attempt, patch, reserve) : result;
+        var chains = new PatchChains(write.Patches);
+        for (var tries = 0; tries < ChainedTries; tries++)
+        {
+            var result = CanWrite ? await PatchAfterQueued(attempt, write, chains, reserve) : new WriteResult.NotLeader();
+            if (!ShouldRepeat(result, attempt))
+            {
+                return result;
+            }
+        }
+
+        return await ComputeAndWrite(attempt, write, reserve);
     }
 
     private static bool ShouldRepeat(WriteResult result, WriteAttempt attempt) =>
@@ -94,31 +107,41 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         return result;
     }
 
-    /// <summary>Computes a patch from the last queued one, if there is one, and holds the lock only until the patch is queued.</summary>
-    private async ValueTask<WriteResult> PatchAfterQueued(WriteAttempt attempt, DocumentPatch patch, MemoryReserver reserve)
+    /// <summary>Computes patches from the last queued ones, and holds the locks only until the write is queued.</summary>
+    private async ValueTask<WriteResult> PatchAfterQueued(
+        WriteAttempt attempt, PatchingWrite write, PatchChains chains, MemoryReserver reserve)
     {
-        using var documentLock = new DocumentLock(locks, patch.Locks);
-        if (!await documentLock.Take(attempt.Deadline, attempt.Caller.Revoked))
+        using var documentLock = new DocumentLock(locks, write.Locks);
+        var revoked = attempt.Caller.Revoked;
+        if (!await documentLock.Take(attempt.Deadline, revoked) || !await chains.Join(documentLock, attempt.Deadline, revoked))
         {
             return new WriteResult.Overloaded();
         }
 
-        var basis = documentLock.LastQueued is { } last && patch.CanFollow(last.Put) ? last : null;
-        if (basis is null && !await documentLock.WaitForQueued(attempt.Deadline, attempt.Caller.Revoked))
+        var (changes, known) = await Prepare(attempt, client => write.ComputeAfter(client, chains.Bases), reserve);
+        var hasQueuedKey = false;
+        try
         {
-            return new WriteResult.Overloaded();
+            return known ?? await Propose(attempt, changes, chains.FindEarlier(changes), PassOn);
+        }
+        finally
+        {
+            if (hasQueuedKey)
+            {
+                _queuedKeys.TryRemove(attempt.Key!.Hash, out _);
+            }
         }
 
-        var (changes, known) = await Prepare(attempt, Compute, reserve);
-        return known ?? await Propose(attempt, changes, basis?.Write, PassOn);
-
-        ValueTask<Computation> Compute(ClientId client) => basis is null ? patch.Compute(client) : patch.ComputeAfter(client, basis.Put);
-
-        void PassOn(PendingWrite write)
+        void PassOn(PendingWrite queued)
         {
             // A repeated request changes nothing, so all patches that were computed from it would be stale.
-            var isRepeated = attempt.Key is { } key && node.Knows(key);
-            documentLock.PassOn(changes is [Change.Put put] && !isRepeated ? new QueuedPut(put, write) : null);
+            hasQueuedKey = attempt.Key is { } key && !node.Knows(key) && _queuedKeys.TryAdd(key.Hash, true);
+            if (attempt.Key is null || hasQueuedKey)
+            {
+                chains.Extend(documentLock, changes, queued);
+            }
+
+            documentLock.Release();
         }
     }
 
@@ -180,9 +203,12 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     }
 
     /// <summary>Proposes changes as one command. If they have many values of unique indexes, they wait for their turn first.</summary>
-    /// <param name="earlier">The queued write from whose document they were computed; null if there is none.</param>
+    /// <param name="earlier">See <see cref="WriteBasis"/>; null if no change was computed from a queued write.</param>
     private async ValueTask<WriteResult> Propose(
-        WriteAttempt attempt, IReadOnlyList<Change> changes, PendingWrite? earlier = null, Action<PendingWrite>? whenQueued = null)
+        WriteAttempt attempt,
+        IReadOnlyList<Change> changes,
+        IReadOnlyDictionary<int, PendingWrite>? earlier = null,
+        Action<PendingWrite>? whenQueued = null)
     {
         var caller = attempt.Caller;
         var deadline = attempt.Deadline;

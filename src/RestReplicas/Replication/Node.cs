@@ -130,10 +130,10 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
-    /// <param name="earlier">The write from whose document the command was computed (<see cref="WriteBasis"/>); null if none.</param>
+    /// <param name="earlier">The writes from whose documents the command was computed (<see cref="WriteBasis"/>); null if none.</param>
     /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
-        Command command, Acks acks, TimeSpan timeout, PendingWrite? earlier, IDisposable? untilApplied = null)
+        Command command, Acks acks, TimeSpan timeout, IReadOnlyDictionary<int, PendingWrite>? earlier, IDisposable? untilApplied = null)
     {
         var status = Status;
         if (WriteRefusals.Find(command, status) is { } refusal)

@@ -5,6 +5,8 @@ namespace RestReplicas.Tests.Peers;
 /// <summary>Several batches under way. The proxy holds them back, as a long network would.</summary>
 public sealed partial class StreamTests
 {
+    private const string PlusOne = """[{"op":"increment","path":"/n","value":1}]""";
+
     [Fact]
     public async Task Writes_are_sent_without_waiting_for_responses_and_those_that_arrive_together_share_a_sync()
     {
@@ -55,23 +57,50 @@ public sealed partial class StreamTests
     }
 
     [Fact]
-    public async Task Patches_of_one_document_are_under_way_together()
+    public async Task Patches_of_one_document_are_under_way_together_also_in_batches_and_with_repeated_keys()
     {
         var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
-        var patches = new List<Task<TestResponse>>();
-        for (var i = 1; i <= 10; i++)
+        var responses = new List<Task<TestResponse>>();
+        for (var i = 0; i < 12; i++)
         {
-            patches.Add(_leader.Merge("/v1/things/d1?timeout=60000", $$"""{"p{{i}}":1}"""));
-            await Eventually.Holds(() => proxy.HeldBatches == i);
+            responses.Add(i < 6 ? Increment(key: $"twice-{i / 2}") : Sell($"sale{i}"));
+            await Eventually.Holds(() => proxy.HeldBatches == responses.Count);
         }
 
         var last = _leader.Status.View.Last;
         proxy.Release();
 
-        Assert.All(await Task.WhenAll(patches), response => Assert.Equal(200, response.Status));
-        Assert.Equal(11, JsonNode.Parse(_leader.Body("d1")!)!.AsObject().Count);
+        Assert.All(await Task.WhenAll(responses), response => Assert.Equal(200, response.Status));
+        Assert.Equal(9, Counter);
         Assert.Equal(last, _leader.Status.View.Last); // none was stale, and computed again
     }
+
+    [Fact]
+    public async Task Patches_that_were_computed_from_a_refused_batch_are_applied_once_and_without_it()
+    {
+        var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
+        var responses = new List<Task<TestResponse>>();
+        for (var i = 0; i < 12; i++)
+        {
+            responses.Add(Sell($"sale{Math.Max(1, i)}"));
+            await Eventually.Holds(() => proxy.HeldBatches == responses.Count);
+        }
+
+        proxy.Release();
+
+        Assert.Equal([200, 412, .. Enumerable.Repeat(200, 10)], (await Task.WhenAll(responses)).Select(response => response.Status));
+        Assert.Equal(11, Counter);
+    }
+
+    private int Counter => JsonNode.Parse(_leader.Body("d1")!)!["n"]!.GetValue<int>();
+
+    private Task<TestResponse> Increment(string key) => _leader.Patch("/v1/things/d1?timeout=60000", PlusOne, ("Idempotency-Key", key));
+
+    private Task<TestResponse> Sell(string id) => _leader.Post("/v1/_batch?timeout=60000", $$$"""
+        {"operations":[
+          {"op":"patch","collection":"things","id":"d1","patch":{{{PlusOne}}}},
+          {"op":"put","collection":"sales","id":"{{{id}}}","ifNoneMatch":"*","document":{} }]}
+        """);
 
     private async Task<StreamProxy> StartAndHoldBatches(UpgradeSupport support)
     {

@@ -16,7 +16,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
     public override CommandKind Kind => CommandKind.Batch;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
-        Batch.HasPatches ? writer.ComputeAndWrite(attempt, Batch, reserve) : writer.Write(attempt, Batch.Changes);
+        Batch.HasPatches ? writer.Patch(attempt, Batch, reserve) : writer.Write(attempt, Batch.Changes);
 
     public override WriteResponse Answer(WriteResponse result)
     {

@@ -28,6 +28,9 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
             .ThenBy(name => name.Id, StringComparer.Ordinal),
     ];
 
+    internal override IReadOnlyList<Change.Put> Patches =>
+        [.. operations.Where(operation => operation.Patch is not null).Select(operation => (Change.Put)operation.Change)];
+
     /// <summary>Returns the document that an operation wrote; null if there is none, or it was patched too long ago.</summary>
     /// <param name="at">The position of the batch.</param>
     /// <param name="isReplayed">Whether an earlier request wrote the batch.</param>
@@ -60,13 +63,15 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     }
 
     /// <summary>Stops at the first refused change: the batch then fails as a whole, so later changes have no effect.</summary>
-    protected override IReadOnlyList<Change> Compute(WorkBudget work)
+    private protected override IReadOnlyList<Change> Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
     {
         var changes = new List<Change>(operations.Count);
         var bytes = operations.Sum(operation => operation.Change is Change.Put put ? put.Body.Length : 0L);
         foreach (var operation in operations)
         {
-            var change = operation.Patch is { } patch ? Patcher.Apply((Change.Put)operation.Change, patch, work) : operation.Change;
+            var change = operation.Patch is { } patch
+                ? Patcher.Apply((Change.Put)operation.Change, patch, bases, work)
+                : operation.Change;
             if (operation.Patch is not null && change is Change.Put patched)
             {
                 bytes += patched.Body.Length;

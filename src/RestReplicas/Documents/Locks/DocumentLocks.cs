@@ -53,7 +53,7 @@ public sealed class DocumentLocks
 
     private async ValueTask<bool> WaitForClosed(IReadOnlyList<Change> changes, Deadline deadline, CancellationToken cancelled)
     {
-        foreach (var document in changes.Select(change => new DocumentName(change.Collection, change.Id)).Where(_closed.ContainsKey))
+        foreach (var document in changes.Select(DocumentName.Of).Where(_closed.ContainsKey))
         {
             using var turn = new DocumentLock(this, [document]);
             if (!await turn.Take(deadline, cancelled))
@@ -81,19 +81,17 @@ public sealed class DocumentLocks
 /// <param name="delaysPlainWrites">See <see cref="ComputedWrite.DelaysPlainWrites"/>.</param>
 public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName> documents, bool delaysPlainWrites = false) : IDisposable
 {
-    private readonly List<DocumentLocks.Entry> _joined = new(documents.Count);
+    private readonly OrderedDictionary<DocumentName, DocumentLocks.Entry> _joined = new(documents.Count);
     private int _taken;
-
-    /// <summary>The last queued patch of the only document; null if there is none, or it has its result.</summary>
-    internal QueuedPut? LastQueued => _joined[0].LastQueued is { HasResult: false } queued ? queued : null;
 
     /// <summary>Acquires the locks. Returns false if the time is over first.</summary>
     public async ValueTask<bool> Take(Deadline deadline, CancellationToken cancelled)
     {
         for (; _taken < documents.Count; _taken++)
         {
-            _joined.Add(locks.Find(documents[_taken], more: 1));
-            if (!await _joined[^1].Lock.WaitAsync(deadline.Remaining, cancelled))
+            var entry = locks.Find(documents[_taken], more: 1);
+            _joined.Add(documents[_taken], entry);
+            if (!await entry.Lock.WaitAsync(deadline.Remaining, cancelled))
             {
                 return false;
             }
@@ -121,7 +119,7 @@ public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName
     /// <summary>Waits for the results of the documents' queued patches. Returns false if the time is over first.</summary>
     internal async ValueTask<bool> WaitForQueued(Deadline deadline, CancellationToken cancelled)
     {
-        foreach (var entry in _joined)
+        foreach (var entry in _joined.Values)
         {
             if (entry.LastQueued is { } queued && !await queued.WaitForResult(deadline, cancelled))
             {
@@ -132,15 +130,10 @@ public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName
         return true;
     }
 
-    /// <summary>Releases the lock of the only document, and leaves a queued put to the next patch.</summary>
-    /// <param name="queued">Null if the write does not change the document.</param>
-    internal void PassOn(QueuedPut? queued)
-    {
-        _joined[0].LastQueued = queued ?? LastQueued;
-        Release();
-    }
+    internal DocumentLocks.Entry EntryOf(DocumentName document) => _joined[document];
 
-    private void Release()
+    /// <summary>Releases the locks. The documents' queued puts stay known until this object is disposed.</summary>
+    internal void Release()
     {
         while (_taken > 0)
         {
@@ -150,9 +143,12 @@ public sealed class DocumentLock(DocumentLocks locks, IReadOnlyList<DocumentName
                 locks.Open(documents[_taken]);
             }
 
-            _joined[_taken].Lock.Release();
+            _joined[documents[_taken]].Lock.Release();
         }
     }
 }
 
-public readonly record struct DocumentName(string Collection, string Id);
+public readonly record struct DocumentName(string Collection, string Id)
+{
+    public static DocumentName Of(Change change) => new(change.Collection, change.Id);
+}

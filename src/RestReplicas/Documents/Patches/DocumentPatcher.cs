@@ -32,12 +32,14 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
     }
 
     /// <summary>
-    /// Applies the patch to the document of a queued put. The node sets the version that the result requires
-    /// (<see cref="Replication.Pending.PendingWrite.Basis"/>).
+    /// Applies the patch to the document of its queued put, or else to the committed one. For a queued put, the node sets the version that
+    /// the result requires (<see cref="Replication.Pending.PendingWrite.Basis"/>).
     /// </summary>
     /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
-    public Change ApplyAfter(Change.Put queued, Change.Put put, Patch patch, WorkBudget work) =>
-        Apply(put with { Expiry = put.Expiry ?? queued.Expiry }, patch, queued.Body, version: default, work);
+    internal Change Apply(Change.Put put, Patch patch, IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work) =>
+        bases.GetValueOrDefault(DocumentName.Of(put))?.Put is { } queued
+            ? Apply(put with { Expiry = put.Expiry ?? queued.Expiry }, patch, queued.Body, version: default, work)
+            : Apply(put, patch, work);
 
     /// <summary>Returns the document at that version, or null if it has changed since.</summary>
     public ReadOnlyMemory<byte>? Read(DocumentName name, Position version) =>

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
@@ -11,10 +12,19 @@ public abstract class PatchingWrite(DocumentPatcher patcher) : ComputedWrite
 
     protected DocumentPatcher Patcher => patcher;
 
-    public sealed override ValueTask<Computation> Compute(ClientId client) => patcher.Compute(client, Compute);
+    /// <summary>The changes of the patches, without their bodies.</summary>
+    internal abstract IReadOnlyList<Change.Put> Patches { get; }
+
+    public sealed override ValueTask<Computation> Compute(ClientId client) =>
+        ComputeAfter(client, ReadOnlyDictionary<DocumentName, QueuedPut>.Empty);
+
+    /// <summary>Computes the changes from the documents as queued puts will leave them, and the others as they are now.</summary>
+    /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
+    internal ValueTask<Computation> ComputeAfter(ClientId client, IReadOnlyDictionary<DocumentName, QueuedPut> bases) =>
+        patcher.Compute(client, work => Compute(bases, work));
 
     /// <exception cref="WorkBudgetException">The patches take more than this work.</exception>
-    protected abstract IReadOnlyList<Change> Compute(WorkBudget work);
+    private protected abstract IReadOnlyList<Change> Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work);
 
     /// <summary>
     /// Returns a document as the first request with this idempotency key wrote it; null if neither the state nor the log has that version.

@@ -67,7 +67,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
         async Task<int> Count(int i)
         {
-            if (i % 20 == 0)
+            if (i % 5 == 0)
             {
                 return NumberIn((await Node.Post("/v1/_batch" + Patiently, batch, WantsResult)).Is(200)
                     .Json.GetProperty("results")[0].GetProperty("document"));

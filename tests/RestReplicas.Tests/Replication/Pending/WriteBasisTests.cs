@@ -39,11 +39,24 @@ public class WriteBasisTests
         Assert.Equal(NoVersion, Resolve());
     }
 
+    [Fact]
+    public void Each_change_of_a_batch_expects_the_version_of_its_own_earlier_write()
+    {
+        var other = Unrelated();
+        _earlier.Position = Logged;
+        var command = new Command(null, [.. "abc".Select(id => WebNode.Put($"{id}", "{}").Changes[0])]);
+        var basis = new WriteBasis(new Dictionary<int, PendingWrite> { [0] = other, [2] = _earlier }, command, hashesKey: false);
+
+        var changes = CommandCodec.Decode(basis.EncodeIn([other, Unrelated()], number: 1, First)).Changes;
+
+        Assert.Equal([new Condition.Unchanged(First), null, new Condition.Unchanged(Logged)], changes.Select(change => change.Condition));
+    }
+
     private static PendingWrite Unrelated() => new(new byte[1], Acks.Majority, TimeSpan.MaxValue);
 
     private static PendingWrite After(PendingWrite earlier)
     {
-        var basis = new WriteBasis(earlier, WebNode.Put("x", "{}"), hashesKey: false);
+        var basis = new WriteBasis(new Dictionary<int, PendingWrite> { [0] = earlier }, WebNode.Put("x", "{}"), hashesKey: false);
         return new(basis.EncodeStale(), Acks.Majority, TimeSpan.MaxValue) { Basis = basis };
     }
 
