@@ -4,6 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixture<CephServer>
 {
     private const string AllVote = "\"voters\":3";
+    private const string IsRestorable = "\"restorableUntil\":\"";
 
     /// <summary>What a disaster may cost.</summary>
     private static readonly TimeSpan Loss = TimeSpan.FromSeconds(20);
@@ -24,6 +25,10 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         var cluster = await StartCluster(
             new() { RedisServers = 0, ReplacesSlowLeader = true, Settings = settings });
         await Load(cluster, () => Task.Delay(TimeSpan.FromSeconds(5), Cancelled));
+
+        // No time before the first backup can be opened.
+        await Eventually.Holds(async () =>
+            (await cluster.Nodes[0].Http.GetStringAsync("/cluster", Cancelled)).Contains(IsRestorable, StringComparison.Ordinal));
         (await cluster.Put("/v1/drill/brief?expires=30s", "{}")).Dispose();
         var (moment, digest) = (await Pause(), await Digest(await cluster.Leader()));
 
