@@ -123,13 +123,6 @@ internal sealed class WebNode : IAsyncDisposable
         return status;
     }
 
-    /// <summary>The next status that the node publishes. The current one may not show a write that was just answered.</summary>
-    public Task<NodeStatus> NextStatus()
-    {
-        var now = NodeClock.Elapsed;
-        return Until(status => status.At > now);
-    }
-
     /// <summary>It has applied what the other one has at this moment; what that applies meanwhile is not waited for.</summary>
     public Task<NodeStatus> CatchesUpWith(WebNode other)
     {

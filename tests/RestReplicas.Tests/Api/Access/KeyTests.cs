@@ -133,17 +133,17 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     public async Task A_read_only_API_key_may_send_a_batch_of_only_checks_and_no_log_entry_is_written()
     {
         var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Field("version");
-        var before = (await Node.NextStatus()).View.Last;
+        var before = Node.Node.Status.View.Last;
         foreach (var (condition, status) in new[] { ($"\"ifMatch\":\"\\\"{version}\\\"\"", 200), ("\"ifNoneMatch\":\"*\"", 412), ("\"ifMatch\":\"\\\"1.1\\\"\"", 412) })
         {
             var batch = $$"""{"operations":[{"op":"check","collection":"orders","id":"none","ifNoneMatch":"*"},{"op":"check","collection":"orders","id":"checked",{{condition}}}]}""";
             var reader = (await Node.Post("/v1/_batch", batch, Keys.Header("reader"), ("Idempotency-Key", condition.Replace('"', '.')))).Is(status);
-            Assert.Equal(before, (await Node.NextStatus()).View.Last);
+            Assert.Equal(before, Node.Node.Status.View.Last);
 
             var writer = (await Node.Post("/v1/_batch", batch, All)).Is(status);
             Assert.Equal((status == 412 ? "1" : null, status == 412 ? version : null), (reader.Field("operation"), reader.Field("current")));
             Assert.Equal((writer.Field("operation"), writer.Field("current")), (reader.Field("operation"), reader.Field("current")));
-            before = (await Node.NextStatus()).View.Last;
+            before = Node.Node.Status.View.Last;
         }
     }
 
@@ -157,7 +157,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     {
         await Node.Put("/v1/orders/kept", "{}", All);
         await Node.Put("/v1/books/kept", "{}", All);
-        var before = (await Node.NextStatus()).View.Last;
+        var before = Node.Node.Status.View.Last;
         foreach (var (key, path) in new[] { ("reader", "/v1/orders/kept"), ("reader", "/v1/orders"), ("shop", "/v1/books/kept"), ("shop", "/v1/books") })
         {
             foreach (var method in (string[])["POST", "PUT", "PATCH", "DELETE"])
@@ -170,14 +170,14 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
             }
         }
 
-        Assert.Equal(before, (await Node.NextStatus()).View.Last);
+        Assert.Equal(before, Node.Node.Status.View.Last);
     }
 
     [Fact]
     public async Task No_spelling_of_a_path_gives_a_key_access_to_another_collection()
     {
         (await Node.Put("/v1/books/spelled", "{}", All)).Is(201);
-        var (before, reached) = ((await Node.NextStatus()).View.Last, 0);
+        var (before, reached) = (Node.Node.Status.View.Last, 0);
         foreach (var target in (string[])[
             "/v1/%62ooks/spelled", "/V1/books/spelled", "/v1/books/spelled/", "/v1/./books/spelled", "/v1/orders/../books/spelled", "/v1/orders/%2e%2e/books/spelled",
             "/v1/orders/..%2Fbooks%2Fspelled", "/v1/orders%2F..%2Fbooks/spelled", @"/v1/orders/..\books\spelled", "/v1/orders;/../books/spelled", "/v1//books/spelled", "//v1/books/spelled",
@@ -189,7 +189,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         }
 
         Assert.InRange(reached, 5, 13);
-        Assert.Equal(before, (await Node.NextStatus()).View.Last);
+        Assert.Equal(before, Node.Node.Status.View.Last);
     }
 
     [Fact]

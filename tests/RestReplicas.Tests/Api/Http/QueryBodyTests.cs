@@ -74,7 +74,7 @@ public sealed class QueryBodyTests(WebNodeFixture fixture) : IClassFixture<WebNo
     public async Task A_read_ignores_an_idempotency_key_and_writes_nothing(string route)
     {
         await Fill();
-        var last = (await Node.NextStatus()).View.Last;
+        var last = Node.Status.View.Last;
         string[] keys = ["same", "same", "relay:1000000000000-long-forgotten", "not a valid key"];
         var answers = new HashSet<string>();
 
@@ -85,7 +85,7 @@ public sealed class QueryBodyTests(WebNodeFixture fixture) : IClassFixture<WebNo
         }
 
         Assert.Equal(keys.Length, answers.Count);
-        Assert.Equal(last, (await Node.NextStatus()).View.Last);
+        Assert.Equal(last, Node.Status.View.Last);
     }
 
     [Theory]
