@@ -2,7 +2,7 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Replication;
 
-/// <summary>What the node tells its peers about itself, and what keeps it from leading.</summary>
+/// <summary>The node's description for its peers, and the reasons why it cannot lead.</summary>
 public sealed partial class Node
 {
     /// <summary>The status that this node reports to its peers.</summary>
