@@ -3,6 +3,8 @@ namespace RestReplicas.Protocol;
 /// <summary>The settings of a replica. appsettings.json describes those that users can set, and the service validates them at start.</summary>
 public sealed record ReplicaOptions
 {
+    public const int DefaultWindowBatches = 256;
+
     public required NodeName Name { get; init; }
 
     public required NodeAddress Address { get; init; }
@@ -28,7 +30,7 @@ public sealed record ReplicaOptions
     public TimeSpan SpareBatchEvery => Heartbeat / 4;
 
     /// <summary>The most batches to one follower that may be without a response.</summary>
-    public int WindowBatches { get; init; } = 256;
+    public int WindowBatches { get; init; } = DefaultWindowBatches;
 
     /// <summary>A follower gets no further batch while those without a response have this many bytes.</summary>
     public long WindowBytes { get; init; } = 8 << 20;

@@ -41,6 +41,9 @@ public sealed record ReplicationOptions
     [Range(4 * 1024, 64 * 1024 * 1024)]
     public int BatchBytes { get; set; } = 1024 * 1024;
 
+    /// <summary>The batches that may be under way to a follower. Tests lower it, to fill the window before a batch times out.</summary>
+    internal int WindowBatches { get; set; } = ReplicaOptions.DefaultWindowBatches;
+
     [Range(1024 * 1024, 1024 * 1024 * 1024)]
     public int MessageBytes { get; set; } = 64 * 1024 * 1024;
 

@@ -212,6 +212,7 @@ public sealed partial class Node
         CampaignLimit = _options.CampaignLimit,
         SaveLimit = _options.SaveLimit,
         MaxEntryBytes = _options.MaxEntryBytes,
+        WindowBatches = _options.WindowBatches,
         WindowBytes = (long)_options.BatchBytes * FullBatchesInWindow,
         DigestEvery = _options.DigestEvery,
         SnapshotPin = _options.SnapshotPin,

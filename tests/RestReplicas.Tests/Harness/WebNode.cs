@@ -63,6 +63,9 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>Keeps the cluster at a level, where it is until its upgrade from an earlier release is ended. No setting can.</summary>
     public static (string Key, string Value) StaysAtLevel(int level) => (nameof(StaysAtLevel), $"{level}");
 
+    /// <summary>Limits the batches that may be under way to a follower. No setting can.</summary>
+    public static (string Key, string Value) WindowBatches(int batches) => (nameof(WindowBatches), $"{batches}");
+
     public static Dictionary<string, string> Voters(int count) =>
         Enumerable.Range(1, count).ToDictionary(i => $"n{i}", _ => $"http://127.0.0.1:{Ports.Free()}");
 
@@ -81,20 +84,15 @@ internal sealed class WebNode : IAsyncDisposable
             .. DefaultArguments,
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
-            .. settings.Where(s => s != KeepsLeading && s.Key != nameof(StaysAtLevel)).Select(s => $"--{s.Key}={s.Value}"),
+            .. settings.Where(s => s != KeepsLeading && s.Key is not (nameof(StaysAtLevel) or nameof(WindowBatches)))
+                .Select(s => $"--{s.Key}={s.Value}"),
         ];
-        var app = ServeCommand.Build(Program.Host, args);
-        var isAlone = voters.Count == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
-        if (isAlone || settings.Contains(KeepsLeading))
+        var host = new CommandHost(Program.Host.Invocation, (builder, arguments) =>
         {
-            app.Services.GetRequiredService<ReplicationOptions>().QuorumTimeout = Eventually.Limit;
-        }
-
-        if (settings.FirstOrDefault(setting => setting.Key == nameof(StaysAtLevel)).Value is { } level)
-        {
-            app.Services.GetRequiredService<ClusterOptions>().MaxLevel = int.Parse(level, CultureInfo.InvariantCulture);
-        }
-
+            builder.Host.ConfigureContainer<IServiceCollection>((_, services) => OverrideOptions(services, settings, voters.Count));
+            return Program.Compose(builder, arguments);
+        });
+        var app = ServeCommand.Build(host, args);
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;
         try
         {
@@ -106,6 +104,26 @@ internal sealed class WebNode : IAsyncDisposable
             await app.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Sets what no setting can. It runs after the validation, and before any service has read its options.</summary>
+    private static void OverrideOptions(IServiceCollection services, (string Key, string Value)[] settings, int voters)
+    {
+        var replication = OptionsOf<ReplicationOptions>();
+        var cluster = OptionsOf<ClusterOptions>();
+        var isAlone = voters == 1 && settings.All(setting => setting.Key != "Replication:QuorumTimeout");
+        if (isAlone || settings.Contains(KeepsLeading))
+        {
+            replication.QuorumTimeout = Eventually.Limit;
+        }
+
+        replication.WindowBatches = NumberOf(nameof(WindowBatches)) ?? replication.WindowBatches;
+        cluster.MaxLevel = NumberOf(nameof(StaysAtLevel)) ?? cluster.MaxLevel;
+
+        T OptionsOf<T>() => (T)services.Single(service => service.ServiceType == typeof(T)).ImplementationInstance!;
+
+        int? NumberOf(string key) =>
+            settings.FirstOrDefault(setting => setting.Key == key).Value is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
     }
 
     /// <summary>A node that is a cluster of its own, and leads.</summary>
@@ -121,6 +139,14 @@ internal sealed class WebNode : IAsyncDisposable
         var status = await Node.WaitForStatus(condition, Eventually.Limit, Cancelled);
         Assert.True(condition(status), $"it did not come true in time: {status}");
         return status;
+    }
+
+    /// <summary>The end of the log, once the leader has written the entries with which it finishes emptying collections.</summary>
+    public async Task<Position> LogEndWhenIdle()
+    {
+        await Eventually.Holds(() => !Reader.Emptied().Collections.Any());
+        var applied = Reader.Applied;
+        return (await Until(status => status.Applied >= applied)).View.Last;
     }
 
     /// <summary>It has applied what the other one has at this moment; what that applies meanwhile is not waited for.</summary>

@@ -5,6 +5,9 @@ namespace RestReplicas.Tests.Peers;
 /// <summary>Several batches under way. The proxy holds them back, as a long network would.</summary>
 public sealed partial class StreamTests
 {
+    /// <summary>Small enough for a busy machine to fill within the minute after which a held batch times out.</summary>
+    private const int Window = 20;
+
     private const string PlusOne = """[{"op":"increment","path":"/n","value":1}]""";
 
     [Fact]
@@ -14,8 +17,7 @@ public sealed partial class StreamTests
         var syncs = 0;
         _follower.Node.SaveCompleted = _ => Interlocked.Increment(ref syncs);
 
-        var writes = await ProposeOneByOne(20, bytes: 10);
-        await Eventually.Holds(() => proxy.HeldBatches == 20);
+        var writes = await SendOneByOne(proxy, Window, bytes: 10);
         Assert.DoesNotContain(writes, write => write.IsCompleted);
         proxy.Release();
 
@@ -29,8 +31,14 @@ public sealed partial class StreamTests
     {
         var proxy = await StartAndHoldBatches(UpgradeSupport.WithoutPipelining);
 
-        var writes = await ProposeOneByOne(20, bytes: 10);
-        await Eventually.Holds(() => proxy.HeldBatches > 0);
+        var writes = await SendOneByOne(proxy, 1, bytes: 10);
+        for (var i = 0; i < 5; i++)
+        {
+            var last = _leader.Status.View.Last.Index;
+            writes.Add(_leader.Write($"later{i}").AsTask());
+            await _leader.Until(status => status.View.Saved > last);
+        }
+
         Assert.Equal(1, proxy.HeldBatches);
         proxy.Release();
 
@@ -38,13 +46,12 @@ public sealed partial class StreamTests
     }
 
     [Theory]
-    [InlineData(10, 256)]
+    [InlineData(10, Window)]
     [InlineData(600_000, 14)]
     public async Task While_a_follower_stalls_the_log_grows_by_one_window_and_later_writes_time_out_without_effect(int bytes, int window)
     {
         var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
-        var writes = await ProposeOneByOne(window, bytes);
-        await Eventually.Holds(() => proxy.HeldBatches == window);
+        var writes = await SendOneByOne(proxy, window, bytes);
 
         var late = await _leader.Node.Write(WebNode.Put("late", "{}"), Acks.Majority, TimeSpan.FromMilliseconds(200), Cancelled);
 
@@ -104,22 +111,21 @@ public sealed partial class StreamTests
 
     private async Task<StreamProxy> StartAndHoldBatches(UpgradeSupport support)
     {
-        var proxy = await StartBehindProxies(support, NoBatchTimeout);
+        var proxy = await StartBehindProxies(support, NoBatchTimeout, WebNode.WindowBatches(Window));
         await WriteUntilStreamIsOpen();
         proxy.Hold();
         return proxy;
     }
 
-    /// <summary>Starts each write when the previous one is on the leader's disk, so that it gets a proposal of its own.</summary>
-    private async Task<List<Task<WriteResult>>> ProposeOneByOne(int count, int bytes)
+    /// <summary>Starts each write when the previous one has reached the proxy, so that it gets a batch of its own.</summary>
+    private async Task<List<Task<WriteResult>>> SendOneByOne(StreamProxy proxy, int count, int bytes)
     {
         var json = $$"""{"text":"{{new string('x', bytes)}}"}""";
         var writes = new List<Task<WriteResult>>();
         for (var i = 0; i < count; i++)
         {
-            var saved = _leader.Status.View.Saved;
             writes.Add(_leader.Node.Write(WebNode.Put($"held{i}", json), Acks.Majority, Eventually.Limit * 2, Cancelled).AsTask());
-            await _leader.Until(status => status.View.Saved > saved);
+            await Eventually.Holds(() => proxy.HeldBatches == writes.Count);
         }
 
         return writes;

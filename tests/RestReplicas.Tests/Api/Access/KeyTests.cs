@@ -133,7 +133,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     public async Task A_read_only_API_key_may_send_a_batch_of_only_checks_and_no_log_entry_is_written()
     {
         var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Field("version");
-        var before = Node.Node.Status.View.Last;
+        var before = await Node.LogEndWhenIdle();
         foreach (var (condition, status) in new[] { ($"\"ifMatch\":\"\\\"{version}\\\"\"", 200), ("\"ifNoneMatch\":\"*\"", 412), ("\"ifMatch\":\"\\\"1.1\\\"\"", 412) })
         {
             var batch = $$"""{"operations":[{"op":"check","collection":"orders","id":"none","ifNoneMatch":"*"},{"op":"check","collection":"orders","id":"checked",{{condition}}}]}""";
@@ -157,7 +157,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     {
         await Node.Put("/v1/orders/kept", "{}", All);
         await Node.Put("/v1/books/kept", "{}", All);
-        var before = Node.Node.Status.View.Last;
+        var before = await Node.LogEndWhenIdle();
         foreach (var (key, path) in new[] { ("reader", "/v1/orders/kept"), ("reader", "/v1/orders"), ("shop", "/v1/books/kept"), ("shop", "/v1/books") })
         {
             foreach (var method in (string[])["POST", "PUT", "PATCH", "DELETE"])
@@ -177,7 +177,8 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     public async Task No_spelling_of_a_path_gives_a_key_access_to_another_collection()
     {
         (await Node.Put("/v1/books/spelled", "{}", All)).Is(201);
-        var (before, reached) = (Node.Node.Status.View.Last, 0);
+        var before = await Node.LogEndWhenIdle();
+        var reached = 0;
         foreach (var target in (string[])[
             "/v1/%62ooks/spelled", "/V1/books/spelled", "/v1/books/spelled/", "/v1/./books/spelled", "/v1/orders/../books/spelled", "/v1/orders/%2e%2e/books/spelled",
             "/v1/orders/..%2Fbooks%2Fspelled", "/v1/orders%2F..%2Fbooks/spelled", @"/v1/orders/..\books\spelled", "/v1/orders;/../books/spelled", "/v1//books/spelled", "//v1/books/spelled",

@@ -74,7 +74,7 @@ public sealed class QueryBodyTests(WebNodeFixture fixture) : IClassFixture<WebNo
     public async Task A_read_ignores_an_idempotency_key_and_writes_nothing(string route)
     {
         await Fill();
-        var last = Node.Status.View.Last;
+        var last = await Node.LogEndWhenIdle();
         string[] keys = ["same", "same", "relay:1000000000000-long-forgotten", "not a valid key"];
         var answers = new HashSet<string>();
 
