@@ -18,7 +18,7 @@ internal sealed partial class JsonTree
     public static JsonTree ParseTop(ReadOnlyMemory<byte> json, int maxChildren = int.MaxValue)
     {
         var tree = new JsonTree { _original = json };
-        tree.Open([]); // only the text of its tokens is copied
+        tree.Replace([]); // only the text of its tokens is copied
         tree.ParseWithExtents(maxChildren);
         return tree;
     }
@@ -62,7 +62,7 @@ internal sealed partial class JsonTree
     private void ParseWithExtents(int maxChildren)
     {
         var unlimited = new WorkBudget(long.MaxValue);
-        var reader = new Utf8JsonReader(_original.Span, isFinalBlock: true, _state);
+        var reader = new Utf8JsonReader(_original.Span, AnyDepth);
         var copied = 0;
         while (reader.Read())
         {

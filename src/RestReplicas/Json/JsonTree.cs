@@ -17,12 +17,10 @@ internal sealed partial class JsonTree : IDisposable
     /// <summary>More than a token takes, so that the budget also limits the memory for tokens.</summary>
     private const int TokenCost = 60;
 
+    private static readonly JsonReaderOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+
     private byte[] _text = [];
     private Token[] _tokens = [];
-
-    /// <summary>The part of the text that is not parsed yet.</summary>
-    private Range _unread;
-    private JsonReaderState _state;
 
     /// <summary>The innermost container whose end is not parsed yet; negative if there is none.</summary>
     private int _open;
@@ -39,36 +37,9 @@ internal sealed partial class JsonTree : IDisposable
             return false;
         }
 
-        Open(json);
-        ParseThrough(field: default, stopsThere: false, budget);
+        Replace(json);
+        Parse(..json.Length, budget);
         return !budget.IsSpent;
-    }
-
-    /// <summary>Replaces the tree by a text that is parsed only as far as <see cref="FindField"/> needs it.</summary>
-    public void Open(ReadOnlySpan<byte> json)
-    {
-        Pooled.Reserve(ref _text, json.Length);
-        json.CopyTo(_text);
-        _unread = ..json.Length;
-        _state = new(new JsonReaderOptions { MaxDepth = int.MaxValue });
-        _open = -1;
-        Size = 0;
-    }
-
-    /// <summary>Returns the value of a member of the root, which must be an object; null if it has none, or the budget is spent.</summary>
-    /// <exception cref="JsonException">The text is not JSON.</exception>
-    public int? FindField(ReadOnlySpan<byte> name, WorkBudget budget)
-    {
-        for (var parsed = Root + 1; parsed < Size && budget.Spend(NameCost); parsed = After(parsed + 1))
-        {
-            if (TextOf(parsed).SequenceEqual(name))
-            {
-                return parsed + 1;
-            }
-        }
-
-        var isParsed = Size > 0 && _open < 0;
-        return isParsed || budget.IsSpent ? null : ParseThrough(name, stopsThere: true, budget);
     }
 
     public JsonTypes TypeOf(int value) => _tokens[value].Type;
@@ -113,32 +84,24 @@ internal sealed partial class JsonTree : IDisposable
         Pooled.Return(ref _text);
         Pooled.Return(ref _tokens);
         Pooled.Return(ref _extents);
+        Pooled.Return(ref _fields);
     }
 
-    /// <summary>Parses up to the end of a member of the root, and returns its value. Returns null at the end of the text.</summary>
-    private int? ParseThrough(ReadOnlySpan<byte> field, bool stopsThere, WorkBudget budget)
+    private void Replace(ReadOnlySpan<byte> json)
     {
-        var start = _unread.Start.Value;
-        var reader = new Utf8JsonReader(_text.AsSpan(_unread), isFinalBlock: true, _state);
-        int? found = null;
-        while (reader.Read() && TryAdd(ref reader, start, budget))
+        Pooled.Reserve(ref _text, json.Length);
+        json.CopyTo(_text);
+        _open = -1;
+        Size = 0;
+    }
+
+    /// <summary>Adds the tokens of one value in the text, as far as the budget allows.</summary>
+    private void Parse(Range value, WorkBudget budget)
+    {
+        var reader = new Utf8JsonReader(_text.AsSpan(value), AnyDepth);
+        while (reader.Read() && TryAdd(ref reader, value.Start.Value, budget))
         {
-            if (!stopsThere || _open != Root)
-            {
-                continue;
-            }
-
-            if (found is not null)
-            {
-                _unread = (start + (int)reader.BytesConsumed).._unread.End;
-                _state = reader.CurrentState;
-                return found;
-            }
-
-            found = reader.TokenType == JsonTokenType.PropertyName && TextOf(Size - 1).SequenceEqual(field) ? Size : null;
         }
-
-        return null;
     }
 
     /// <summary>Adds the reader's token. Returns false if the budget is spent.</summary>

@@ -1,3 +1,5 @@
+using RestReplicas.Json;
+
 namespace RestReplicas.Queries;
 
 /// <summary>Finds the texts of an array's elements in a document, for paths that go on inside them.</summary>
@@ -7,30 +9,23 @@ internal static class ArrayElements
     /// <param name="most">The maximum number of elements to read.</param>
     public static List<Range> Of(ReadOnlySpan<byte> body, FieldPath array, int most = int.MaxValue)
     {
-        var reader = new Utf8JsonReader(body, ValueKey.Deep);
-        if (!array.Find(ref reader) || reader.TokenType == JsonTokenType.Null)
+        if (array.Locate(body) is not { } start || body[start..].StartsWith("null"u8))
         {
             return [];
         }
 
-        if (reader.TokenType != JsonTokenType.StartArray)
+        var scanner = new JsonScanner(body, start);
+        if (scanner.Current != '[')
         {
-            return [Take(ref reader)];
+            return [scanner.SkipValue()];
         }
 
         var elements = new List<Range>();
-        while (elements.Count < most && reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+        while (elements.Count < most && scanner.MoveToElement())
         {
-            elements.Add(Take(ref reader));
+            elements.Add(scanner.SkipValue());
         }
 
         return elements;
-    }
-
-    private static Range Take(ref Utf8JsonReader reader)
-    {
-        var start = (int)reader.TokenStartIndex;
-        reader.Skip();
-        return start..(int)reader.BytesConsumed;
     }
 }

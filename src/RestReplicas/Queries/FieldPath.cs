@@ -167,21 +167,6 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
     /// <summary>The position in an array that one of the names stands for; null if it is no number.</summary>
     public int? PositionAt(int step) => _steps[step].Index;
 
-    /// <summary>Moves a new reader to the first token of the value. Returns false if the document has no such value.</summary>
-    public bool Find(ref Utf8JsonReader reader)
-    {
-        reader.Read();
-        foreach (var step in _steps)
-        {
-            if (!Enter(ref reader, step))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     public bool Equals(FieldPath? other) => other is not null && Text == other.Text;
 
     public override bool Equals(object? obj) => Equals(obj as FieldPath);
@@ -189,41 +174,6 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
     public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
 
     public override string ToString() => Text;
-
-    private static bool Enter(ref Utf8JsonReader reader, Step step)
-    {
-        switch (reader.TokenType)
-        {
-            case JsonTokenType.StartObject:
-                while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-                {
-                    var found = reader.ValueTextEquals(step.Name);
-                    reader.Read();
-                    if (found)
-                    {
-                        return true;
-                    }
-
-                    reader.Skip();
-                }
-
-                return false;
-            case JsonTokenType.StartArray when step.Index is { } index:
-                for (var i = 0; reader.Read() && reader.TokenType != JsonTokenType.EndArray; i++)
-                {
-                    if (i == index)
-                    {
-                        return true;
-                    }
-
-                    reader.Skip();
-                }
-
-                return false;
-            default:
-                return false;
-        }
-    }
 
     /// <summary>Parses a name as an index of an array. Returns null unless it is a number without leading zeros.</summary>
     internal static int? IndexOf(string name) =>

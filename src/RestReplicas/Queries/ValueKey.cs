@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using RestReplicas.Json;
 
 namespace RestReplicas.Queries;
 
@@ -49,13 +50,19 @@ public static class ValueKey
         Positive = 2,
     }
 
-    /// <param name="body">A JSON document. In malformed JSON, the value counts as missing.</param>
+    /// <param name="body">A JSON document. A malformed value counts as missing.</param>
     public static byte[] Of(ReadOnlySpan<byte> body, FieldPath path)
     {
-        var reader = new Utf8JsonReader(body, Deep);
         try
         {
-            return path.Find(ref reader) ? Of(ref reader) : [(byte)Kind.Missing];
+            if (path.Locate(body) is not { } start)
+            {
+                return [(byte)Kind.Missing];
+            }
+
+            var reader = new Utf8JsonReader(body[start..]);
+            reader.Read();
+            return Of(ref reader);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -66,10 +73,10 @@ public static class ValueKey
     /// <summary>The number at a path, as it was written; empty if there is none.</summary>
     public static ReadOnlySpan<byte> NumberAt(ReadOnlySpan<byte> body, FieldPath path)
     {
-        var reader = new Utf8JsonReader(body, Deep);
         try
         {
-            return path.Find(ref reader) && reader.TokenType == JsonTokenType.Number ? reader.ValueSpan : default;
+            var value = new JsonScanner(body, path.Locate(body) ?? body.Length);
+            return value.Current is (byte)'-' or (>= (byte)'0' and <= (byte)'9') ? body[value.SkipValue()] : default;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

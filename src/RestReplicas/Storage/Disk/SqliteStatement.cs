@@ -67,11 +67,11 @@ internal sealed class SqliteStatement : IDisposable
         Reset();
     }
 
-    public long Long(int column) => sqlite3_column_int64(_statement, column);
+    public long Long(int column) => ColumnInt64(Handle, column);
 
     public string Text(int column) => sqlite3_column_text(_statement, column).utf8_to_string();
 
-    public ReadOnlySpan<byte> Blob(int column) => sqlite3_column_blob(_statement, column);
+    public unsafe ReadOnlySpan<byte> Blob(int column) => new(ColumnBlob(Handle, column), ColumnBytes(Handle, column));
 
     public bool IsNull(int column) => sqlite3_column_type(_statement, column) == SQLITE_NULL;
 
@@ -98,6 +98,22 @@ internal sealed class SqliteStatement : IDisposable
             _statement.Dispose();
         }
     }
+
+    /// <summary>
+    /// For reading columns, where counting the references to the safe handle takes a tenth of an aggregation. The connection keeps the
+    /// statement alive, and only one thread uses both.
+    /// </summary>
+    private nint Handle =>
+        _statement.IsClosed ? throw new ObjectDisposedException(nameof(SqliteStatement)) : _statement.DangerousGetHandle();
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_int64")]
+    private static extern long ColumnInt64(nint statement, int column);
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_blob")]
+    private static extern unsafe void* ColumnBlob(nint statement, int column);
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_bytes")]
+    private static extern int ColumnBytes(nint statement, int column);
 
     private void Check(int result)
     {
