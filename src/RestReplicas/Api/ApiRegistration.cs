@@ -38,6 +38,8 @@ public static class ApiRegistration
             .AddSingleton<ReadCoordinator>()
             .AddSingleton<DocumentReadHandler>()
             .AddSingleton<QueryHandler>()
+            .AddSingleton<QueryWork>()
+            .AddSingleton<QueryCosts>()
             .AddSingleton<AggregationHandler>()
             .AddSingleton<PositionHandler>()
             .AddSingleton<ClientIdentifier>()
@@ -64,6 +66,7 @@ public static class ApiRegistration
         // The layer below, which the handlers call.
         builder.Services
             .AddSingleton<Scheduler>()
+            .AddSingleton<QueryRunner>()
             .AddSingleton<DocumentLocks>()
             .AddSingleton<SchemaChecker>()
             .AddSingleton<DocumentWriter>()

@@ -5,7 +5,9 @@ public readonly struct Deadline(TimeSpan limit)
 {
     private readonly long _from = TimeProvider.System.GetTimestamp();
 
-    public TimeSpan Remaining => TimeSpan.FromTicks(Math.Max(0, (limit - TimeProvider.System.GetElapsedTime(_from)).Ticks));
+    public TimeSpan Limit => limit;
+
+    public TimeSpan Remaining => RemainingOf(limit);
 
     public bool IsOver => Remaining == TimeSpan.Zero;
 
@@ -13,5 +15,7 @@ public readonly struct Deadline(TimeSpan limit)
 
     public TimeSpan AtMost(TimeSpan limit) => limit < Remaining ? limit : Remaining;
 
-    public TimeSpan AtLeast(TimeSpan limit) => limit > Remaining ? limit : Remaining;
+    /// <summary>Returns the time that would remain with another limit.</summary>
+    public TimeSpan RemainingOf(TimeSpan other) =>
+        TimeSpan.FromTicks(Math.Max(0, (other - TimeProvider.System.GetElapsedTime(_from)).Ticks));
 }

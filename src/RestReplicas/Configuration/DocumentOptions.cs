@@ -30,8 +30,8 @@ public sealed record DocumentOptions
     public int MaxPageSize { get; set; } = 1000;
 
     [Range(100, 100_000_000)]
-    public int MaxScan { get; set; } = 100_000;
+    public int? MaxScan { get; set; }
 
     [Range(1L << 20, 1L << 36)]
-    public long MaxScanBytes { get; set; } = 256L << 20;
+    public long? MaxScanBytes { get; set; }
 }

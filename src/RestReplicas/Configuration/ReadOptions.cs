@@ -23,6 +23,9 @@ public sealed record ReadOptions
     [Range(0, 16L << 30)]
     public long ResponseBytes { get; set; }
 
+    [Range(0, 16L << 30)]
+    public long GroupBytes { get; set; }
+
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan SendLimit { get; set; } = TimeSpan.FromMinutes(2);
 

@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
@@ -23,7 +24,7 @@ public abstract class ComputedWrite
     /// <exception cref="DamagedStateException">A stored row is damaged.</exception>
     /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
     /// <exception cref="HistoryGoneException">The restore point to read is no longer stored.</exception>
-    public abstract ValueTask<Computation> Compute(ClientId client);
+    public abstract ValueTask<Computation> Compute(ClientId client, Deadline deadline);
 }
 
 /// <summary>The changes to propose, or the result of a write that has nothing to propose.</summary>

@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
@@ -118,7 +119,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
             return new WriteResult.Overloaded();
         }
 
-        var (changes, known) = await Prepare(attempt, client => write.ComputeAfter(client, chains.Bases), reserve);
+        var (changes, known) = await Prepare(attempt, (client, deadline) => write.ComputeAfter(client, deadline, chains.Bases), reserve);
         var hasQueuedKey = false;
         try
         {
@@ -147,11 +148,11 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
 
     /// <summary>Computes changes, and reserves memory for them. Returns a result instead if nothing is to be proposed.</summary>
     private async ValueTask<Computation> Prepare(
-        WriteAttempt attempt, Func<ClientId, ValueTask<Computation>> compute, MemoryReserver reserve)
+        WriteAttempt attempt, Func<ClientId, Deadline, ValueTask<Computation>> compute, MemoryReserver reserve)
     {
         try
         {
-            var computed = await compute(attempt.Caller.Client);
+            var computed = await compute(attempt.Caller.Client, attempt.Deadline);
             if (computed.Result is null && attempt.Kind != CommandKind.BulkChange) // a step applies the constraints itself
             {
                 computed = await CheckSchemas(attempt, computed.Changes);
@@ -169,6 +170,10 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
 
             var bytes = computed.Changes.OfType<Change.Put>().Sum(put => put.Body.Length);
             return reserve(bytes) ? computed : Computation.Of(new WriteResult.Overloaded());
+        }
+        catch (NoTurnException)
+        {
+            return Computation.Of(new WriteResult.TooSlow());
         }
         catch (DamagedStateException e)
         {
@@ -194,6 +199,10 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         try
         {
             return await schemas.Check(attempt, changes);
+        }
+        catch (NoTurnException)
+        {
+            return Computation.Of(new WriteResult.TooSlow());
         }
         catch (DamagedStateException e)
         {

@@ -29,7 +29,8 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
 
         var bytes = puts.Sum(put => (long)put.Body.Length);
         var budget = new WorkBudget(CompiledSchema.DefaultBudget);
-        return scheduler.Writes.Run(attempt.Caller.Client, budget, work => CheckWithin(work, attempt.Deadline, changes, bytes));
+        return scheduler.Writes.Run(
+            attempt.Caller.Client, attempt.Deadline, budget, work => CheckWithin(work, attempt.Deadline, changes, bytes));
     }
 
     private Computation CheckWithin(WorkBudget work, Deadline deadline, IReadOnlyList<Change> changes, long bytes)

@@ -45,12 +45,6 @@ internal readonly struct ExactNumber
         Magnitude = _exponent + _point - _firstDigit + (_point < _firstDigit ? 1 : 0);
     }
 
-    private ExactNumber(in ExactNumber original, ReadOnlyMemory<byte> text)
-    {
-        this = original;
-        _text = text;
-    }
-
     public int Sign { get; }
 
     public long Magnitude { get; }
@@ -78,13 +72,6 @@ internal readonly struct ExactNumber
     public bool CanBeAdded => Places <= MaxAddedDigits && _point - (Text[0] == '-' ? 1 : 0) + _exponent <= MaxAddedDigits;
 
     public ReadOnlySpan<byte> Text => _text.Span;
-
-    /// <summary>Copies the text, and returns the number that refers to the copy.</summary>
-    public ExactNumber CopyTo(byte[] buffer)
-    {
-        Text.CopyTo(buffer);
-        return new(this, buffer.AsMemory(0, _text.Length));
-    }
 
     /// <summary>Returns the magnitude of a clamped number. It takes quadratic time.</summary>
     public BigInteger ComputeExactMagnitude()

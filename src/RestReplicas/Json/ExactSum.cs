@@ -23,12 +23,41 @@ internal readonly struct ExactSum
     /// <summary>Whether the sum is within <see cref="ExactNumber.MaxAddedDigits"/>.</summary>
     public bool CanBeAdded => BigInteger.Abs(_digits) < PowersOfTen[ExactNumber.MaxAddedDigits + _places];
 
+    /// <summary>The approximate number of digits when the sum is written out.</summary>
+    public int Length => Math.Max(_places, (int)(_digits.GetBitLength() / 3));
+
+    /// <summary>Parses a JSON number. Returns null unless it <see cref="ExactNumber.CanBeAdded"/>.</summary>
+    public static ExactSum? Parse(ReadOnlySpan<byte> text)
+    {
+        if (ParseShort(text) is { } usual)
+        {
+            return usual;
+        }
+
+        var number = new ExactNumber(text.ToArray());
+        return number.CanBeAdded ? default(ExactSum).Plus(number) : null;
+    }
+
     /// <param name="number">A number that <see cref="ExactNumber.CanBeAdded"/>.</param>
     public ExactSum Plus(in ExactNumber number)
     {
-        var places = Math.Max(_places, (int)number.Places);
-        var added = number.Sign == 0 ? BigInteger.Zero : AppendZeros(ReadDigits(number), places + (int)number.Scale);
-        return new(AppendZeros(_digits, places - _places) + added, places);
+        var places = (int)number.Places;
+        var digits = number.Sign == 0 ? BigInteger.Zero : AppendZeros(ReadDigits(number), places + (int)number.Scale);
+        return Plus(new ExactSum(digits, places));
+    }
+
+    public ExactSum Plus(in ExactSum other)
+    {
+        var places = Math.Max(_places, other._places);
+        return new(DigitsWith(places) + other.DigitsWith(places), places);
+    }
+
+    public ExactSum Times(long factor) => new(_digits * factor, _places);
+
+    public int CompareTo(in ExactSum other)
+    {
+        var places = Math.Max(_places, other._places);
+        return DigitsWith(places).CompareTo(other.DigitsWith(places));
     }
 
     /// <summary>Returns the quotient with more decimal places, rounded half away from zero.</summary>
@@ -44,6 +73,38 @@ internal readonly struct ExactSum
         var text = BigInteger.Abs(_digits).ToString(CultureInfo.InvariantCulture).PadLeft(_places + 1, '0');
         var sign = _digits.Sign < 0 ? "-" : "";
         return _places == 0 ? sign + text : $"{sign}{text[..^_places]}.{text[^_places..]}";
+    }
+
+    private BigInteger DigitsWith(int places) => AppendZeros(_digits, places - _places);
+
+    /// <summary>Returns null if the number has an exponent, or may not fit into 64 bits.</summary>
+    private static ExactSum? ParseShort(ReadOnlySpan<byte> text)
+    {
+        if (text.Length > DigitsOfLong)
+        {
+            return null;
+        }
+
+        var isNegative = text[0] == '-';
+        var digits = 0L;
+        var places = 0;
+        for (var i = isNegative ? 1 : 0; i < text.Length; i++)
+        {
+            if (char.IsAsciiDigit((char)text[i]))
+            {
+                digits = (digits * 10) + (text[i] - '0');
+            }
+            else if (text[i] == '.')
+            {
+                places = text.Length - i - 1;
+            }
+            else
+            {
+                return null;
+            }
+        }
+
+        return new(isNegative ? -digits : digits, places);
     }
 
     private static BigInteger AppendZeros(BigInteger digits, int count) => count == 0 ? digits : digits * PowersOfTen[count];

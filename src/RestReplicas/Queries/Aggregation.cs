@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using NodaTime;
 using RestReplicas.Json;
 
 namespace RestReplicas.Queries;
@@ -11,9 +9,14 @@ namespace RestReplicas.Queries;
 /// <param name="numbers">The paths of the numbers to add up. All paths together lead into one array at most.</param>
 public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<FieldPath> numbers) : IAggregation
 {
-    private const int MaxGroups = 10_000;
-    private const int MaxBytes = 4 << 20;
-    private const int BytesPerGroup = 256;
+    /// <summary>The memory that every aggregation has, and the step by which it asks for more.</summary>
+    public const int OwnBytes = 4 << 20;
+
+    private const int BytesPerGroup = 200;
+    private const int BytesPerArray = 32;
+
+    /// <summary>Sorting and sending the groups takes about so long for each byte of their memory.</summary>
+    private const double MicrosecondsPerByte = 0.01;
 
     private const int ValueCost = 100;
     private const int ByteCost = 4;
@@ -21,7 +24,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     /// <summary>A document without a path into an array is one row.</summary>
     private static readonly List<Range> OneRow = [0..0];
 
-    private readonly Dictionary<byte[], AggregationGroup> _groups = new(ValueKey.Comparer);
+    private readonly Dictionary<byte[], AggregationGroup> _groups = new(ByteComparer.Instance);
     private readonly FieldPath? _array = by.Select(group => group.Path).Concat(numbers).FirstOrDefault(path => path.IsEach)?.Array;
 
     /// <summary>For the present document: the keys of one row, the group of each row, and the keys of its new groups.</summary>
@@ -31,14 +34,60 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
 
     /// <summary>Whether long numbers have made the totals so large that the page ends.</summary>
     private bool _isFull;
+    private long _maxBytes = OwnBytes;
+
+    /// <summary>The number of groups in the response; null for all.</summary>
+    public int? Limit { get; init; }
+
+    /// <summary>Asks for so many bytes beyond <see cref="OwnBytes"/>, in place of those that it got before.</summary>
+    public Func<long, bool> TryReserve { get; init; } = _ => false;
 
     /// <summary>The approximate memory that the groups need, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The groups, sorted by their values.</summary>
-    public IEnumerable<AggregationGroup> Groups => _groups.Values.Order(AggregationGroup.ByValues);
+    /// <summary>The groups, in no particular order.</summary>
+    public IReadOnlyCollection<AggregationGroup> Groups => _groups.Values;
 
-    public IReadOnlyCollection<AggregationGroup> UnsortedGroups => _groups.Values;
+    public TimeSpan TimeToRespond => Limit is null ? TimeSpan.FromMicroseconds(Bytes * MicrosecondsPerByte) : TimeSpan.Zero;
+
+    /// <summary>Whether the result is only the number of documents.</summary>
+    public bool IsCount => by.Count == 0 && numbers.Count == 0;
+
+    /// <summary>Sets the result of an aggregation that <see cref="IsCount"/>.</summary>
+    public void SetCount(long documents)
+    {
+        if (documents > 0)
+        {
+            _groups[[]] = new AggregationGroup(key: [], paths: 0, writtenNumbers: null, numbers: 0) { Count = documents };
+        }
+    }
+
+    /// <summary>
+    /// Returns the first groups of an order as a heap, which leaves most of the sorting to the turns in which the response is sent.
+    /// </summary>
+    public PriorityQueue<AggregationGroup, AggregationGroup> Select(GroupOrder order)
+    {
+        if (Limit is null)
+        {
+            return new(Groups.Select(group => (group, group)), order);
+        }
+
+        var lastFirst = Comparer<AggregationGroup>.Create((one, other) => order.Compare(other, one));
+        var kept = new PriorityQueue<AggregationGroup, AggregationGroup>(lastFirst);
+        foreach (var group in Groups)
+        {
+            if (kept.Count < Limit)
+            {
+                kept.Enqueue(group, group);
+            }
+            else
+            {
+                kept.EnqueueDequeue(group, group);
+            }
+        }
+
+        return new(kept.UnorderedItems, order);
+    }
 
     /// <summary>Adds the rows of a document. Returns false, and does nothing, if this page has no room for their groups.</summary>
     /// <exception cref="CostlyDocumentException">No page has room for them, or they take more than the budget.</exception>
@@ -57,7 +106,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
 
         var growth = AddNumbers(document, rows, budget);
         Bytes += growth;
-        _isFull = growth > 0 && Bytes > MaxBytes;
+        _isFull = growth > 0 && !HasRoomFor(0);
         _groupsOfRows.ForEach(group => group.Count++);
         return true;
     }
@@ -74,11 +123,11 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
                 var element = document.Body[rows[row]];
                 var number = numbers[i].IsEach ? ValueKey.NumberAt(element, numbers[i].InElement) : ofDocument;
                 Spend(budget, element.Length + number.Length, document);
-                var totals = _groupsOfRows[row].Numbers[i];
-                var bytesBefore = totals.Bytes;
+                ref var totals = ref _groupsOfRows[row].Numbers[i];
+                var bytesBefore = totals.ExtraBytes;
                 totals.Add(number);
-                growth += totals.Bytes - bytesBefore;
-                if (growth > MaxBytes)
+                growth += totals.ExtraBytes - bytesBefore;
+                if (growth > OwnBytes)
                 {
                     throw CostlyDocumentException.OfRows(document.Id);
                 }
@@ -106,7 +155,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
             var element = document.Body[row];
             var key = ReadKeys(document, element, isFirstRow: _groupsOfRows.Count == 0);
             Spend(budget, key.Length + ((long)element.Length * by.Count), document);
-            if ((_groups.GetValueOrDefault(key) ?? Begin(key, document, element, budget)) is not { } group)
+            if ((_groups.TryGetValue(key, out var known) ? known : Begin(key, document, element, budget)) is not { } group)
             {
                 _begun.ForEach(begun => _groups.Remove(begun));
                 Bytes = bytesBefore;
@@ -131,121 +180,54 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
             }
         }
 
-        return _keys switch
+        var joined = _keys is [.., var last] ? last : [];
+        for (var i = _keys.Length - 2; i >= 0; i--)
         {
-            [] => [],
-            [var only] => only,
-            _ => IndexKey.Join(_keys),
-        };
+            joined = [.. IndexKey.Escape(_keys[i]), .. IndexKey.Separator, .. joined];
+        }
+
+        return joined;
     }
 
     /// <summary>Begins the group of the present row. Returns null if the page has no room for it.</summary>
     private AggregationGroup? Begin(byte[] key, in ListedDocument document, ReadOnlySpan<byte> element, WorkBudget budget)
     {
-        if (_groups.Count == MaxGroups || (Bytes > 0 && Bytes + key.Length > MaxBytes))
+        if (Bytes > 0 && !HasRoomFor(key.Length))
         {
             return null;
         }
 
-        var values = new JsonElement[_keys.Length];
-        for (var i = 0; i < values.Length; i++)
+        byte[]?[]? writtenNumbers = null;
+        for (var i = 0; i < _keys.Length; i++)
         {
-            var path = by[i].Path;
-            var number = ReadOnlySpan<byte>.Empty;
             if (_keys[i] is [(byte)ValueKey.Kind.Number, ..])
             {
+                var path = by[i].Path;
                 Spend(budget, path.IsEach ? element.Length : document.Body.Length, document);
-                number = path.IsEach ? ValueKey.NumberAt(element, path.InElement) : document.NumberAt(path);
+                var number = path.IsEach ? ValueKey.NumberAt(element, path.InElement) : document.NumberAt(path);
+                writtenNumbers ??= new byte[_keys.Length][];
+                writtenNumbers[i] = number.ToArray();
+                Bytes += number.Length + (2 * BytesPerArray);
             }
-
-            values[i] = ToJson(_keys[i], number);
-            Bytes += Math.Max(0, number.Length - _keys[i].Length); // a key lacks the zeros at a number's end
         }
 
-        Bytes += (3 * key.Length) + BytesPerGroup + (NumberTotals.MinBytes * numbers.Count);
+        Bytes += key.Length + BytesPerGroup + (NumberTotals.MinBytes * numbers.Count);
         _begun.Add(key);
-        return _groups[key] = new([.. _keys], values, numbers.Select(_ => new NumberTotals()).ToArray());
+        return _groups[key] = new(key, by.Count, writtenNumbers, numbers.Count);
     }
 
-    /// <param name="number">The value as it was written, if it is a number.</param>
-    private static JsonElement ToJson(byte[] key, ReadOnlySpan<byte> number) => (ValueKey.Kind)key[0] switch
+    private bool HasRoomFor(long more)
     {
-        ValueKey.Kind.String => JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(ValueKey.TextOf(key))),
-        ValueKey.Kind.Number => JsonElement.Parse(number),
-        ValueKey.Kind.Null => JsonSerializer.SerializeToElement<object?>(null),
-        var kind => JsonSerializer.SerializeToElement(kind == ValueKey.Kind.True),
-    };
-}
-
-/// <param name="keys">The keys of the group's values, one for each path.</param>
-public sealed class AggregationGroup(byte[][] keys, IReadOnlyList<JsonElement> values, IReadOnlyList<NumberTotals> numbers)
-{
-    public static readonly IComparer<AggregationGroup> ByValues = Comparer<AggregationGroup>.Create(Compare);
-
-    private readonly byte[][] _keys = keys;
-
-    /// <summary>The values that define the group, as JSON.</summary>
-    public IReadOnlyList<JsonElement> Values { get; } = values;
-
-    public IReadOnlyList<NumberTotals> Numbers { get; } = numbers;
-
-    public long Count { get; set; }
-
-    private static int Compare(AggregationGroup one, AggregationGroup other)
-    {
-        for (var i = 0; i < one._keys.Length; i++)
+        while (Bytes + more > _maxBytes)
         {
-            if (one._keys[i].AsSpan().SequenceCompareTo(other._keys[i]) is not 0 and var order)
-            {
-                return order;
-            }
-        }
-
-        return 0;
-    }
-}
-
-/// <summary>A path whose values define groups.</summary>
-/// <param name="TimeLength">
-/// The number of characters of a time to group by, such as 4 for its year; null to group by whole values of any type.
-/// </param>
-public sealed record GroupPath(FieldPath Path, int? TimeLength)
-{
-    /// <summary>The zone whose years, months or days group the times that have an offset; null to group all by their text.</summary>
-    public DateTimeZone? Zone { get; init; }
-
-    /// <summary>
-    /// The key of a row's group. Rows whose value is missing, an array or an object are in the group of null; with
-    /// <see cref="TimeLength"/>, also those whose value is not a time.
-    /// </summary>
-    /// <param name="key">The key of the value at the path.</param>
-    public byte[] GroupOf(byte[] key)
-    {
-        if (Path.Equals(FieldPath.UpdatedAt))
-        {
-            key = ValueKey.OfString(Encoding.UTF8.GetBytes(Rfc3339.Of(BinaryPrimitives.ReadInt64BigEndian(key.AsSpan(1)))));
-        }
-
-        if (TimeLength is { } length)
-        {
-            key = Zone is null ? key : ZonedTime.DayOf(key, Zone);
-            return IsTime(ValueKey.TextOf(key), length) ? key[..(1 + length)] : [(byte)ValueKey.Kind.Null];
-        }
-
-        var hasNoGroup = (ValueKey.Kind)key[0] is ValueKey.Kind.Missing or ValueKey.Kind.Array or ValueKey.Kind.Object;
-        return hasNoGroup ? [(byte)ValueKey.Kind.Null] : key;
-    }
-
-    private static bool IsTime(ReadOnlySpan<byte> text, int length)
-    {
-        for (var i = 0; i < length; i++)
-        {
-            if (i >= text.Length || (i is 4 or 7 ? text[i] != '-' : !char.IsAsciiDigit((char)text[i])))
+            if (!TryReserve(_maxBytes))
             {
                 return false;
             }
+
+            _maxBytes += OwnBytes;
         }
 
-        return text.Length == length || !char.IsAsciiDigit((char)text[length]);
+        return true;
     }
 }

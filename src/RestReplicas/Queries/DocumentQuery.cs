@@ -31,6 +31,12 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 
+    /// <summary>The number of matches to skip.</summary>
+    public int Offset { get; init; }
+
+    /// <summary>The number of ids after the page that are returned, too, if the plan finds them anyway.</summary>
+    public int IdsAhead { get; init; }
+
     /// <summary>The point in time to read; null for the present.</summary>
     public PointInTime? At { get; init; }
 
@@ -47,28 +53,6 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Returns the same query for a state that compares times as instants.</summary>
     public DocumentQuery WithInstants(InstantForms forms) =>
         this with { Filters = [.. Filters.Select(filter => filter.WithInstants(forms))], Order = Order with { Instants = forms } };
-}
-
-/// <param name="Documents">Maximum number of documents on a page.</param>
-/// <param name="Rows">Maximum number of documents read to fill a page.</param>
-/// <param name="Bytes">Maximum size of the bodies read to fill a page, in bytes.</param>
-/// <param name="PageBytes">
-/// Maximum size of the bodies on a page, in bytes. It applies only if it is below the limit in the settings. A page
-/// has at least one document.
-/// </param>
-public sealed record QueryLimits(int Documents, int Rows, long Bytes, long PageBytes = long.MaxValue)
-{
-    /// <summary>The time after which the pages that clients ask for end.</summary>
-    public static readonly TimeSpan PageTime = TimeSpan.FromSeconds(1);
-
-    /// <summary>The maximum number of keys that a search reads.</summary>
-    public long Keys => Rows * 50L;
-
-    /// <summary>The time after which a page ends with a cursor, or a count with what it has.</summary>
-    public TimeSpan Time { get; init; } = TimeSpan.MaxValue;
-
-    /// <summary>The time after which a sort without an index is refused.</summary>
-    public TimeSpan SortTime { get; init; } = TimeSpan.MaxValue;
 }
 
 /// <summary>The position of a document in a list.</summary>

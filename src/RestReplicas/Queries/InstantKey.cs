@@ -90,6 +90,13 @@ internal static class InstantKey
     /// </summary>
     public static IEnumerable<KeyRange> WithDays(KeyRange range) => [range, .. DaysAt(range.From, 10), .. DaysAt(range.To, int.MaxValue)];
 
+    /// <summary>Returns the keys of the times whose texts may be on the other side of a bound than their instants.</summary>
+    public static IEnumerable<KeyRange> DaysAround(byte[] bound) =>
+        from day in Enumerable.Range(FirstDay(bound, 10) - 1, 3)
+        let text = OfDay(bound, day)
+        where text is not null
+        select KeyRange.WithPrefix(text);
+
     /// <summary>Returns a key that is below the keys of all later times, whatever their offset.</summary>
     public static byte[] DayBefore(byte[] key) => OfDay(key, FirstDay(key, 10) - 1) ?? key;
 

@@ -95,6 +95,14 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
         return shared;
     }
 
+    /// <summary>Returns the ranges of the keys that some merged ranges contain, and others do not.</summary>
+    public static IReadOnlyList<KeyRange> Subtract(IReadOnlyList<KeyRange> some, IReadOnlyList<KeyRange> others)
+    {
+        var starts = others.Select(range => range.To).Prepend(All.From);
+        var ends = others.Select(range => range.From).Append(All.To);
+        return Intersect(some, [.. starts.Zip(ends, (from, to) => new KeyRange(from, to)).Where(gap => !gap.IsEmpty)]);
+    }
+
     /// <summary>Sorts ranges, joins those that overlap, and leaves out empty ones.</summary>
     public static IReadOnlyList<KeyRange> Merge(IEnumerable<KeyRange> ranges)
     {

@@ -2,62 +2,45 @@ using RestReplicas.Json;
 
 namespace RestReplicas.Queries;
 
-/// <summary>The exact sum, the average, the minimum and the maximum of numbers.</summary>
-public sealed class NumberTotals
+/// <summary>The exact sum, the average, the minimum and the maximum of numbers. A struct, because there may be millions.</summary>
+public struct NumberTotals
 {
+    /// <summary>The memory for totals of ordinary numbers, in bytes.</summary>
+    internal const int MinBytes = 100;
+
     /// <summary>An average has up to this many decimal places more than the numbers.</summary>
     private const int AveragePlaces = 16;
 
-    /// <summary>A longer number is kept without its exponent, which may begin with any number of zeros.</summary>
-    private const int MaxKeptBytes = 2 * ExactNumber.MaxAddedDigits;
-
-    /// <summary>The approximate memory for totals of ordinary numbers, in bytes.</summary>
-    internal const int MinBytes = 256;
-
-    /// <summary>A response has up to four totals without an exponent, and the sum is also kept in binary.</summary>
+    /// <summary>A response has up to four totals without an exponent, and they are also kept in binary.</summary>
     private const int BytesPerDigit = 5;
 
-    /// <summary>The text of the number that is being added.</summary>
-    [ThreadStatic]
-    private static byte[]? t_text;
-
     private ExactSum _sum;
-    private ExactNumber _minimum;
-    private ExactNumber _maximum;
-    private byte[] _minimumText = [];
-    private byte[] _maximumText = [];
-    private int _wholeDigits;
-    private int _places;
+    private ExactSum _minimum;
+    private ExactSum _maximum;
 
-    /// <summary>The approximate memory that the totals need until they are sent, in bytes. It never shrinks.</summary>
-    public int Bytes { get; private set; } = MinBytes;
+    /// <summary>The approximate bytes that long numbers need beyond <see cref="MinBytes"/>. It never shrinks.</summary>
+    public int ExtraBytes { readonly get; private set; }
 
     /// <summary>The number of values that were added.</summary>
-    public long Count { get; private set; }
+    public long Count { readonly get; private set; }
 
     /// <summary>The least number as JSON, without an exponent. <see cref="Count"/> must not be 0.</summary>
-    public string Minimum => WriteOut(_minimum);
+    public readonly string Minimum => _minimum.ToString();
 
     /// <summary>The greatest number as JSON, without an exponent. <see cref="Count"/> must not be 0.</summary>
-    public string Maximum => WriteOut(_maximum);
+    public readonly string Maximum => _maximum.ToString();
 
     /// <summary>The sum as JSON, with as many decimal places as the numbers have.</summary>
-    public string Sum => _sum.ToString();
+    public readonly string Sum => _sum.ToString();
 
     /// <summary>The mean as JSON, rounded half away from zero, without zeros at its end. <see cref="Count"/> must not be 0.</summary>
-    public string Average => _sum.DivideBy(Count, AveragePlaces).ToString().TrimEnd('0').TrimEnd('.');
+    public readonly string Average => _sum.DivideBy(Count, AveragePlaces).ToString().TrimEnd('0').TrimEnd('.');
 
     /// <summary>Adds a number, unless it is missing or has more digits than <c>increment</c> takes.</summary>
     /// <param name="text">As JSON; empty if there is no number.</param>
     public void Add(ReadOnlySpan<byte> text)
     {
-        if (text.IsEmpty)
-        {
-            return;
-        }
-
-        var number = new ExactNumber(CopyTemporarily(text));
-        if (!number.CanBeAdded)
+        if (text.IsEmpty || ExactSum.Parse(text) is not { } number)
         {
             return;
         }
@@ -65,48 +48,40 @@ public sealed class NumberTotals
         // Equal numbers may differ in their decimal places. The minimum is the last of them, and the maximum the first.
         if (Count == 0)
         {
-            _minimum = Keep(number, ref _minimumText);
-            _maximum = Keep(number, ref _maximumText);
+            _minimum = number;
+            _maximum = number;
         }
         else if (number.CompareTo(_maximum) > 0)
         {
-            _maximum = Keep(number, ref _maximumText);
+            _maximum = number;
         }
         else if (number.CompareTo(_minimum) <= 0)
         {
-            _minimum = Keep(number, ref _minimumText);
+            _minimum = number;
         }
 
         _sum = _sum.Plus(number);
         Count++;
-        _wholeDigits = Math.Max(_wholeDigits, (int)number.Magnitude);
-        _places = Math.Max(_places, (int)number.Places);
-        var keptBytes = 2 * Math.Min(text.Length, MaxKeptBytes);
-        Bytes = Math.Max(Bytes, keptBytes + (BytesPerDigit * (_wholeDigits + _places)));
+        ExtraBytes = Math.Max(ExtraBytes, (BytesPerDigit * _sum.Length) - MinBytes);
     }
 
-    /// <summary>The copy is valid until the next call on this thread.</summary>
-    private static ReadOnlyMemory<byte> CopyTemporarily(ReadOnlySpan<byte> text)
+    /// <summary>Returns a total as JSON; null if it needs a number, and there is none.</summary>
+    public readonly string? TextOf(GroupField total) => total switch
     {
-        var copy = text.Length > MaxKeptBytes ? new byte[text.Length] : t_text ??= new byte[MaxKeptBytes];
-        text.CopyTo(copy);
-        return copy.AsMemory(0, text.Length);
-    }
+        GroupField.Sum => Sum,
+        _ when Count == 0 => null,
+        GroupField.Min => Minimum,
+        GroupField.Max => Maximum,
+        _ => Average,
+    };
 
-    private static ExactNumber Keep(in ExactNumber number, ref byte[] buffer)
+    /// <summary>Compares one of the totals. A missing total comes first.</summary>
+    public readonly int Compare(GroupField total, in NumberTotals other) => total switch
     {
-        if (number.Text.Length > MaxKeptBytes)
-        {
-            return new(Encoding.ASCII.GetBytes(WriteOut(number)));
-        }
-
-        if (buffer.Length < number.Text.Length)
-        {
-            buffer = new byte[number.Text.Length];
-        }
-
-        return number.CopyTo(buffer);
-    }
-
-    private static string WriteOut(in ExactNumber number) => default(ExactSum).Plus(number).ToString();
+        GroupField.Sum => _sum.CompareTo(other._sum),
+        _ when Count == 0 || other.Count == 0 => Count.CompareTo(other.Count),
+        GroupField.Min => _minimum.CompareTo(other._minimum),
+        GroupField.Max => _maximum.CompareTo(other._maximum),
+        _ => _sum.Times(other.Count).CompareTo(other._sum.Times(Count)),
+    };
 }

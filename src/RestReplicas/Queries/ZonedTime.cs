@@ -5,14 +5,14 @@ using NodaTime.TimeZones;
 namespace RestReplicas.Queries;
 
 /// <summary>
-/// Converts the times in documents to the days of a time zone. The zones come from NodaTime, because those of operating systems differ
+/// Converts the times in documents to those of a time zone. The zones come from NodaTime, because those of operating systems differ
 /// between nodes, and may lack the former names that browsers send.
 /// </summary>
 internal static partial class ZonedTime
 {
     private const string Minute = "yyyy-MM-dd'T'HH:mm";
     private const int MinuteLength = 16;
-    private const int DayLength = 10;
+    private const int SecondLength = 19;
 
     /// <summary>The length of the shortest time that has seconds and an offset: <c>2026-12-22 10:30:00Z</c>.</summary>
     private const int MinLength = 20;
@@ -40,8 +40,8 @@ internal static partial class ZonedTime
         return source.CanonicalIdMap.ContainsKey(id) ? DateTimeZoneProviders.Tzdb[id] : null;
     }
 
-    /// <summary>Converts the key of a time with an offset to the key of its day in a zone. Returns any other key unchanged.</summary>
-    public static byte[] DayOf(byte[] key, DateTimeZone zone)
+    /// <summary>Converts the key of a time with an offset to that of its local time in a zone. Returns any other key unchanged.</summary>
+    public static byte[] ToLocal(byte[] key, DateTimeZone zone)
     {
         if (ReadUtc(key) is not { } utc)
         {
@@ -50,9 +50,9 @@ internal static partial class ZonedTime
 
         var offset = zone.GetUtcOffset(Instant.FromDateTimeUtc(DateTime.SpecifyKind(utc, DateTimeKind.Utc)));
         var local = new DateTime(Math.Clamp(utc.Ticks + offset.Ticks, 0, DateTime.MaxValue.Ticks));
-        Span<byte> day = stackalloc byte[DayLength];
-        DateOnly.FromDateTime(local).TryFormat(day, out _, "O", CultureInfo.InvariantCulture);
-        return ValueKey.OfString(day);
+        Span<byte> text = stackalloc byte[SecondLength];
+        local.TryFormat(text, out _, "s", CultureInfo.InvariantCulture);
+        return ValueKey.OfString(text);
     }
 
     /// <summary>Most times have the form of <see cref="InstantKey"/>, which is parsed faster than by <see cref="TimePeriod"/>.</summary>

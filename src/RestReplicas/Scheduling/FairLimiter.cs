@@ -11,11 +11,15 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
     private readonly Lock _lock = new();
     private readonly Dictionary<ClientId, Flow> _flows = [];
     private readonly SortedSet<Flow> _order = new(Comparer<Flow>.Create((left, right) => left.Due.CompareTo(right.Due)));
+    private readonly List<ClientId> _holders = [];
     private int _taken;
     private int _waitingClients;
     private long _orderings;
 
     public int Seats => seats;
+
+    /// <summary>For turns that last long: the most that one client may have at a time, even if seats stay idle. Null for any.</summary>
+    public int? TurnsOfClient { get; init; }
 
     /// <summary>Waits for a turn, which lasts until it is disposed.</summary>
     /// <param name="wanted">The seats to take, at most <see cref="Seats"/>.</param>
@@ -29,7 +33,7 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         LinkedListNode<Request> request;
         lock (_lock)
         {
-            if (_waitingClients == 0 && _taken + wanted <= seats)
+            if (_waitingClients == 0 && _taken + wanted <= seats && !HasItsShare(client))
             {
                 return new(Begin(client, wanted));
             }
@@ -101,7 +105,7 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
     /// <summary>Gives free seats to the clients that are due first. Nobody passes one that needs more, or it could wait for ever.</summary>
     private void Dispatch()
     {
-        while (_order.Min is { } flow)
+        while (FirstDue() is { } flow)
         {
             if (flow.Requests.First is not { } request)
             {
@@ -122,8 +126,17 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         }
     }
 
+    private Flow? FirstDue() => TurnsOfClient is null ? _order.Min : _order.FirstOrDefault(flow => !HasItsShare(flow.Client));
+
+    private bool HasItsShare(ClientId client) => TurnsOfClient is { } most && CollectionsMarshal.AsSpan(_holders).Count(client) >= most;
+
     private Turn Begin(ClientId client, int wanted)
     {
+        if (TurnsOfClient is not null)
+        {
+            _holders.Add(client);
+        }
+
         _taken += wanted;
         return new Turn(this, client, wanted, clock.GetTimestamp());
     }
@@ -133,6 +146,7 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         lock (_lock)
         {
             _taken -= taken;
+            _holders.Remove(client);
             if (_waitingClients > 0)
             {
                 var flow = FlowOf(client);

@@ -3,8 +3,16 @@ namespace RestReplicas.Scheduling;
 /// <summary>Everything for which clients take turns on a node ("Limits and turns" in docs/development.md).</summary>
 public sealed class Scheduler : IDisposable
 {
+    private static readonly int SeatsInLane = 2 * Math.Clamp(Environment.ProcessorCount, 2, 8);
+
     /// <summary>For long lists, also those of bulk changes, and for large queries and compressed responses.</summary>
-    public WorkPool Reads { get; } = new("reads");
+    public WorkPool Reads { get; } = new("reads", paused: 2 * SeatsInLane);
+
+    /// <summary>A seat for each query that keeps its snapshot between turns, and has not run for long yet.</summary>
+    public FairLimiter BriefQueries { get; } = NewLane();
+
+    /// <summary>The same for the others. They have seats of their own, because they may keep them until their timeout.</summary>
+    public FairLimiter LongQueries { get; } = NewLane();
 
     /// <summary>For large bodies, patches, and checks against schemas.</summary>
     public WorkPool Writes { get; } = new("writes");
@@ -39,4 +47,6 @@ public sealed class Scheduler : IDisposable
         Reads.Dispose();
         Writes.Dispose();
     }
+
+    private static FairLimiter NewLane() => new(SeatsInLane, TimeProvider.System) { TurnsOfClient = SeatsInLane / 2 };
 }

@@ -12,22 +12,23 @@ public sealed class WorkPool : IDisposable
 {
     private readonly BlockingCollection<Action> _begun = [];
 
-    public WorkPool(string name)
+    /// <param name="paused">The number of further threads, for work that keeps its thread between turns.</param>
+    public WorkPool(string name, int paused = 0)
     {
-        for (var i = 0; i < Turns.Seats; i++)
+        for (var i = 0; i < Turns.Seats + paused; i++)
         {
             new Thread(Work) { IsBackground = true, Name = name }.Start();
         }
     }
 
-    /// <summary>A seat for each thread.</summary>
+    /// <summary>A seat for each processor.</summary>
     public FairLimiter Turns { get; } = new(Environment.ProcessorCount, TimeProvider.System);
 
     /// <summary>Tries work with the quick budget on this thread. If that is not enough, the work begins again on the pool.</summary>
     /// <param name="budget">The budget on the pool.</param>
     /// <param name="work">Must have no effect that matters if it spends the quick budget.</param>
     /// <exception cref="WorkBudgetException">The work takes more than its budget on the pool, and says so in this way.</exception>
-    public ValueTask<T> Run<T>(ClientId client, WorkBudget budget, Func<WorkBudget, T> work)
+    public ValueTask<T> Run<T>(ClientId client, Deadline deadline, WorkBudget budget, Func<WorkBudget, T> work)
     {
         try
         {
@@ -43,24 +44,18 @@ public sealed class WorkPool : IDisposable
             // The quick budget is spent.
         }
 
-        return Run(client, () => work(budget));
+        return Run(client, deadline, () => work(budget));
     }
 
-    /// <summary>Does work whose cost is known from the bytes that it reads: on this thread if the quick budget covers them.</summary>
-    public ValueTask<T> Run<T>(ClientId client, int bytes, Func<T> work) =>
-        bytes <= WorkBudget.QuickBytes ? new(work()) : Run(client, work);
-
     /// <summary>Does work on the pool.</summary>
-    public async ValueTask<T> Run<T>(ClientId client, Func<T> work) =>
-        await Begin(await Turns.Take(client, 1, CancellationToken.None), work);
-
-    /// <summary>Does work on the pool, unless the deadline passes before the client's turn.</summary>
-    public async ValueTask<(bool HasRun, T? Value)> TryRun<T>(ClientId client, Deadline deadline, Func<T> work) =>
-        await Turns.TryTake(client, 1, deadline.Remaining, CancellationToken.None) is { } turn ? (true, await Begin(turn, work)) : default;
+    /// <exception cref="NoTurnException">The deadline has passed before the client's turn. The other overload throws it, too.</exception>
+    public async ValueTask<T> Run<T>(ClientId client, Deadline deadline, Func<T> work) =>
+        await Begin(await Turns.TryTake(client, 1, deadline.Remaining, CancellationToken.None) ?? throw new NoTurnException(), work);
 
     public void Dispose() => _begun.CompleteAdding();
 
-    private Task<T> Begin<T>(IDisposable turn, Func<T> work)
+    /// <summary>Does work on a thread of the pool, and then ends its turn.</summary>
+    internal Task<T> Begin<T>(IDisposable turn, Func<T> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         _begun.Add(() =>
@@ -93,3 +88,6 @@ public sealed class WorkPool : IDisposable
         }
     }
 }
+
+/// <summary>A request's deadline has passed while it waited for a turn. Its work has had no effect.</summary>
+public sealed class NoTurnException : Exception;

@@ -12,6 +12,8 @@ public sealed class WorkPoolTests : IDisposable
 
     private readonly WorkPool _pool = new(PoolName);
 
+    private static Deadline Patient => Deadline.After(Eventually.Limit);
+
     private static bool IsOnPool => Thread.CurrentThread.Name == PoolName;
 
     public void Dispose() => _pool.Dispose();
@@ -21,16 +23,15 @@ public sealed class WorkPoolTests : IDisposable
     [InlineData(WorkBudget.QuickBytes + 1, true)]
     public async Task Work_moves_to_the_pool_only_if_it_exceeds_the_quick_budget(int bytes, bool moves)
     {
-        Assert.Equal(moves, await _pool.Run(Client, bytes, () => IsOnPool));
-        Assert.Equal(moves, await _pool.Run(Client, WorkBudget.OfBytes(bytes), budget => ReadAndTell(budget, bytes)));
-        Assert.Equal(moves, await _pool.Run(Client, WorkBudget.OfBytes(bytes), budget => SpendAndTell(budget, bytes)));
+        Assert.Equal(moves, await _pool.Run(Client, Patient, WorkBudget.OfBytes(bytes), budget => ReadAndTell(budget, bytes)));
+        Assert.Equal(moves, await _pool.Run(Client, Patient, WorkBudget.OfBytes(bytes), budget => SpendAndTell(budget, bytes)));
     }
 
     [Fact]
     public async Task Work_that_exceeds_its_budget_on_the_pool_throws_and_frees_its_seat()
     {
         await Assert.ThrowsAsync<WorkBudgetException>(
-            async () => await _pool.Run(Client, WorkBudget.OfBytes(1 << 20), budget => ReadAndTell(budget, 2 << 20)));
+            async () => await _pool.Run(Client, Patient, WorkBudget.OfBytes(1 << 20), budget => ReadAndTell(budget, 2 << 20)));
 
         Assert.NotNull(await _pool.Turns.TryTake(Client, _pool.Turns.Seats, TimeSpan.Zero, Cancelled));
     }
@@ -41,10 +42,11 @@ public sealed class WorkPoolTests : IDisposable
         var runs = 0;
         using (await _pool.Turns.Take(Client, _pool.Turns.Seats, Cancelled))
         {
-            Assert.Equal((false, 0), await _pool.TryRun(Client, Deadline.After(TimeSpan.FromMilliseconds(1)), () => ++runs));
+            await Assert.ThrowsAsync<NoTurnException>(
+                async () => await _pool.Run(Client, Deadline.After(TimeSpan.FromMilliseconds(1)), () => ++runs));
         }
 
-        Assert.Equal((true, 1), await _pool.TryRun(Client, Deadline.After(TimeSpan.Zero), () => ++runs));
+        Assert.Equal(1, await _pool.Run(Client, Deadline.After(TimeSpan.Zero), () => ++runs));
     }
 
     private static bool ReadAndTell(WorkBudget budget, int bytes)

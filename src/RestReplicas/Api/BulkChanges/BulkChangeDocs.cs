@@ -50,7 +50,7 @@ public static class BulkChangeDocs
                 """{"deleted":118,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
-        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }],
+        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }, QueryDocs.Cost with { On = [200] }],
         Problems = [.. SharedDocs.WriteProblems],
     };
 
@@ -68,7 +68,7 @@ public static class BulkChangeDocs
             new(200, "The numbers of patched and of unfit documents. If 'next' is not null, repeat the request with 'next' as cursor.",
                 """{"patched":118,"unfit":0,"next":null}""", typeof(BulkChangeBody)),
         ],
-        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }, .. DocumentDocs.Patch.Headers],
+        Headers = [.. Delete.Headers, .. DocumentDocs.Patch.Headers],
         Problems =
         [
             .. SharedDocs.WriteProblems,

@@ -14,11 +14,21 @@ namespace RestReplicas.Api.BulkChanges;
 /// <param name="patch">Null for other changes.</param>
 internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader, DocumentOptions limits)
 {
+    /// <summary>The most that a search reads. Most searches find nothing, so each change would otherwise pay a scan.</summary>
+    private const int SampledDocuments = 100_000;
+
+    private const long SampledBytes = 256L << 20;
+
+    private static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
+
+    private QueryPause? _pause;
+
     /// <param name="found">The documents of a step.</param>
     /// <param name="isFirst">Whether nothing was changed yet.</param>
-    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst)
+    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst, QueryPause? pause)
     {
-        var deadline = Deadline.After(QueryLimits.PageTime);
+        _pause = pause;
+        var deadline = Deadline.After(SampleTime);
         var refusal = meansAll ? null : FindCatchall();
         if (isFirst && !meansAll)
         {
@@ -89,15 +99,26 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
             ? new(given.Name, $"{hint} This request has changed nothing.")
             : null;
 
-    /// <summary>Looks as far as a page does, so that a change is seldom stopped halfway.</summary>
+    /// <summary>Looks through the sample, so that a change is seldom stopped halfway.</summary>
     private WriteResult.Unclear? FindExcludedValueAhead(Deadline deadline) =>
         list.Filters.SelectMany(ExcludedValues.InArrays).ToList() is [_, ..] inArrays
             ? FindExcludedValue(FindOne([.. list.Query.Filters, Filter.Any(inArrays)], deadline).Items)
             : null;
 
+    /// <summary>The verdict must not depend on other queries.</summary>
+    private QueryStop? PauseWithoutStopping(TimeSpan left)
+    {
+        _pause?.Invoke(left);
+        return null;
+    }
+
     private QueryResult.Page FindOne(IReadOnlyList<Filter> filters, Deadline deadline)
     {
-        var one = new QueryLimits(1, limits.MaxScan, limits.MaxScanBytes) { Time = deadline.Remaining };
+        var one = new QueryLimits(1, limits.MaxScan ?? SampledDocuments, limits.MaxScanBytes ?? SampledBytes)
+        {
+            Time = deadline.Remaining,
+            Pause = PauseWithoutStopping,
+        };
         var query = list.Query with { Filters = filters, After = null, Limits = one };
         return (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
     }

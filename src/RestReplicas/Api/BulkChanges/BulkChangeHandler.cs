@@ -4,6 +4,7 @@ using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication.Pending;
@@ -18,6 +19,7 @@ public sealed class BulkChangeHandler(
     DocumentReader reader,
     QueryBodyReader bodies,
     PatchBodyReader patches,
+    QueryCosts costs,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -162,7 +164,13 @@ public sealed class BulkChangeHandler(
             CheckFilters = new BulkChangeGuard(list, meansAll, (operation as BulkPatch)?.Patch, reader, limits).Check,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
-        return await coordinator.Execute(context, write);
+        var response = await coordinator.Execute(context, write);
+        if (response is WriteResponse { Problem: null })
+        {
+            costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
+        }
+
+        return response;
     }
 }
 

@@ -54,7 +54,7 @@ public sealed class ReadCoordinator(
             requirements = requirements with { Seen = seen };
         }
 
-        var deadline = Deadline.After(requirements.Timeout);
+        var deadline = RequestDeadline.Of(context, requirements.Timeout);
         Attempts? attempts = null;
         while (true)
         {

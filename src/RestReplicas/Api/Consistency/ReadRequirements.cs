@@ -51,7 +51,7 @@ public sealed record ReadRequirements(
         };
         var maxStaleness = query.Milliseconds("maxStaleness", TimeSpan.Zero, LargestStaleness);
         var minPosition = query.Position("minPosition");
-        var timeout = query.Milliseconds("timeout", TimeSpan.FromMilliseconds(1), options.LongestTimeLimit);
+        var timeout = query.Timeout(options.LongestTimeLimit);
         var onlyIfCached = false;
         foreach (var directive in request.Headers.GetCommaSeparatedValues(HeaderNames.CacheControl))
         {

@@ -24,7 +24,7 @@ public readonly record struct WriteConditions(
     /// <summary>Reads the parameters that all writes take. Errors are recorded in <paramref name="query"/>.</summary>
     public static WriteConditions Read(QueryStringReader query, WriteOptions options) => new(
         query.OneOf("acks", "leader", "majority", "all") switch { "leader" => Acks.Leader, "all" => Acks.All, _ => Acks.Majority },
-        query.Milliseconds("timeout", TimeSpan.FromMilliseconds(1), options.LongestTimeLimit) ?? options.TimeLimit);
+        query.Timeout(options.LongestTimeLimit) ?? options.TimeLimit);
 
     /// <summary>Reads a write's parameters and headers. With an idempotency key, that includes hashing the body.</summary>
     /// <param name="path">The decoded path, so that another spelling of the URL is the same request.</param>

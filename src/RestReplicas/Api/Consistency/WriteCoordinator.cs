@@ -3,7 +3,6 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
-using RestReplicas.Common;
 using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -22,7 +21,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
         }
 
         var caller = ApiKey.CallerOf(context) with { Actor = actor, Client = admission.ClientOf(context) };
-        var attempts = new Attempts(Deadline.After(write.Conditions.Timeout));
+        var attempts = new Attempts(RequestDeadline.Of(context, write.Conditions.Timeout));
         while (true)
         {
             var status = node.Status;

@@ -5,7 +5,6 @@ using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Schemas;
 using RestReplicas.Storage.Reader;
@@ -17,7 +16,8 @@ public sealed class ValidationHandler(
     Node node,
     ReadCoordinator coordinator,
     QueryBodyReader bodies,
-    RequestWork work,
+    QueryWork work,
+    QueryCosts costs,
     DocumentReader reader,
     Admission admission,
     ReadOptions options,
@@ -40,22 +40,20 @@ public sealed class ValidationHandler(
 
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var list = await bodies.Parse(context, query, ReadList, parsed => parsed.Where);
-        var deadline = Deadline.After(requirements.Timeout);
+        work.BeginDeadline(context);
         return query.Finish() ?? await coordinator.Serve(context, requirements, ReadOnPool);
 
         // The cursor covers the schema, because counts for different schemas must not be added up.
         QueryRequest? ReadList() =>
             QueryRequest.Read(query, collection, limits, at: null, Convert.ToHexString(SHA256.HashData(schema.Span)));
 
-        async ValueTask<(Position Applied, IResult Response)> ReadOnPool()
-        {
-            var (read, full) = await work.List(context, deadline, () => Read(list!, schema, context));
-            return full is null ? read : (default, full);
-        }
+        ValueTask<(Position Applied, IResult Response)> ReadOnPool() =>
+            work.Run(context, list!.Query.Limits, timed => Read(list, timed, schema, context));
     }
 
     /// <summary>Compiles the schema in the page's turn, because the result is too large to keep while a request waits.</summary>
-    private (Position Applied, IResult Response) Read(QueryRequest list, ReadOnlyMemory<byte> source, HttpContext context)
+    private (Position Applied, IResult Response) Read(
+        QueryRequest list, QueryLimits timed, ReadOnlyMemory<byte> source, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
         if (CompiledSchema.Compile(source, out var error) is not { } schema)
@@ -63,8 +61,9 @@ public sealed class ValidationHandler(
             return (node.Status.Applied, Problems.InvalidSchema(error!));
         }
 
-        var (applied, _, page) = reader.Aggregate(list.Query, () => new ValidationTally(schema), context.RequestAborted);
-        QueryHandler.WriteCost(context, started, page.Cost);
+        var query = list.Query with { Limits = timed with { Time = timed.Time - Stopwatch.GetElapsedTime(started) } };
+        var (applied, _, page) = reader.Aggregate(query, () => new ValidationTally(schema), context.RequestAborted);
+        costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost);
         var tally = page.Aggregation;
         if (admission.HoldResponse(context, tally.Bytes) is { } full)
         {
@@ -72,7 +71,7 @@ public sealed class ValidationHandler(
         }
 
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
-        var ofQuery = tally.Checked == 0 ? QueryHints.Of(list, new([], page.Next, page.Cost), reader, context) : null;
+        var ofQuery = tally.Checked == 0 ? QueryHints.Of(list, new([], page.Next, page.Cost) { Stop = page.Stop }, reader, context) : null;
         var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? schema.Hint);
         return (applied, TypedResults.Bytes(WriteResponse.Json(body), RequestBodyReader.MediaType));
     }

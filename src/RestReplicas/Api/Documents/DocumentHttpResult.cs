@@ -9,6 +9,7 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         // Step 7 of "The life of a read" (docs/development.md): the client gets the stored bytes.
+        var body = NotModified || Coding == ContentEncoding.Identity ? Document.Body : await Compress(httpContext);
         var response = httpContext.Response;
         response.Headers.ETag = EntityTags.Of(Document.Version, Coding);
         response.Headers.LastModified = HttpDate(Document.UpdatedAt);
@@ -27,7 +28,6 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
             return;
         }
 
-        var body = Coding == ContentEncoding.Identity ? Document.Body : await Compress(httpContext);
         response.Headers.ContentEncoding = Coding == ContentEncoding.Identity ? null : ContentEncodings.NameOf(Coding);
         response.ContentType = RequestBodyReader.MediaType;
         response.ContentLength = body.Length;

@@ -4,8 +4,8 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
+using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
-using RestReplicas.Common;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
 
@@ -17,6 +17,7 @@ public sealed class DocumentReadHandler(
     DocumentReader reader,
     Admission admission,
     RequestWork work,
+    QueryWork queries,
     ReadOptions options,
     DocumentOptions limits)
 {
@@ -33,6 +34,11 @@ public sealed class DocumentReadHandler(
         if (query.Finish() is { } problem)
         {
             return Task.FromResult<IResult>(ForeignParameters.AddTo(problem));
+        }
+
+        if (context.Request.Headers.AcceptEncoding.Count > 0)
+        {
+            work.BeginDeadline(context); // the compression may wait, too
         }
 
         return coordinator.Serve(context, requirements.With(at), () => admission.HasManyUnreadResponses ? ReadInTurn() : new(Read()));
@@ -70,39 +76,32 @@ public sealed class DocumentReadHandler(
             return Task.FromResult<IResult>(problem);
         }
 
-        var deadline = Deadline.After(requirements.Timeout);
-        if (at is not null)
-        {
-            return coordinator.Serve(context, requirements.With(at), () => ReadHistory(at, deadline, context));
-        }
-
-        return coordinator.Serve(context, requirements, () => ReadPresent(deadline, context));
-    }
-
-    private async ValueTask<(Position Applied, IResult Response)> ReadPresent(Deadline deadline, HttpContext context)
-    {
-        var (read, full) = reader.HasManyExpired()
-            ? await work.List(context, deadline, reader.Collections)
-            : (reader.Collections(), null);
-        if (full is not null)
-        {
-            return (default, full);
-        }
-
-        return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
-    }
-
-    private async ValueTask<(Position Applied, IResult Response)> ReadHistory(PointInTime at, Deadline deadline, HttpContext context)
-    {
+        work.BeginDeadline(context);
         var bounds = new QueryLimits(Documents: 1, limits.MaxScan, limits.MaxScanBytes);
-        var (read, full) = await work.List(context, deadline, () => reader.Collections(at, bounds, context.RequestAborted));
-        context.Response.Headers[ReplicaHeaders.At] = read.At?.Before.ToString();
-        if (full is not null)
-        {
-            return (default, full);
-        }
+        return coordinator.Serve(context, requirements.With(at), Read);
 
-        return (read.Applied, Answer(read.Collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
+        ValueTask<(Position Applied, IResult Response)> Read()
+        {
+            if (at is not null)
+            {
+                return queries.Run(context, bounds, timed => ReadHistory(at, timed, context));
+            }
+
+            return reader.HasManyExpired() ? queries.Run(context, bounds, _ => ReadPresent(context)) : new(ReadPresent(context));
+        }
+    }
+
+    private (Position Applied, IResult Response) ReadPresent(HttpContext context)
+    {
+        var (applied, collections) = reader.Collections();
+        return (applied, Answer(collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
+    }
+
+    private (Position Applied, IResult Response) ReadHistory(PointInTime at, QueryLimits bounds, HttpContext context)
+    {
+        var (applied, point, collections) = reader.Collections(at, bounds, context.RequestAborted);
+        context.Response.Headers[ReplicaHeaders.At] = point.Before.ToString();
+        return (applied, Answer(collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>

@@ -260,6 +260,9 @@ public static partial class Problems
     public static Problem Busy(string why) =>
         new("overloaded", 429, "There are too many concurrent requests.", $"{why} Retry later.") { RetryAfter = 5 };
 
+    public static Problem NoTurn() =>
+        Busy("The timeout expired while the request waited for other requests, so it had no effect. Send fewer, or raise timeout.");
+
     public static Problem NoLeader(string detail) =>
         new("no-leader", 503, "No node is known to lead.", detail) { RetryAfter = 1 };
 

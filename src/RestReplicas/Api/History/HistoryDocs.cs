@@ -90,7 +90,7 @@ public static class HistoryDocs
                 + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
-        Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }],
+        Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }, QueryDocs.Cost with { On = [200] }],
         Problems = [.. WriteProblems, .. HistoryProblems, Problems.StorageFull(), .. QueryProblems],
     };
 }

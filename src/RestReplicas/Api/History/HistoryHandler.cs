@@ -6,7 +6,6 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Common;
 
 namespace RestReplicas.Api.History;
 
@@ -15,6 +14,7 @@ public sealed class HistoryHandler(
     ReadCoordinator reads,
     WriteCoordinator writes,
     QueryHandler lists,
+    RequestWork work,
     DocumentOptions limits,
     ReadOptions readOptions,
     WriteOptions writeOptions)
@@ -44,8 +44,8 @@ public sealed class HistoryHandler(
             Limits = new QueryLimits(limit, limits.MaxScan, limits.MaxScanBytes),
         };
         var list = new QueryRequest(versions, Filters: [], Fields: null, queryKey);
-        var deadline = Deadline.After(requirements.Timeout);
-        return reads.Serve(context, requirements, () => lists.Read(list, deadline, context));
+        work.BeginDeadline(context);
+        return reads.Serve(context, requirements, () => lists.Read(list, context));
     }
 
     public async Task<IResult> Forget(string collection, string id, HttpContext context)

@@ -22,6 +22,7 @@ public sealed class RestoreHandler(
     WriteCoordinator writes,
     QueryBodyReader bodies,
     QueryHandler lists,
+    QueryCosts costs,
     DocumentReader reader,
     BulkChangeReader bulkChangeReader,
     BulkChangeWriter bulkChangeWriter,
@@ -120,6 +121,11 @@ public sealed class RestoreHandler(
     {
         var progress = new BulkChangeProgress(bulkChange);
         var answer = await writes.Execute(context, new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions));
+        if (answer is WriteResponse { Problem: null })
+        {
+            costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
+        }
+
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)
         {
             var subject = $"No document is left to restore, but the deleted index '{index.Name}' could not be defined again.";
@@ -157,6 +163,7 @@ public sealed class RestoreHandler(
                 return (default, Explain(refusal!));
             }
 
+            costs.Report(context, list.Query, preview.SearchTime, preview.Page.Cost);
             var answer = lists.Answer(list, preview.Page, context);
             return (reader.Applied, answer is PageHttpResult page ? page with { Tally = preview.Tally } : answer);
         }

@@ -3,6 +3,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
+using RestReplicas.Scheduling;
 
 namespace RestReplicas.Api.Hosting;
 
@@ -34,6 +35,11 @@ public static partial class ProblemMiddleware
             // Close the connection instead of reading the rest of the body.
             context.Response.Headers.Connection = "close";
             await Problems.Of(e).ExecuteAsync(context);
+        }
+        catch (NoTurnException) when (!context.Response.HasStarted)
+        {
+            var repeated = context.RequestServices.GetRequiredService<RepeatedWrites>();
+            await (context.Request.IsRead() ? Problems.NoTurn() : repeated.Judge(context.Request, Problems.NoTurn())).ExecuteAsync(context);
         }
         catch (OperationCanceledException) when (!context.Response.HasStarted && IsKeyRevoked(context))
         {

@@ -12,9 +12,10 @@ internal static class QueryFieldAdvice
         {
             ("filter query selector match $match", QueryField.Where, "The filter is named 'where'."),
             ("ids keys", QueryField.Where, """Select ids with {"where": {".id": {"$in": ["a", "b"]}}}."""),
-            ("projection select $project", QueryField.Fields, "Name the fields to return in 'fields'."),
+            ("projection select $project", QueryField.Fields, "Name the fields to return in 'fields', or the others in 'omit'."),
             ("orderBy order $sort", QueryField.Sort, """Sort with "sort": "total", or "-total" for descending order."""),
-            ("skip $skip offset page next after", QueryField.Cursor, "To continue, send the previous response's 'next' as 'cursor'."),
+            ("skip $skip page", QueryField.Offset, "Skip matches with 'offset', or send the previous response's 'next' as 'cursor'."),
+            ("offset next after", QueryField.Cursor, "To continue, send the previous response's 'next' as 'cursor'."),
             ("take top size pageSize", QueryField.Limit, "The number of documents is named 'limit'."),
             ("count", QueryField.Where, "To count, use _summary, or _find with the header Prefer: count=exact."),
             ("group sum min max avg", QueryField.Where, "Groups and totals are at _summary."),

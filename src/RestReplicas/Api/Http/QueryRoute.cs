@@ -12,13 +12,18 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
     private static readonly QueryField[] Changing = [QueryField.Limit, QueryField.Cursor, QueryField.All];
 
     public static readonly QueryRoute Find = new(
-        "_find", [.. Selecting, QueryField.Sort, QueryField.Fields, QueryField.Limit, QueryField.Cursor, QueryField.At], OfReads);
+        "_find",
+        [
+            .. Selecting, QueryField.Sort, QueryField.Fields, QueryField.Limit, QueryField.Cursor, QueryField.At, QueryField.Offset,
+            QueryField.Omit,
+        ],
+        OfReads);
 
     public static readonly QueryRoute Aggregation = new(
         "_summary",
         [
             .. Selecting, QueryField.Group, QueryField.Sum, QueryField.Min, QueryField.Max, QueryField.Avg, QueryField.Zone,
-            QueryField.Cursor, QueryField.At,
+            QueryField.Cursor, QueryField.At, QueryField.GroupSort, QueryField.GroupLimit,
         ],
         OfReads);
 

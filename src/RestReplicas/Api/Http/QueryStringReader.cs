@@ -77,6 +77,18 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         return value is "" ? null : value;
     }
 
+    /// <summary>Accepts another name for a parameter.</summary>
+    public void Rename(string other, string name)
+    {
+        for (var i = 0; i < _given.Count; i++)
+        {
+            if (_given[i].Key == other)
+            {
+                _given[i] = new(name, _given[i].Value);
+            }
+        }
+    }
+
     /// <summary>All parameters, and the filters in <see cref="PackedFilters"/>.</summary>
     public IEnumerable<KeyValuePair<string, string>> All => _given.SelectMany(Unpack);
 
@@ -125,13 +137,15 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         var isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && !text.EndsWith('\0');
         return isNumber && value >= least && value <= most
             ? value
-            : Refuse<long?>(name, $"'{name}' is a whole number of {unit}, from {least} to {most}.");
+            : Refuse<long?>(name, $"'{NameOf(name)}' is a whole number of {unit}, from {least} to {most}.");
     }
 
     public TimeSpan? Milliseconds(string name, TimeSpan least, TimeSpan most) =>
         Number(name, (long)least.TotalMilliseconds, (long)most.TotalMilliseconds, "milliseconds") is { } value
             ? TimeSpan.FromMilliseconds(value)
             : null;
+
+    public TimeSpan? Timeout(TimeSpan longest) => Milliseconds("timeout", TimeSpan.FromMilliseconds(1), longest);
 
     public Position? Position(string name)
     {

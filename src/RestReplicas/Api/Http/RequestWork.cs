@@ -1,34 +1,42 @@
-using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Common;
+using RestReplicas.Json;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Api.Http;
 
-/// <summary>Hands a request's costly work to the <see cref="Scheduler"/>, in the name of its client.</summary>
-public sealed class RequestWork(Scheduler scheduler, Admission admission)
+/// <summary>
+/// Hands a request's costly work to the <see cref="Scheduler"/>, in the name of its client. A wait for a turn that outlasts the request's
+/// deadline throws <see cref="NoTurnException"/>.
+/// </summary>
+public sealed class RequestWork(Scheduler scheduler, Admission admission, ReadOptions reads, WriteOptions writes)
 {
     /// <summary>For results, which get no services of their own.</summary>
     public static RequestWork Of(HttpContext context) => context.RequestServices.GetRequiredService<RequestWork>();
 
     /// <summary>Parses, hashes or compresses so many bytes: on this thread if they are few, otherwise on the request's pool.</summary>
     public ValueTask<T> Run<T>(HttpContext context, int bytes, Func<T> work) =>
-        PoolOf(context).Run(admission.ClientOf(context), bytes, work);
+        bytes <= WorkBudget.QuickBytes ? new(work()) : Run(context, work);
 
     /// <summary>Does work on the request's pool, because it may be costly however few bytes it reads.</summary>
-    public ValueTask<T> Run<T>(HttpContext context, Func<T> work) => PoolOf(context).Run(admission.ClientOf(context), work);
+    public ValueTask<T> Run<T>(HttpContext context, Func<T> work) =>
+        PoolOf(context).Run(admission.ClientOf(context), BeginDeadline(context).Deadline, work);
 
-    /// <summary>Reads a list on the pool. Returns a problem instead if there are too many lists, or if the deadline passes first.</summary>
-    public async ValueTask<(T? Value, Problem? Problem)> List<T>(HttpContext context, Deadline deadline, Func<T> read)
+    /// <summary>Returns the request's deadline, which the first call begins. An invalid timeout is left to the handler.</summary>
+    public RequestDeadline BeginDeadline(HttpContext context)
     {
-        if (admission.Hold(context, Resource.Lists) is { } full)
+        if (context.Features.Get<RequestDeadline>() is { } begun)
         {
-            return (default, full);
+            return begun;
         }
 
-        var (hasRun, value) = await scheduler.Reads.TryRun(admission.ClientOf(context), deadline, read);
-        admission.Hold(context, Resource.Lists, 0);
-        return (value, hasRun ? null : Problems.Busy("The timeout expired while the request waited for other lists."));
+        var isRead = context.Request.IsRead();
+        var longest = isRead ? reads.LongestTimeLimit : writes.LongestTimeLimit;
+        var usual = isRead ? reads.TimeLimit : writes.TimeLimit;
+        var given = new QueryStringReader(context.Request).Timeout(longest);
+        var deadline = new RequestDeadline(Deadline.After(given ?? usual), IsGiven: given is not null);
+        context.Features.Set(deadline);
+        return deadline;
     }
 
     /// <inheritdoc cref="Scheduler.WaitForPiece"/>

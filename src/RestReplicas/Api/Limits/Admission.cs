@@ -40,8 +40,9 @@ public sealed class Admission(LimitSettings settings, ClientIdentifier clients, 
         }
 
         var refusal = Hold(context, Resource.ResponseBytes, bytes);
-        if (!isCounted && refusal is null)
+        if (refusal is null && bytes >= CountedResponseBytes && TicketOf(context) is { HasSendLimit: false } ticket)
         {
+            ticket.HasSendLimit = true;
             SlowReader.DisconnectAfter(settings.Reads.SendLimit, context, log, "Reads:SendLimit");
         }
 
@@ -50,7 +51,7 @@ public sealed class Admission(LimitSettings settings, ClientIdentifier clients, 
 
     /// <summary>Holds memory for a page before it is built. Returns its size: the full one, or a short one that may still fit.</summary>
     public long HoldPage(HttpContext context, long bytes) =>
-        HoldResponse(context, bytes) is null ? bytes : ResourceLimit.SmallResponseBytes;
+        Hold(context, Resource.ResponseBytes, bytes) is null ? bytes : ResourceLimit.SmallResponseBytes;
 
     /// <summary>Small lists have no shares, because one that is refused is read on the pool instead.</summary>
     private static int PercentOfClient(Resource resource, LimitSettings settings) =>

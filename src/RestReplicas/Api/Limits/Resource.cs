@@ -21,6 +21,9 @@ public enum Resource
     /// <summary>The memory of pages and large documents, until their clients have read them.</summary>
     ResponseBytes,
 
+    /// <summary>The memory of aggregations' groups, beyond the first megabytes of each.</summary>
+    GroupBytes,
+
     Feeds,
 
     ClusterEvents,

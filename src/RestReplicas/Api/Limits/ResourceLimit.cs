@@ -12,8 +12,14 @@ public sealed record ResourceLimit(string Name, string Setting, long Most)
 
     private const int SmallBodyBytes = 64 * 1024;
 
+    /// <summary>More than a million groups. The pauses of the garbage collector grow with their number.</summary>
+    private const long MaxDefaultGroupBytes = 512L << 20;
+
     /// <summary>The last part of the limit, which is left to requests that need no more than a small amount.</summary>
     public (long Amount, long Small) Reserve { get; private init; }
+
+    /// <summary>Whether the limit also holds for a request that is alone, because nothing else limits its size.</summary>
+    public bool LimitsLoneRequest { get; private init; }
 
     /// <summary>Whether a refusal says that no write was queued.</summary>
     public bool IsOfWrites { get; private init; }
@@ -31,6 +37,7 @@ public sealed record ResourceLimit(string Name, string Setting, long Most)
         Resource.Lists => new("lists", "Reads:ListQueue", settings.Reads.ListQueue),
         Resource.SmallLists => new("small lists", "Reads:ListQueue", 2 * Environment.ProcessorCount),
         Resource.ResponseBytes => OfResponses(settings.Reads),
+        Resource.GroupBytes => OfGroups(settings.Reads),
         Resource.Feeds => new("readers of the changes", "Changes:Readers", settings.Changes.Readers) { IsOfStreams = true },
         Resource.ClusterEvents =>
             new("readers of the cluster's events", "Changes:Readers", settings.Changes.Readers) { IsOfStreams = true },
@@ -62,6 +69,12 @@ public sealed record ResourceLimit(string Name, string Setting, long Most)
     {
         var most = reads.ResponseBytes > 0 ? reads.ResponseBytes : EighthOfMemory();
         return new("unread responses", "Reads:ResponseBytes", most) { Reserve = (most / 4, SmallResponseBytes) };
+    }
+
+    private static ResourceLimit OfGroups(ReadOptions reads)
+    {
+        var most = reads.GroupBytes > 0 ? reads.GroupBytes : Math.Min(EighthOfMemory(), MaxDefaultGroupBytes);
+        return new("groups", "Reads:GroupBytes", most) { LimitsLoneRequest = true };
     }
 
     private Problem Refusal(string why)

@@ -41,7 +41,7 @@ internal sealed class ResourceUsage(Resource resource, ResourceLimit limit, int 
     {
         var ofOthers = _taken - ticket[resource];
         var reserved = amount > limit.Reserve.Small ? limit.Reserve.Amount : 0;
-        if (ofOthers > 0 && ofOthers + amount > limit.Most - reserved)
+        if ((ofOthers > 0 || limit.LimitsLoneRequest) && ofOthers + amount > limit.Most - reserved)
         {
             return limit.Reached();
         }

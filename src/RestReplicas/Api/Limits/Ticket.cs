@@ -12,6 +12,9 @@ internal sealed class Ticket(HttpContext context, ClientId client, ResourceUsage
 
     public ClientId Client => client;
 
+    /// <summary>Whether the time in which the client must read its response is running.</summary>
+    public bool HasSendLimit { get; set; }
+
     /// <summary>The owner of a stream. An unknown client counts by its address, because each of its streams has a connection.</summary>
     public object? Owner => client.IsKnown ? client.Name : _address;
 

@@ -1,5 +1,7 @@
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
@@ -13,7 +15,7 @@ public static class AggregationDocs
         "Aggregate documents",
         "Counts the matching documents by group, with sums, averages, minima and maxima of their numbers. "
         + "Decimals are added exactly. "
-        + "If there are more documents than a page may read, continue with 'next', and combine the results of all pages by group.")
+        + "Send a `timeout` for a whole answer. If there is a 'next', continue with it, and combine the results of all pages by group.")
     {
         Parameters =
         [
@@ -21,12 +23,12 @@ public static class AggregationDocs
             new(
                 "group",
                 "query",
-                "Up to 3 paths to group by; by default there is one group. Times can be grouped by the year, month or day in their string.",
+                "Up to 3 paths to group by; by default there is one group. Times can be grouped by year, month, week, day or hour.",
                 "date[month],status"),
             new(
                 ".zone",
                 "query",
-                "The time zone whose years, months or days group the times that have an offset: a name from the tz database, or +05:30. "
+                "The time zone whose periods group the times that have an offset: a name from the tz database, or +05:30. "
                 + "Times without an offset are grouped by their string. Filters do not use the zone.",
                 "Europe/Berlin"),
             new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
@@ -43,13 +45,18 @@ public static class AggregationDocs
                 Length = (1, 4096),
             },
             QueryDocs.Filters,
-            .. ReadParameters, At,
+            .. QueryDocs.TimedParameters, At,
+            new(".sort", "query", "Up to 4 fields of the groups: count, sum.price, avg.price, by.status. '-' means descending.", "-count"),
+            new(".limit", "query", "The number of groups. With a sort or a limit, the answer is whole or refused.", "10")
+            {
+                Range = limits => (1, limits.Documents.MaxPageSize),
+            },
         ],
         Responses =
         [
             new(
                 200,
-                "The groups, in the order of their values. Missing fields, null, arrays and objects form the group null. "
+                "The groups, by default in the order of their values. Missing fields, null, arrays and objects form the group null. "
                 + "'skipped' counts the documents that have no number at a path, or one with more than 400 digits "
                 + "before or after the point. "
                 + "'hint' may say why there are no groups or numbers.",
@@ -57,8 +64,14 @@ public static class AggregationDocs
                 + ""","avg":{"price":110.711290322580645161},"skipped":{"price":2}}],"next":null}""",
                 typeof(AggregationBody)),
         ],
-        Headers = [QueryDocs.Cost with { On = [200, 429] }, AtHeader with { On = [200] }],
-        Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
+        Headers = [QueryDocs.Cost with { On = [200, 422, 429] }, AtHeader with { On = [200, 422] }],
+        Problems =
+        [
+            .. ReadProblems,
+            .. HistoryProblems,
+            ResourceLimit.Example(Resource.Lists),
+            Problems.NeedsIndex(StopHints.Of("The top groups are unknown", QueryStop.Time)),
+        ],
     };
 
     public static readonly RouteDocs Post = Get with
@@ -66,7 +79,7 @@ public static class AggregationDocs
         Id = "summarizeDocuments",
         Summary = "Aggregate the documents that match a query in JSON",
         Description = $"{Get.Description} This is a read: any node responds, and it can be repeated.",
-        Parameters = [Collection, .. ReadParameters, BodyCoding],
+        Parameters = [Collection, .. QueryDocs.TimedParameters, BodyCoding],
         Bodies = [Query(typeof(AggregationQuery), """{"where":{"pages":{"$gte":100}},"group":["author"],"avg":["pages"]}""")],
         Problems = [.. Get.Problems, .. QueryProblems],
     };
@@ -75,14 +88,16 @@ public static class AggregationDocs
 /// <summary>A query for an aggregation.</summary>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
-/// <param name="Group">Up to 3 paths to group by. Times can be grouped by year, month or day: <c>date[month]</c>.</param>
+/// <param name="Group">Up to 3 paths to group by. Times can be grouped by year, month, week, day or hour: <c>date[month]</c>.</param>
 /// <param name="Sum">Up to 8 paths of numbers to add up.</param>
 /// <param name="Min">Up to 8 paths of numbers. The minimum of each is returned.</param>
 /// <param name="Max">Up to 8 paths of numbers. The maximum of each is returned.</param>
 /// <param name="Avg">Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'.</param>
-/// <param name="Zone">The time zone whose years, months or days group the times: a name from the tz database, or +05:30.</param>
+/// <param name="Zone">The time zone whose periods group the times: a name from the tz database, or +05:30.</param>
 /// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
 /// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
+/// <param name="Sort">Up to 4 fields of the groups, such as <c>-count</c> or <c>-sum.price</c>.</param>
+/// <param name="Limit">The number of groups. With a sort or a limit, the answer is whole or refused.</param>
 public sealed record AggregationQuery(
     object? Where = null,
     string? Filters = null,
@@ -93,4 +108,6 @@ public sealed record AggregationQuery(
     IReadOnlyList<string>? Avg = null,
     string? Zone = null,
     string? Cursor = null,
-    string? At = null);
+    string? At = null,
+    IReadOnlyList<string>? Sort = null,
+    int? Limit = null);

@@ -1,10 +1,9 @@
-using System.Text.Encodings.Web;
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Common;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Queries;
@@ -13,17 +12,13 @@ namespace RestReplicas.Api.Queries;
 public sealed class AggregationHandler(
     ReadCoordinator coordinator,
     QueryBodyReader bodies,
-    RequestWork work,
+    QueryWork work,
+    QueryCosts costs,
     DocumentReader reader,
     Admission admission,
     ReadOptions options,
     DocumentOptions limits)
 {
-    private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web)
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     public Task<IResult> Get(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
 
     public Task<IResult> Post(string collection, HttpContext context) =>
@@ -35,33 +30,45 @@ public sealed class AggregationHandler(
         var at = query.TimeOrPosition(".at");
         var request = await bodies.Parse(
             context, query, () => AggregationRequest.Read(query, collection, limits, at), parsed => parsed.List.Where);
-        var deadline = Deadline.After(requirements.Timeout);
+        work.BeginDeadline(context);
         if (query.Finish() is { } problem)
         {
             return query.IsFromBody ? problem : AggregationHints.AddTo(problem);
         }
 
-        return await coordinator.Serve(context, requirements.With(at), () => Read(request!, deadline, context));
+        return await coordinator.Serve(
+            context, requirements.With(at), () => work.Run(context, request!.List.Query.Limits, timed => Read(request, timed, context)));
     }
 
-    private async ValueTask<(Position Applied, IResult Response)> Read(AggregationRequest request, Deadline deadline, HttpContext context)
+    private (Position Applied, IResult Response) Read(AggregationRequest request, QueryLimits timed, HttpContext context)
     {
-        var (read, full) = await work.List(context, deadline, () =>
+        var started = Stopwatch.GetTimestamp();
+        var query = request.List.Query with { Limits = request.MustBeWhole ? timed with { Time = timed.WholeTime } : timed };
+        var (applied, at, page) = reader.Aggregate(query, Create, context.RequestAborted);
+        costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost, request.PathsOf(GroupField.By));
+        context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
+        if (request.MustBeWhole && page.Stop is { } stop)
         {
-            var started = Stopwatch.GetTimestamp();
-            var (applied, at, page) = reader.Aggregate(request.List.Query, request.Create, context.RequestAborted);
-            QueryHandler.WriteCost(context, started, page.Cost);
-            context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
-            var next = page.Next is null ? null : Cursor.After(page.Next, request.List.QueryKey.Span);
-            if (admission.HoldResponse(context, page.Aggregation.Bytes) is { } tooLarge)
-            {
-                return (applied, tooLarge);
-            }
+            var why = StopHints.Of("The top groups are unknown", stop, query, reader);
+            return (applied, stop == QueryStop.Busy ? Problems.NoTurn() : Problems.NeedsIndex(why));
+        }
 
-            var items = page.Aggregation.Groups.Select(group => request.ToBody(group, request.IsWhole(page)));
-            var body = new AggregationBody([.. items], next, AggregationHints.Of(request, page, reader, context));
-            return (applied, (IResult)TypedResults.Json(body, Readable));
+        // The memory of further groups is held until the response has ended.
+        if (admission.HoldResponse(context, Math.Min(page.Aggregation.Bytes, Aggregation.OwnBytes)) is { } tooLarge)
+        {
+            return (applied, tooLarge);
+        }
+
+        return (applied, new AggregationHttpResult(request, page.Aggregation.Select(request.Order), request.IsWhole(page))
+        {
+            Next = page.Next is null ? null : Cursor.After(page.Next, request.List.QueryKey.Span),
+            Hint = AggregationHints.Of(request, page, reader, context),
         });
-        return full is null ? read : (default, full);
+
+        Aggregation Create() => new(request.Groups, request.Numbers)
+        {
+            Limit = request.Limit,
+            TryReserve = bytes => admission.Hold(context, Resource.GroupBytes, bytes) is null,
+        };
     }
 }

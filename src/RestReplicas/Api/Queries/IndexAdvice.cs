@@ -13,9 +13,7 @@ internal static class IndexAdvice
     /// <param name="level">The level of the cluster.</param>
     public static Problem For(DocumentQuery query, QueryResult.NeedsIndex refusal, int level, DocumentSample sample)
     {
-        var limit = refusal.IsOutOfTime
-            ? "The sort took longer than the request's timeout, which you can raise."
-            : $"A page may read at most {query.Limits.Rows} documents (Documents:MaxScan), and no more bytes than Documents:MaxScanBytes.";
+        var limit = StopHints.Of("The sort was not finished", refusal.Stop ?? QueryStop.Time);
         return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}");
     }
 

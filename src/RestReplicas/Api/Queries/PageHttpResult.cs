@@ -17,6 +17,9 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
     /// <summary>Whether the items are versions of one document. Each then has the time when it was replaced or deleted.</summary>
     public bool IsOfVersions { get; init; }
 
+    /// <summary>The members to leave out of each document; null for none.</summary>
+    public Omission? Omitted { get; init; }
+
     /// <summary>For the preview of a restore: what it would count. Otherwise null.</summary>
     public Tally? Tally { get; init; }
 
@@ -66,7 +69,7 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
             json.WriteStartObject();
             WriteFacts(json, document);
             json.WritePropertyName(DocumentName);
-            var body = Fields?.Of(document.Body) ?? document.Body;
+            var body = Fields?.Of(document.Body) ?? Omitted?.Of(document.Body) ?? document.Body;
             if (body.Length <= ResponsePieces.Size)
             {
                 json.WriteRawValue(body.Span, skipInputValidation: true);
@@ -161,7 +164,7 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
 /// <summary>A page of documents.</summary>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 /// <param name="Count">With <c>Prefer: count=exact</c>: how many documents match, on all pages.</param>
-/// <param name="CountIsExact">False if there may be more, because only a limited number of documents is read for the count.</param>
+/// <param name="CountIsExact">False if there may be more, because the query's time was over.</param>
 /// <param name="Hint">Why the page may be empty or in an unexpected order, and what to write instead.</param>
 public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long? Count, bool? CountIsExact, string? Hint);
 

@@ -10,13 +10,24 @@ namespace RestReplicas.Api.Queries;
 public static class QueryDocs
 {
     private static readonly DocumentQuery SortedQuery =
-        new("books", [], new([new(FieldPath.Parse("pages", out _)!, Descending: false)]), null) { Limits = new(100, 100_000, 256 << 20) };
+        new("books", [], new([new(FieldPath.Parse("pages", out _)!, Descending: false)]), null) { Limits = new(100, null, null) };
 
     internal static readonly HeaderDocs Cost =
         new(
             "Server-Timing",
-            "The page's cost on this node: milliseconds, documents read, and the index used.",
+            "The page's cost on this node: milliseconds, documents read, and the index used. A count has an entry of its own.",
             "list;dur=0.4;desc=\"100 documents read, without an index\"");
+
+    /// <summary>The parameters of all reads, with what the timeout means for a query.</summary>
+    internal static readonly ParameterDocs[] TimedParameters =
+    [
+        .. ReadParameters.Select(parameter => parameter.Name != "timeout" ? parameter : parameter with
+        {
+            Description = "The milliseconds that the query may run for a whole answer. "
+                + "Without it, a query that can answer in part does so within a second.",
+            Prefilled = "5000",
+        }),
+    ];
 
     internal static readonly ParameterDocs Filters = new(
         "filters",
@@ -37,7 +48,7 @@ public static class QueryDocs
         "listDocuments",
         "A page of documents",
         "Sorted by id, or as `sort` says. Documents that do not change meanwhile are returned exactly once. "
-        + "If few documents match the filters, a page may be short or empty: continue as long as there is a 'next'.")
+        + "If the time ends first, a page may be short or empty: continue as long as there is a 'next', or send a `timeout`.")
     {
         Parameters =
         [
@@ -63,7 +74,12 @@ public static class QueryDocs
                 "title,customer.name"),
             Filters,
             new("Prefer", "header", "count=exact adds the total number of matching documents.", "count=exact"),
-            .. ReadParameters, AcceptEncoding, At, // last, because generated clients pass parameters by position
+            .. TimedParameters, AcceptEncoding, At, // new ones come last, because generated clients pass parameters by position
+            new(".offset", "query", "The number of matches to skip, for a numbered page. A cursor already includes it.", "40")
+            {
+                Range = _ => (0, QueryRequest.MaxOffset),
+            },
+            new(".omit", "query", "Up to 32 paths, separated by commas. All other fields of each document are returned.", "text"),
         ],
         Responses =
         [
@@ -99,7 +115,7 @@ public static class QueryDocs
         Summary = "A page of the documents that match a query in JSON",
         Description = "Responds as a list does, and is a read: any node responds, and it can be repeated. "
             + "As long as a page has a 'next', send the same query with it as 'cursor'.",
-        Parameters = [Collection, List.Parameters.Single(p => p.Name == "Prefer"), .. ReadParameters, AcceptEncoding, BodyCoding],
+        Parameters = [Collection, List.Parameters.Single(p => p.Name == "Prefer"), .. TimedParameters, AcceptEncoding, BodyCoding],
         Bodies =
         [
             Query(typeof(FindQuery), """{"where":{"$or":[{"pages":null},{"pages":{"$gte":100}}]},"sort":["title"],"limit":20}"""),
@@ -118,6 +134,8 @@ public static class QueryDocs
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous page. The filter and the sort must be the same.</param>
 /// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
+/// <param name="Offset">The number of matches to skip, up to 10,000. A cursor already includes it.</param>
+/// <param name="Omit">Up to 32 paths. All other fields of each document are returned.</param>
 public sealed record FindQuery(
     object? Where = null,
     string? Filters = null,
@@ -125,4 +143,6 @@ public sealed record FindQuery(
     IReadOnlyList<string>? Fields = null,
     int? Limit = null,
     string? Cursor = null,
-    string? At = null);
+    string? At = null,
+    int? Offset = null,
+    IReadOnlyList<string>? Omit = null);

@@ -4,7 +4,6 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
@@ -16,7 +15,8 @@ public sealed class QueryHandler(
     Node node,
     ReadCoordinator coordinator,
     QueryBodyReader bodies,
-    RequestWork work,
+    QueryWork work,
+    QueryCosts costs,
     DocumentReader reader,
     Admission admission,
     ReadOptions options,
@@ -38,31 +38,32 @@ public sealed class QueryHandler(
     {
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var at = query.TimeOrPosition(".at");
-        var list = await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits, at), parsed => parsed.Where);
+        var list = await bodies.Parse(context, query, () => QueryRequest.ReadList(query, collection, limits, at), parsed => parsed.Where);
         list = list is null ? null : list with { Query = list.Query with { IsCounted = PreferHeader.WantsCount(context.Request) } };
-        var deadline = Deadline.After(requirements.Timeout);
+        work.BeginDeadline(context);
         if (query.Finish() is { } problem)
         {
             return query.IsFromBody ? problem : ForeignParameters.AddTo(problem);
         }
 
-        return await coordinator.Serve(context, requirements.With(at), () => Read(list!, deadline, context));
+        return await coordinator.Serve(context, requirements.With(at), () => Read(list!, context));
     }
 
     /// <summary>
     /// Reads a small page on this thread while few are in progress. It stops as soon as the page proves to be large, or to read other
     /// documents than its own. Such pages, and all others, are read on the pool, so that heartbeats do not wait for a thread.
     /// </summary>
-    internal async ValueTask<(Position Applied, IResult Response)> Read(QueryRequest list, Deadline deadline, HttpContext context)
+    internal async ValueTask<(Position Applied, IResult Response)> Read(QueryRequest list, HttpContext context)
     {
         if (MayBeSmall(list.Query) && admission.Hold(context, Resource.SmallLists) is null)
         {
             var documents = list.Query.Limits.Documents;
             var smallLimits = list.Query.Limits with
             {
-                Rows = Math.Min(documents + 1, list.Query.Limits.Rows),
+                Rows = Math.Min(documents + 1, list.Query.Limits.Rows ?? long.MaxValue),
+                Keys = documents + 1,
                 PageBytes = ResourceLimit.SmallResponseBytes,
-                Bytes = Math.Min(2 * ResourceLimit.SmallResponseBytes, list.Query.Limits.Bytes),
+                Bytes = Math.Min(2 * ResourceLimit.SmallResponseBytes, list.Query.Limits.Bytes ?? long.MaxValue),
             };
             var small = Read(list, smallLimits, context);
             if (small.Result is QueryResult.Page page && IsComplete(page, list.Query))
@@ -71,14 +72,11 @@ public sealed class QueryHandler(
             }
         }
 
-        var (read, full) = await work.List(context, deadline, () =>
+        return await work.Run(context, list.Query.Limits, timed =>
         {
-            var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
-            var sortTime = deadline.AtLeast(QueryLimits.PageTime);
-            var (applied, result) = Read(list, list.Query.Limits with { PageBytes = pageBytes, SortTime = sortTime }, context);
+            var (applied, result) = Read(list, timed with { PageBytes = admission.HoldPage(context, storage.MaxPageBytes) }, context);
             return (applied, Answer(list, result, context));
         });
-        return full is null ? read : (default, full);
     }
 
     /// <summary>An empty page also needs a hint, for which documents are examined and the collections are counted.</summary>
@@ -94,7 +92,7 @@ public sealed class QueryHandler(
 
     private bool MayBeSmall(DocumentQuery query)
     {
-        if (query.At is not null || query.VersionsOf is not null || query.UsesSchema)
+        if (query.At is not null || query.VersionsOf is not null || query.UsesSchema || query.Offset > 0)
         {
             return false;
         }
@@ -114,16 +112,8 @@ public sealed class QueryHandler(
     {
         var started = Stopwatch.GetTimestamp();
         var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, context.RequestAborted);
-        WriteCost(context, started, result.Cost);
+        costs.Report(context, list.Query, Stopwatch.GetElapsedTime(started), result.Cost);
         return (applied, result);
-    }
-
-    internal static void WriteCost(HttpContext context, long started, QueryCost cost)
-    {
-        var way = cost.Index is { } index ? $"index {index}" : "without an index";
-        context.Response.Headers["Server-Timing"] = string.Create(
-            CultureInfo.InvariantCulture,
-            $"list;dur={Stopwatch.GetElapsedTime(started).TotalMilliseconds:F1};desc=\"{cost.Rows} documents read, {way}\"");
     }
 
     internal IResult Answer(QueryRequest list, QueryResult result, HttpContext context)
@@ -136,10 +126,20 @@ public sealed class QueryHandler(
                 "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
         }
 
+        if (result is QueryResult.NeedsIndex { Stop: QueryStop.Busy })
+        {
+            return Problems.NoTurn();
+        }
+
         if (result is not QueryResult.Page page)
         {
             var sample = DocumentSample.Read(reader, list.Query, result.Cost);
-            return IndexAdvice.For(list.Query, (QueryResult.NeedsIndex)result, node.Status.View.Level, sample);
+            return result is QueryResult.NeedsIndex { WasSkipping: false } unsorted
+                ? IndexAdvice.For(list.Query, unsorted, node.Status.View.Level, sample)
+                : Problems.NeedsIndex(StopHints.Of("The offset was not reached", result.Stop!.Value, list.Query, reader)) with
+                {
+                    Parameter = list.IsFromBody ? QueryField.Offset.Name : QueryField.Offset.Parameter,
+                };
         }
 
         var bytes = page.Items.Sum(item => (long)item.Body.Length);
@@ -157,6 +157,6 @@ public sealed class QueryHandler(
         var isOfVersions = list.Query.VersionsOf is not null;
         var projection = list.Fields is { } fields ? new Projection(fields) : null;
         var hint = isOfVersions ? null : QueryHints.Of(list, page, reader, context);
-        return new PageHttpResult(page, next, projection, encoding, hint) { IsOfVersions = isOfVersions };
+        return new PageHttpResult(page, next, projection, encoding, hint) { IsOfVersions = isOfVersions, Omitted = list.Omitted };
     }
 }

@@ -3,6 +3,7 @@ using Microsoft.OpenApi;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Common;
 using RestReplicas.Scheduling;
 using Swashbuckle.AspNetCore.Swagger;
 
@@ -56,7 +57,7 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
     }
 
     private static Task<Parts> GenerateOnPool(IServiceProvider services, Scheduler scheduler, Action<JsonNode> rewrite) =>
-        scheduler.Reads.Run(ClientId.Everybody, () => Generate(services, rewrite)).AsTask();
+        scheduler.Reads.Run(ClientId.Everybody, Deadline.After(TimeSpan.FromDays(1)), () => Generate(services, rewrite)).AsTask();
 
     private static Parts Generate(IServiceProvider services, Action<JsonNode> rewrite)
     {

@@ -27,6 +27,8 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
 
     public BulkChange BulkChange => bulkChange;
 
+    public MatchSearch Search { get; } = new();
+
     /// <summary>The position of the first step of any attempt; null if there is none.</summary>
     public Position? Began { get; private set; }
 
@@ -69,6 +71,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     internal void Begin(IdempotencyKey? requestKey)
     {
         _requestKey = requestKey;
+        Search.ForgetCandidates();
         BeginPart(CursorPart);
     }
 

@@ -11,33 +11,38 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>Reads the documents of a bulk change and computes their changes, in steps.</summary>
-public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler, DocumentOptions limits)
+public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler, QueryRunner queries, DocumentOptions limits)
 {
     /// <summary>Finding a step's documents takes at most this share of the time that is left, so that the step can be written.</summary>
     private const int PagesInTimeout = 4;
+
+    /// <summary>A step holds locks while it reads a page.</summary>
+    private static readonly TimeSpan MaxPageTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the next step, or the reason why there is none.</summary>
     /// <exception cref="WorkBudgetException">The first document alone takes more work than is left.</exception>
     public async ValueTask<(BulkChangeStep? Step, WriteResult? Refusal)> Read(ClientId client, BulkChange bulkChange, StepBounds bounds)
     {
         var builder = new StepBuilder(reader, bulkChange, bounds, limits);
-        while (true)
+        try
         {
-            var (_, matches) = await scheduler.Reads.TryRun(client, bounds.Deadline, () => FindMatches(bulkChange, bounds, builder));
-            if (matches is null)
+            while (true)
             {
-                return (null, new WriteResult.TooSlow());
-            }
+                var matches = await queries.RunOnce(client, bounds.Deadline, pause => FindMatches(bulkChange, bounds, builder, pause));
+                if (matches.Refusal is not null)
+                {
+                    return (null, matches.Refusal);
+                }
 
-            if (matches.Refusal is not null)
-            {
-                return (null, matches.Refusal);
+                if (await scheduler.Writes.Run(client, bounds.Deadline, () => builder.Add(matches.Page)))
+                {
+                    return (builder.Step, null);
+                }
             }
-
-            if (await scheduler.Writes.Run(client, () => builder.Add(matches.Page)))
-            {
-                return (builder.Step, null);
-            }
+        }
+        catch (NoTurnException)
+        {
+            return (null, new WriteResult.TooSlow());
         }
     }
 
@@ -89,19 +94,20 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         BulkChangePreview Page(QueryPosition? end)
         {
             var count = new MatchCount(found.Count, IsExact: end is null && bulkChange.Query.After is null);
-            return new(new QueryResult.Page(found, end, new QueryCost(found.Count, Index: null)) { Count = count }, tally);
+            return new(new QueryResult.Page(found, end, bounds.Search.Cost) { Count = count }, tally, bounds.Search.Time);
         }
     }
 
-    private Matches FindMatches(BulkChange bulkChange, StepBounds bounds, StepBuilder builder)
+    private Matches FindMatches(BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
     {
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
-            Time = bounds.Deadline.AtMost(QueryLimits.PageTime * PagesInTimeout) / PagesInTimeout,
+            Time = bounds.Deadline.AtMost(MaxPageTime * PagesInTimeout) / PagesInTimeout,
+            Pause = pause,
         };
         var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
-        var page = (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
-        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst) : null);
+        var page = bounds.Search.Read(reader, query);
+        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst, pause) : null);
     }
 }
 
@@ -118,6 +124,8 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
     /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="BulkChange.CheckFilters"/>).</summary>
     public bool IsFirst { get; init; }
 
+    public MatchSearch Search { get; init; } = new();
+
     /// <summary>For a preview: the documents of earlier steps, which count as written.</summary>
     internal Dictionary<string, Claimant> Assumed { get; } = [];
 
@@ -126,7 +134,7 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
 }
 
 /// <summary>The documents that would be changed, and what would be counted among those that were read for them.</summary>
-public sealed record BulkChangePreview(QueryResult.Page Page, Tally Tally);
+public sealed record BulkChangePreview(QueryResult.Page Page, Tally Tally, TimeSpan SearchTime);
 
 /// <summary>A page of a bulk change's documents.</summary>
 /// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>

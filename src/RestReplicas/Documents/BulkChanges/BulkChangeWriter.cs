@@ -85,6 +85,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         {
             // A DELETE or PATCH that a client repeats leaves alone what was written after its first step, however often it is repeated.
             SkipWrittenAfter = progress.FirstStep,
+            Search = progress.Search,
         };
         while (progress.Changed < bulkChange.MaxDocuments && progress.Next is { } next)
         {
@@ -194,7 +195,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             return _lockedIds.Count > before;
         }
 
-        public override async ValueTask<Computation> Compute(ClientId client)
+        public override async ValueTask<Computation> Compute(ClientId client, Deadline deadline)
         {
             // An earlier or concurrent attempt has done this step, so a probe with the same key returns that attempt's outcome. It is
             // sent only once: if the key has just been forgotten, the next call computes the step again.

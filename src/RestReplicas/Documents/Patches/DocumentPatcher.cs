@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
@@ -70,8 +71,8 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
     /// thousand times.
     /// </summary>
     /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
-    internal async ValueTask<Computation> Compute(ClientId client, Func<WorkBudget, IReadOnlyList<Change>> compute) =>
-        Computation.Of(await scheduler.Writes.Run(client, WorkBudget.OfBytes(limits.MaxPatchWork), compute));
+    internal async ValueTask<Computation> Compute(ClientId client, Deadline deadline, Func<WorkBudget, IReadOnlyList<Change>> compute) =>
+        Computation.Of(await scheduler.Writes.Run(client, deadline, WorkBudget.OfBytes(limits.MaxPatchWork), compute));
 
     private Change Apply(Change.Put put, Patch patch, ReadOnlyMemory<byte> document, Position version, WorkBudget work)
     {

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
 using RestReplicas.Scheduling;
@@ -15,13 +16,13 @@ public abstract class PatchingWrite(DocumentPatcher patcher) : ComputedWrite
     /// <summary>The changes of the patches, without their bodies.</summary>
     internal abstract IReadOnlyList<Change.Put> Patches { get; }
 
-    public sealed override ValueTask<Computation> Compute(ClientId client) =>
-        ComputeAfter(client, ReadOnlyDictionary<DocumentName, QueuedPut>.Empty);
+    public sealed override ValueTask<Computation> Compute(ClientId client, Deadline deadline) =>
+        ComputeAfter(client, deadline, ReadOnlyDictionary<DocumentName, QueuedPut>.Empty);
 
     /// <summary>Computes the changes from the documents as queued puts will leave them, and the others as they are now.</summary>
     /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
-    internal ValueTask<Computation> ComputeAfter(ClientId client, IReadOnlyDictionary<DocumentName, QueuedPut> bases) =>
-        patcher.Compute(client, work => Compute(bases, work));
+    internal ValueTask<Computation> ComputeAfter(ClientId client, Deadline deadline, IReadOnlyDictionary<DocumentName, QueuedPut> bases) =>
+        patcher.Compute(client, deadline, work => Compute(bases, work));
 
     /// <exception cref="WorkBudgetException">The patches take more than this work.</exception>
     private protected abstract IReadOnlyList<Change> Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work);

@@ -69,6 +69,8 @@ public sealed partial class DataDirectory : IDisposable
     /// <summary>Directory for fetched snapshots. After a restart, an incomplete download continues.</summary>
     public string Incoming { get; }
 
+    public ReaderGate Readers { get; } = new();
+
     internal DocumentCache Cache { get; }
 
     /// <summary>The index of the last entry that forgot versions; 0 if there is none. It is set before readers see that entry.</summary>

@@ -5,7 +5,8 @@ namespace RestReplicas.Storage.Disk;
 /// <summary>
 /// Limits the size of the WAL with almost no delay for commits. A background thread copies the WAL to the database file.
 /// Then the writer thread copies the few pages written meanwhile, so that the WAL can restart. The writer waits for the
-/// background thread only if the WAL exceeds <see cref="StorageOptions.MaxWalBytes"/>.
+/// background thread only if the WAL exceeds <see cref="StorageOptions.MaxWalBytes"/>. If queries still read the WAL, the
+/// <see cref="ReaderGate"/> stays closed until they have ended, and the background thread has copied what they held back.
 /// </summary>
 internal sealed class WalCheckpointer : IDisposable
 {
@@ -22,7 +23,10 @@ internal sealed class WalCheckpointer : IDisposable
     private readonly SemaphoreSlim _done = new(0);
     private readonly long _startPages;
     private readonly long _maxPages;
+    private readonly ReaderGate _readers;
+    private readonly Action _wakeWriter;
     private bool _running;
+    private bool _waitsForReaders;
     private volatile bool _stopping;
     private readonly FilePreallocation _preallocation;
     private readonly Action _onDiskFull;
@@ -31,8 +35,18 @@ internal sealed class WalCheckpointer : IDisposable
     private long _next;
 
     /// <param name="full">Called on the writer thread to free space if the file cannot grow.</param>
-    public WalCheckpointer(string file, SqliteConnection writer, StorageOptions options, FilePreallocation preallocation, Action full)
+    /// <param name="wakeWriter">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
+    public WalCheckpointer(
+        string file,
+        SqliteConnection writer,
+        StorageOptions options,
+        FilePreallocation preallocation,
+        ReaderGate readers,
+        Action full,
+        Action wakeWriter)
     {
+        _readers = readers;
+        _wakeWriter = wakeWriter;
         _preallocation = preallocation;
         _onDiskFull = full;
         using var size = new SqliteStatement(writer, "PRAGMA page_size");
@@ -49,7 +63,18 @@ internal sealed class WalCheckpointer : IDisposable
     }
 
     /// <summary>Whether <see cref="AfterCommit"/> has something to do. Only the user of the writer's connection may ask.</summary>
-    public bool IsDue => _running ? _done.CurrentCount > 0 || PagesInWal() >= _maxPages : PagesInWal() >= _next;
+    public bool IsDue => _running ? _done.CurrentCount > 0 || PagesInWal() >= _maxPages : CanStart;
+
+    private bool CanStart => _waitsForReaders ? _readers.IsEmpty : PagesInWal() >= _next;
+
+    /// <summary>Ends long queries if the WAL must not grow further. The user of the writer's connection calls it at each commit.</summary>
+    public void LimitGrowth(bool isDiskLow)
+    {
+        if (isDiskLow || (_waitsForReaders && PagesInWal() >= _maxPages))
+        {
+            _readers.EndLongQueries();
+        }
+    }
 
     /// <summary>
     /// Starts a checkpoint if the WAL is large enough, or finishes one. Must be called on the writer thread, outside transactions. Throws
@@ -64,10 +89,14 @@ internal sealed class WalCheckpointer : IDisposable
             if (_done.Wait(timeout))
             {
                 _running = false;
-                Finish(SQLITE_CHECKPOINT_RESTART);
+                _waitsForReaders = !_readers.Close(_wakeWriter);
+                if (!_waitsForReaders)
+                {
+                    Finish(SQLITE_CHECKPOINT_RESTART);
+                }
             }
         }
-        else if (pages >= _next)
+        else if (CanStart)
         {
             _running = true;
             _requested.Release();
@@ -77,6 +106,7 @@ internal sealed class WalCheckpointer : IDisposable
     /// <summary>Gives the space of the WAL back to the disk, unless readers need it. Runs on the writer thread.</summary>
     public void Truncate()
     {
+        _readers.EndLongQueries();
         if (_running)
         {
             _done.Wait();
@@ -91,6 +121,7 @@ internal sealed class WalCheckpointer : IDisposable
         _stopping = true;
         _requested.Release();
         _thread.Join();
+        _readers.Open();
         _background.Dispose();
         _requested.Dispose();
         _done.Dispose();
@@ -146,6 +177,11 @@ internal sealed class WalCheckpointer : IDisposable
         {
             throw new IOException($"A checkpoint failed: {e.Message}", e);
         }
+        finally
+        {
+            _waitsForReaders = false;
+            _readers.Open();
+        }
 
         _preallocation.Reset();
         _pagesAtBegin = unchecked(PagesWritten() - (restarted ? 0 : pages));
@@ -179,6 +215,7 @@ internal sealed class WalCheckpointer : IDisposable
             }
 
             _done.Release();
+            _wakeWriter();
         }
     }
 

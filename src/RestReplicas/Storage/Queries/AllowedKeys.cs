@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.Queries;
 /// <param name="isConverting">Whether it still has some of them as texts.</param>
 /// <param name="isFlat">Whether no document has an array on the way of a path, apart from the one that the path names.</param>
 /// <param name="budget">Once it is spent, further conditions allow all keys, which is slower to read but never wrong.</param>
-internal sealed class AllowedKeys(InstantForms instants, bool isConverting, bool isFlat, WorkBudget budget)
+internal sealed partial class AllowedKeys(InstantForms instants, bool isConverting, bool isFlat, WorkBudget budget)
 {
     /// <summary>The work for all indexes of one query. It covers the most values of a query for 20 paths.</summary>
     public const long MaxWork = 20L * JsonFilterRules.MaxValues * RangeCost;
@@ -71,6 +71,8 @@ internal sealed class AllowedKeys(InstantForms instants, bool isConverting, bool
         Filter.AnyOf(var parts) => OfAny(indexed, parts),
         Filter.Negation(Filter.Field field) when ReferenceEquals(field.Test, ValueTest.Exists) =>
             !indexed.IsEach && Covers(indexed, field) ? [Missing] : null,
+        Filter.Negation(var part) when !indexed.IsEach && indexed != FieldPath.Id =>
+            CertainAt(indexed, part) is [_, ..] excluded ? KeyRange.Subtract([KeyRange.All], excluded) : null,
         Filter.Field { Test: ValueTest.AnyElement element } field when IsOnElementsOf(indexed, field) => OfElement(indexed, field, element),
         Filter.Field field when Covers(indexed, field) => OfField(indexed, field) is { } keys ? KeyRange.Cut(keys) : null,
         _ => null,
@@ -160,14 +162,16 @@ internal sealed class AllowedKeys(InstantForms instants, bool isConverting, bool
     private IReadOnlyList<KeyRange> Stored(FieldPath indexed, ValueTest.InRanges test)
     {
         var ranges = test.IsComparison ? [.. test.Ranges.SelectMany(TimeSeparator.WithSpaces)] : test.Ranges;
-        var hasSameForm = instants == InstantForms.None || indexed.IsMetadata || (test.Instants != InstantForms.None && !isConverting);
-        if (hasSameForm)
+        if (HasSameForm(indexed, test))
         {
             return ranges;
         }
 
         return [.. ranges.SelectMany(range => range.IsPoint && !isConverting ? [range] : WithDays(range))];
     }
+
+    private bool HasSameForm(FieldPath indexed, ValueTest.InRanges test) =>
+        instants == InstantForms.None || indexed.IsMetadata || (test.Instants != InstantForms.None && !isConverting);
 
     private IEnumerable<KeyRange> WithDays(KeyRange range)
     {

@@ -30,12 +30,12 @@ internal sealed class IndexRows(SqliteConnection connection, IndexSlice slice, I
     /// <summary>Returns the key under which a row was found.</summary>
     public static ReadOnlySpan<byte> KeyOf(DocumentRow row) => row.Statement.Blob(DocumentRow.FirstAppended);
 
-    /// <summary>Reads all rows of a slice, each once, in no particular order.</summary>
-    public static IEnumerable<DocumentRow> All(SqliteConnection connection, IndexSlice slice)
+    /// <summary>Reads the rows in some ranges of a slice, each once, in no particular order.</summary>
+    public static IEnumerable<DocumentRow> All(SqliteConnection connection, IndexSlice slice, IEnumerable<KeyRange> ranges)
     {
         var index = new IndexRows(connection, slice, descending: []);
-        var rows = slice.Ranges.SelectMany(range => index.InRange(range, isDescending: false, after: null)).Select(ToRow);
-        return slice.Paths.HasEach ? rows.DistinctBy(row => row.Number) : rows;
+        var rows = ranges.SelectMany(range => index.InRange(range, isDescending: false, after: null)).Select(ToRow);
+        return slice.Paths.HasEach ? RowSet.Distinct(rows) : rows;
     }
 
     /// <param name="start">Null to read from the beginning.</param>

@@ -1,16 +1,12 @@
 using RestReplicas.Json;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
 
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>Applies filters to the keys of indexes.</summary>
 /// <param name="instants">The times that the indexes have as instants.</param>
-internal sealed class IndexSlicer(SqliteConnection connection, InstantForms instants)
+internal sealed class IndexSlicer(EntryCounter counter, InstantForms instants)
 {
-    internal const string CountEntriesQuery =
-        "SELECT count(*) FROM (SELECT 1 FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3 LIMIT ?4)";
-
     /// <summary>The maximum number of combinations of the values at several paths. Each one takes a search in the index.</summary>
     public const int MaxCombinations = 1024;
 
@@ -38,19 +34,24 @@ internal sealed class IndexSlicer(SqliteConnection connection, InstantForms inst
         return slices;
     }
 
-    /// <summary>Counts the entries in ranges of keys, up to <paramref name="most"/>.</summary>
-    public long CountEntries(long index, IEnumerable<KeyRange> ranges, long most)
+    /// <summary>Returns the entries of a slice whose documents meet the whole filter. No document has two of them.</summary>
+    public IReadOnlyList<KeyRange> CertainIn(IndexSlice slice, Filter filter)
     {
-        using var count = connection.Rent(CountEntriesQuery);
-        long entries = 0;
-        foreach (var range in ranges.TakeWhile(_ => entries < most))
+        var keys = KeysOf(slice.Index);
+        var paths = slice.NarrowedPaths.ToList();
+        var byPath = filter.Conjuncts.ToLookup(condition => paths.FindIndex(path => keys.At(path, condition) is not null));
+        var each = slice.Paths.Paths.Where(path => path.IsEach).ToList();
+        if (byPath.Contains(-1) || each.Count > 1 || !each.TrueForAll(paths.Contains))
         {
-            count.Bind(1, index).Bind(2, range.From).Bind(3, range.To).Bind(4, most - entries).Step();
-            entries += count.Long(0);
-            count.Reset();
+            return [];
         }
 
-        return entries;
+        var certain = paths.Select((path, part) => keys.CertainAt(path, Filter.All(byPath[part]))).ToList();
+        var next = slice.Next is null ? null : KeyRange.Intersect(slice.Next, certain[^1]);
+        return KeyRange.Merge((slice with { Prefixes = [.. slice.Prefixes.Where(IsCertain)], Next = next }).Ranges);
+
+        bool IsCertain(byte[] prefix) =>
+            Enumerable.Range(0, slice.Fixed).All(part => KeyRange.AnyContains(certain[part], slice.Paths.ValueIn(prefix, part)));
     }
 
     /// <summary>
@@ -89,5 +90,5 @@ internal sealed class IndexSlicer(SqliteConnection connection, InstantForms inst
     }
 
     private bool HasEntries(IndexSlice slice, KeyRange values) =>
-        CountEntries(slice.Number, (slice with { Next = [values] }).Ranges, 1) > 0;
+        counter.HasEntries(slice.Number, (slice with { Next = [values] }).Ranges);
 }

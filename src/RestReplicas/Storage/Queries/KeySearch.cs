@@ -4,95 +4,70 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>Finds the documents that may match, by reading keys of indexes and ids, without the documents.</summary>
-internal sealed class KeySearch(SqliteConnection connection, DocumentQuery query, QueryBudget budget)
+internal sealed class KeySearch(SqliteConnection connection, string collection, QueryPlan.Search plan, QueryBudget budget)
 {
-    internal const string Keys = "SELECT key, id, document FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3";
+    internal const string Keys = "SELECT id, document, key FROM index_entries WHERE number = ?1 AND key >= ?2 AND key < ?3";
     internal const string Ids =
         "SELECT id, number FROM documents WHERE collection = ?1 AND id >= CAST(?2 AS TEXT) AND id < CAST(?3 AS TEXT)";
 
-    /// <summary>For each id: its row, and the index that has named it, if any.</summary>
-    private readonly Dictionary<string, (long Row, long? Index)> _found = new(StringComparer.Ordinal);
-    private long _keysLeft = query.Limits.Keys;
+    /// <summary>The work to keep an id among the first ones.</summary>
+    private const int KeptCost = 200;
 
-    private bool IsWithinLimits => _keysLeft >= 0 && !budget.IsOutOfTime && _found.Count <= budget.RowsLeft;
+    private readonly RowSet _seen = new();
 
-    /// <summary>Returns the rows in the order of ids; null if there are too many keys or rows, or if the time is over.</summary>
-    /// <param name="afterId">The id after which the rows begin; null for all.</param>
-    public IEnumerable<DocumentRow>? Find(QueryPlan.Search plan, bool isDescending, string? afterId)
+    /// <summary>Whether <see cref="FindFirst"/> has left out later documents.</summary>
+    public bool HasMore { get; private set; }
+
+    /// <summary>Whether the search has ended before its last key, because the query must stop.</summary>
+    public bool WasStopped { get; private set; }
+
+    /// <summary>Returns each document once, in any order.</summary>
+    public IEnumerable<Candidate> FindAll() => Entries().Where(entry => _seen.Add(entry.Row)).Select(entry => entry.ToCandidate());
+
+    /// <summary>Returns the first documents in the order of ids; null if the plan gives up, or the query must stop.</summary>
+    /// <param name="afterId">The id after which they begin; null for all.</param>
+    public Candidate[]? FindFirst(bool isDescending, string? afterId)
     {
-        foreach (var source in plan.Sources.TakeWhile(_ => IsWithinLimits))
+        var direction = isDescending ? -1 : 1;
+        var after = afterId is null ? null : Encoding.UTF8.GetBytes(afterId);
+        var lastFirst = Comparer<byte[]>.Create((one, other) => direction * other.AsSpan().SequenceCompareTo(one));
+        var kept = new PriorityQueue<Candidate, byte[]>(lastFirst);
+        long found = 0;
+        foreach (var entry in Entries())
         {
-            if (source is SearchSource.OfIndex(var slice, var text))
+            var id = entry.Id;
+            if ((after is not null && direction * id.SequenceCompareTo(after) <= 0) || !_seen.Add(entry.Row))
             {
-                Scan(slice, text, IsWanted);
+                continue;
             }
-            else
+
+            if (++found > plan.MaxRows)
             {
-                Scan(((SearchSource.OfIds)source).Ranges, IsWanted);
+                return null;
+            }
+
+            if (kept.Count == plan.MaxIds && direction * id.SequenceCompareTo(kept.Peek().Id) < 0)
+            {
+                kept.Dequeue();
+            }
+
+            if (kept.Count < plan.MaxIds)
+            {
+                var candidate = entry.ToCandidate();
+                kept.Enqueue(candidate, candidate.Id);
+                budget.CountWork(KeptCost);
             }
         }
 
-        return IsWithinLimits ? Read([.. _found.Keys.Order(Comparer<string>.Create(Compare))]) : null;
-
-        bool IsWanted(string id) => afterId is null || Compare(id, afterId) > 0;
-
-        int Compare(string id, string other) => isDescending ? string.CompareOrdinal(other, id) : string.CompareOrdinal(id, other);
+        HasMore = found > kept.Count;
+        return WasStopped ? null : Reverse(kept);
     }
 
-    private void Scan(IndexSlice slice, SearchedText? text, Func<string, bool> isWanted)
-    {
-        var paths = slice.Paths;
-        using var entries = connection.Rent(Keys);
-        foreach (var range in slice.Ranges.TakeWhile(_ => IsWithinLimits))
-        {
-            budget.CountKey(range.From.Length);
-            entries.Bind(1, slice.Number).Bind(2, range.From).Bind(3, range.To);
-            while (IsWithinLimits && entries.Step())
-            {
-                var key = entries.Blob(0);
-                Count(key.Length);
-                if (text?.MayBeUnder(paths.ValueIn(key, text.Part)) != false && entries.Text(1) is var id && isWanted(id))
-                {
-                    _found.TryAdd(id, (entries.Long(2), slice.Number));
-                }
-            }
-
-            entries.Reset();
-        }
-    }
-
-    private void Scan(IReadOnlyList<KeyRange> ids, Func<string, bool> isWanted)
-    {
-        using var rows = connection.Rent(Ids);
-        foreach (var (from, to) in ids.Select(QueryRows.BoundsOf))
-        {
-            rows.Bind(1, query.Collection).Bind(2, from).Bind(3, to);
-            while (IsWithinLimits && rows.Step())
-            {
-                var id = rows.Text(0);
-                Count(id.Length);
-                if (isWanted(id))
-                {
-                    _found.TryAdd(id, (rows.Long(1), Index: null));
-                }
-            }
-
-            rows.Reset();
-        }
-    }
-
-    private void Count(int bytes)
-    {
-        budget.CountKey(bytes);
-        _keysLeft--;
-    }
-
-    private IEnumerable<DocumentRow> Read(List<string> ids)
+    public IEnumerable<DocumentRow> Read(IEnumerable<Candidate> candidates)
     {
         using var finder = new RowFinder(connection, readsHistory: false);
-        foreach (var id in ids)
+        foreach (var (id, number, index) in candidates)
         {
-            var (number, index) = _found[id];
             var address = RowAddress.OfPresent(number);
             if (index is null)
             {
@@ -100,8 +75,68 @@ internal sealed class KeySearch(SqliteConnection connection, DocumentQuery query
             }
             else
             {
-                yield return finder.Find(address) is { } row && row.Id == id ? row : throw new DamagedIndexException(index.Value);
+                yield return finder.Find(address) is { } row && row.HasId(id) ? row : throw new DamagedIndexException(index.Value);
             }
         }
     }
+
+    private Candidate[] Reverse(PriorityQueue<Candidate, byte[]> lastFirst)
+    {
+        var sorted = new Candidate[lastFirst.Count];
+        for (var i = sorted.Length - 1; i >= 0; i--)
+        {
+            sorted[i] = lastFirst.Dequeue();
+            budget.CountWork(KeptCost);
+        }
+
+        return sorted;
+    }
+
+    private IEnumerable<Entry> Entries() => plan.Sources.SelectMany(source => source is SearchSource.OfIndex(var slice, var text)
+        ? Scan(slice.Ranges, slice, text)
+        : Scan(((SearchSource.OfIds)source).Ranges.Select(QueryRows.BoundsOf), slice: null, text: null));
+
+    /// <param name="slice">Null for ranges of ids.</param>
+    private IEnumerable<Entry> Scan(IEnumerable<KeyRange> ranges, IndexSlice? slice, SearchedText? text)
+    {
+        var index = slice?.Number;
+        var paths = slice?.Paths;
+        using var entries = index is { } number ? connection.Rent(Keys).Bind(1, number) : connection.Rent(Ids).Bind(1, collection);
+        foreach (var range in ranges.TakeWhile(_ => !WasStopped))
+        {
+            budget.CountWork(KeptCost);
+            entries.Bind(2, range.From).Bind(3, range.To);
+            while (entries.Step())
+            {
+                var key = text is null ? default : entries.Blob(2);
+                if (!budget.TryCountKey(key.Length))
+                {
+                    WasStopped = true;
+                    yield break;
+                }
+
+                if (text?.MayBeUnder(paths!.ValueIn(key, text.Part)) != false)
+                {
+                    yield return new(entries, index);
+                }
+            }
+
+            entries.Reset();
+        }
+    }
+
+    /// <summary>A row of <see cref="Keys"/> or <see cref="Ids"/>, which is valid until the next one is read.</summary>
+    private readonly struct Entry(SqliteStatement statement, long? index)
+    {
+        public ReadOnlySpan<byte> Id => statement.Blob(0);
+
+        public long Row => statement.Long(1);
+
+        public Candidate ToCandidate() => new(Id.ToArray(), Row, index);
+    }
 }
+
+/// <summary>A document that may match.</summary>
+/// <param name="Id">In UTF-8.</param>
+/// <param name="Index">The index that has named the document, if any.</param>
+internal readonly record struct Candidate(byte[] Id, long Row, long? Index);

@@ -2,66 +2,107 @@ using RestReplicas.Common;
 
 namespace RestReplicas.Storage.Queries;
 
-/// <summary>Counts what a list reads, and tells when the current plan has reached a limit.</summary>
+/// <summary>Counts what a query reads, lets other work pass, and tells when a plan must give way or the query must stop.</summary>
 internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancelled)
 {
-    /// <summary>
-    /// The clock is read after each so many bytes were searched, which takes some milliseconds. So a small page is never cut short, however
-    /// slow the machine is.
-    /// </summary>
-    private const long WorkBetweenClockReadings = 4 << 20;
+    /// <summary>About a millisecond, in the units of <see cref="Json.WorkBudget"/>.</summary>
+    private const long WorkBetweenPauses = 1 << 20;
+
+    /// <summary>Each plan may do so much, however late it begins. So a small page is never cut short, even on a slow machine.</summary>
+    private const long MinWork = 4 << 20;
 
     /// <summary>Finding a row or a key takes as long as searching about so many bytes.</summary>
     private const int RowOverhead = 256;
 
-    private const int KeyOverhead = 32;
+    private const int KeyOverhead = 64;
 
     /// <summary>Checking a document against a schema may take long, whatever its size.</summary>
-    private readonly long _rowOverhead = query.UsesSchema ? WorkBetweenClockReadings : RowOverhead;
+    private readonly long _rowOverhead = query.UsesSchema ? MinWork : RowOverhead;
 
-    private long _bytes;
-    private long _work;
-    private long _maxRows;
-    private Deadline _deadline;
+    private Deadline _deadline = Deadline.After(query.Limits.WholeTime);
+    private long _rowsLeft = long.MaxValue;
+    private long _bytesLeft = long.MaxValue;
+    private long _keysLeft;
+    private long _rowsLeftOfPlan;
+    private long _workOfPlan;
+    private long _workSincePause;
+    private QueryStop? _interruption;
+    private Func<TimeSpan>? _reserve;
 
     /// <summary>The number of documents that all plans have read.</summary>
     public long Rows { get; private set; }
 
-    public long RowsLeft => _maxRows - Rows;
+    /// <summary>Null while the query may go on.</summary>
+    public QueryStop? Stop => _rowsLeft <= 0 || _bytesLeft <= 0 || _keysLeft < 0 ? QueryStop.ScanLimit : _interruption;
 
-    public bool IsOutOfTime { get; private set; }
+    /// <summary>Whether the plan may read no further document.</summary>
+    public bool IsSpent => _rowsLeftOfPlan <= 0 || Stop is not null;
 
-    public bool IsSpent => RowsLeft <= 0 || _bytes >= query.Limits.Bytes || IsOutOfTime;
-
-    /// <summary>Starts a plan, which may read as much as a whole page, whatever earlier plans have read.</summary>
-    public void Begin(QueryPlan plan, Deadline deadline)
+    /// <summary>Allows as many documents as the limits do, whatever was read before.</summary>
+    public void Renew(Deadline deadline)
     {
-        _maxRows = Rows + Math.Min(query.Limits.Rows, plan.MaxRows);
-        _bytes = 0;
         _deadline = deadline;
-        _work = 0;
-        IsOutOfTime = false;
+        _rowsLeft = query.Limits.Rows ?? long.MaxValue;
+        _bytesLeft = query.Limits.Bytes ?? long.MaxValue;
+        Begin(maxRows: long.MaxValue);
     }
+
+    /// <summary>Starts a plan.</summary>
+    public void Begin(long maxRows)
+    {
+        _rowsLeftOfPlan = maxRows;
+        _keysLeft = query.Limits.Keys;
+        Reserve(null);
+    }
+
+    /// <summary>Starts a phase of a plan, which ends some time before the deadline.</summary>
+    /// <param name="time">Returns that time; null for none.</param>
+    public void Reserve(Func<TimeSpan>? time)
+    {
+        _reserve = time;
+        _workOfPlan = 0;
+        _interruption = null;
+    }
+
+    public void Interrupt(QueryStop reason) => _interruption = reason;
 
     public void CountDocument(int bytes)
     {
-        cancelled.ThrowIfCancellationRequested();
         Rows++;
-        _bytes += bytes;
+        _rowsLeft--;
+        _rowsLeftOfPlan--;
+        _bytesLeft -= bytes;
         CountWork(bytes + _rowOverhead);
     }
 
-    public void CountKey(int bytes) => CountWork(bytes + KeyOverhead);
+    /// <summary>Returns false if the query must stop.</summary>
+    public bool TryCountKey(int bytes)
+    {
+        _keysLeft--;
+        CountWork(bytes + KeyOverhead);
+        return _keysLeft >= 0 && _interruption is null;
+    }
 
     /// <param name="work">In the units of <see cref="Json.WorkBudget"/>, each of which takes about as long as searching a byte.</param>
     public void CountWork(long work)
     {
-        _work += work;
-        if (_work >= WorkBetweenClockReadings)
+        _workOfPlan += work;
+        _workSincePause += work;
+        if (_workSincePause >= WorkBetweenPauses)
         {
-            cancelled.ThrowIfCancellationRequested();
-            _work = 0;
-            IsOutOfTime = _deadline.IsOver;
+            Pause();
+        }
+    }
+
+    private void Pause()
+    {
+        _workSincePause = 0;
+        cancelled.ThrowIfCancellationRequested();
+        var stop = query.Limits.Pause?.Invoke(_deadline.Remaining);
+        if (_workOfPlan >= MinWork)
+        {
+            var isLate = _deadline.Remaining <= (_reserve?.Invoke() ?? TimeSpan.Zero);
+            _interruption ??= stop ?? (isLate ? QueryStop.Time : null);
         }
     }
 }

@@ -2,101 +2,64 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
-// Counts and adds up the documents of a list.
+// Adds up the documents of a list.
 internal sealed partial class QueryExecutor
 {
-    /// <summary>
-    /// Adds up the documents that match. If an index finds them within the limits of a page, there is only one page. Otherwise pages are
-    /// read in the order of ids.
-    /// </summary>
-    /// <param name="create">Creates an empty aggregation.</param>
-    public AggregationPage<T> Aggregate<T>(Func<T> create)
-        where T : IAggregation =>
-        TryInTurn(_planner.PlansForAll(), _ => query.Limits.Time, (plan, _) => AddUp(create(), plan))!;
-
-    /// <summary>Null if the plan uses an index and exceeds a page: the next page could not continue in the order of ids.</summary>
-    private AggregationPage<T>? AddUp<T>(T aggregation, QueryPlan plan)
+    /// <summary>Adds up the documents that match, in the order of ids, until the query must stop.</summary>
+    /// <param name="aggregation">An empty aggregation.</param>
+    public AggregationPage<T> Aggregate<T>(T aggregation)
         where T : IAggregation
     {
-        var rows = plan is QueryPlan.ByIds(var ranges) ? _rows.InRanges(ranges, isDescending: false, query.After?.Id) : AllRows(plan);
-        if (rows is null)
+        _budget.Renew(_deadline);
+        if (aggregation is Aggregation { IsCount: true } counting && _after is null
+            && CountWithoutDocuments(reserved: _deadline.Remaining / 2) is { IsExact: true } count)
         {
-            return null;
+            counting.SetCount(count.Documents);
+            return new(aggregation, Next: null, Cost);
         }
 
-        var lastId = query.After?.Id;
+        return TryInTurn(_planner.PlanAggregation(), _deadline, () => ReadInOrder(rows => AddUp(rows, aggregation)))
+            ? new(aggregation, Next: null, Cost)
+            : new(aggregation, _after, Cost) { Stop = _budget.Stop };
+    }
+
+    /// <summary>Returns false if the budget is spent, or the aggregation has no room for a document.</summary>
+    private bool AddUp(IEnumerable<DocumentRow> rows, IAggregation aggregation)
+    {
+        _budget.Reserve(() => aggregation.TimeToRespond);
+        var isSpent = false;
+        var lastAdded = _after?.Id;
         foreach (var row in rows)
         {
-            if (_budget.IsSpent)
+            if (isSpent)
             {
-                return Unfinished();
+                return false;
             }
 
-            var document = Examine(row);
-            var isNew = string.CompareOrdinal(document.Id, query.After?.Id) > 0;
-            if (Matches(row, document) && isNew && !Add(aggregation, document))
+            var document = _examiner.Read(row);
+            if (_examiner.Matches(row, document))
             {
-                return Unfinished();
+                document = _examiner.Verify(row, document);
+                if (!_examiner.AddTo(aggregation, document))
+                {
+                    _after = new QueryPosition([], lastAdded!); // an empty aggregation takes a document, or throws
+                    _budget.Interrupt(QueryStop.Memory);
+                    return false;
+                }
+
+                lastAdded = document.Id;
             }
 
-            lastId = document.Id;
+            isSpent = IsSpentAfter(row, document);
         }
 
-        return new(aggregation, Next: null, Cost);
-
-        AggregationPage<T>? Unfinished() =>
-            plan is QueryPlan.ByIds ? new(aggregation, lastId is null ? null : new([], lastId), Cost) : null;
-    }
-
-    private bool Add(IAggregation aggregation, in ListedDocument document)
-    {
-        _evaluator.Budget.Refill(query.DocumentWork);
-        var isAdded = aggregation.Add(document, _evaluator.Budget);
-        _budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
-        return isAdded;
-    }
-
-    private QueryResult.Page WithCount(QueryResult.Page page)
-    {
-        var count = Count(page);
-        return page with { Count = count, Cost = page.Cost with { Rows = _budget.Rows } };
-    }
-
-    private MatchCount Count(QueryResult.Page page)
-    {
-        if (query.After is null && page.Next is null)
-        {
-            return new(page.Items.Count, IsExact: true);
-        }
-
-        if (query.Filters is [] && view is null)
-        {
-            var expired = hidden.CountExpired(connection).GetValueOrDefault(query.Collection);
-            return new(CollectionCounts.Read(connection, query.Collection) - expired, IsExact: true);
-        }
-
-        return TryInTurn(_planner.PlansForAll(), _ => query.Limits.Time, (plan, _) => AllRows(plan) is { } rows ? Count(rows) : null)!;
-    }
-
-    private MatchCount Count(IEnumerable<DocumentRow> rows)
-    {
-        long count = 0;
-        foreach (var row in rows)
-        {
-            if (_budget.IsSpent)
-            {
-                return new(count, IsExact: false);
-            }
-
-            if (Matches(row, Examine(row)))
-            {
-                count++;
-            }
-        }
-
-        return new(count, IsExact: true);
+        return true;
     }
 }
 
 /// <param name="Next">The position after which the next page begins; null if this is the last page.</param>
-public sealed record AggregationPage<T>(T Aggregation, QueryPosition? Next, QueryCost Cost);
+public sealed record AggregationPage<T>(T Aggregation, QueryPosition? Next, QueryCost Cost)
+{
+    /// <summary>The reason why there is a next page.</summary>
+    public QueryStop? Stop { get; init; }
+}

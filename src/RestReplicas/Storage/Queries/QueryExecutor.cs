@@ -5,28 +5,59 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>
-/// Reads one page of a list. If a plan reads documents in the order of the list, it stops when the page is full or a limit is reached, and
-/// the page says where to continue. Otherwise all matching documents are read and sorted. Every document that is read is verified against
-/// its hash.
+/// Reads one page of a list. If a plan reads documents in the order of the list, it ends when the page is full or the query must stop, and
+/// the page says where to continue. Otherwise all matching documents are read and sorted. An instance executes its query once.
 /// </summary>
-/// <param name="view">Null if only present documents are read.</param>
-/// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
-internal sealed partial class QueryExecutor(
-    SqliteConnection connection,
-    DocumentQuery query,
-    HistoryView? view,
-    HiddenDocuments hidden,
-    IReadOnlySet<long> distrusted,
-    long maxPageBytes,
-    CancellationToken cancelled) : IDisposable
+internal sealed partial class QueryExecutor : IDisposable
 {
-    private readonly QueryRows _rows = new(connection, query.Collection, view);
-    private readonly QueryPlanner _planner = new(connection, query, distrusted);
-    private readonly QueryBudget _budget = new(query, cancelled);
-    private readonly FilterEvaluator _evaluator = new() { FitsSchema = query.FitsSchema };
+    private readonly SqliteConnection _connection;
+    private readonly DocumentQuery _query;
+    private readonly HistoryView? _view;
+    private readonly HiddenDocuments _hidden;
+    private readonly QueryRows _rows;
+    private readonly QueryBudget _budget;
+    private readonly EntryCounter _counter;
+    private readonly QueryPlanner _planner;
+    private readonly RowExaminer _examiner;
+    private readonly PageBuilder _page;
+    private readonly Deadline _deadline;
+    private readonly Deadline _deadlineOfWhole;
 
     /// <summary>The plan that is being executed.</summary>
     private QueryPlan _plan = new QueryPlan.ByIds([KeyRange.All]);
+
+    /// <summary>The position up to which earlier pages and plans have dealt with all documents.</summary>
+    private QueryPosition? _after;
+
+    /// <summary>The documents that the plan has found by their keys.</summary>
+    private Candidate[] _candidates = [];
+
+    /// <param name="view">Null if only present documents are read.</param>
+    /// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
+    public QueryExecutor(
+        SqliteConnection connection,
+        DocumentQuery query,
+        HistoryView? view,
+        HiddenDocuments hidden,
+        IReadOnlySet<long> distrusted,
+        long maxPageBytes,
+        CancellationToken cancelled)
+    {
+        cancelled.ThrowIfCancellationRequested();
+        _connection = connection;
+        _query = query;
+        _view = view;
+        _hidden = hidden;
+        _after = query.After;
+        _deadline = Deadline.After(query.Limits.Time);
+        _deadlineOfWhole = Deadline.After(query.Limits.WholeTime);
+        _rows = new(connection, query.Collection, view);
+        _budget = new(query, cancelled);
+        _counter = new(connection, query.Collection, _budget);
+        _planner = new(connection, query, _counter, distrusted);
+        _examiner = new(query, view, hidden, _budget);
+        _page = new(query, maxPageBytes);
+    }
 
     private QueryCost Cost => new(_budget.Rows, _plan.IndexNames);
 
@@ -36,177 +67,192 @@ internal sealed partial class QueryExecutor(
     /// </summary>
     public QueryResult Read()
     {
-        if (query.VersionsOf is { } id)
-        {
-            Begin(_plan, Deadline.After(query.Limits.Time));
-            return Walk(_rows.VersionsOf(id, query.After), isLastPlan: true)!;
-        }
-
-        if (query.After is { } after && !query.Order.Includes(after))
+        if (_query.After is { } after && !_query.Order.Includes(after))
         {
             return new QueryResult.OtherOrder();
         }
 
-        if (TryInTurn(_planner.Plans(), TimeOfPage, Execute) is { } page)
+        var plans = _query.VersionsOf is null ? _planner.PlanPage() : new QueryPlans([_plan], _plan);
+        var isWhole = TryInTurn(plans, plans.Resumable is null || _query.Offset > 0 ? _deadlineOfWhole : _deadline, FillPage);
+        if (!isWhole && (plans.Resumable is null || _page.IsSkipping))
         {
-            return query.IsCounted ? WithCount(page) : page;
-        }
-
-        return new QueryResult.NeedsIndex(_planner.FindUnfinishedIndex(), new QueryCost(_budget.Rows, Index: null))
-        {
-            IsOutOfTime = _budget.IsOutOfTime,
-        };
-    }
-
-    public void Dispose() => _evaluator.Dispose();
-
-    /// <summary>Returns the result of the first plan that has one. The plans before the last share the time of one page.</summary>
-    /// <param name="timeOfLast">Returns how long the last plan may take.</param>
-    /// <param name="execute">Gets a plan, and whether it is the last one.</param>
-    private T? TryInTurn<T>(List<QueryPlan> plans, Func<QueryPlan, TimeSpan> timeOfLast, Func<QueryPlan, bool, T?> execute)
-        where T : class
-    {
-        var shared = Deadline.After(query.Limits.Time);
-        for (var i = 0; i < plans.Count; i++)
-        {
-            var isLast = i == plans.Count - 1;
-            Begin(plans[i], isLast ? Deadline.After(timeOfLast(plans[i])) : shared);
-            if (execute(plans[i], isLast) is { } result)
+            return new QueryResult.NeedsIndex(_planner.FindUnfinishedIndex(), Cost)
             {
-                return result;
-            }
+                Stop = _budget.Stop,
+                WasSkipping = plans.Resumable is not null,
+            };
         }
 
-        return null;
+        var page = new QueryResult.Page(_page.Items, isWhole ? _page.Next : _after, Cost)
+        {
+            Stop = isWhole ? null : _budget.Stop,
+            CandidateIds = _page.Next is { } next && _query.IdsAhead > 0 ? CandidatesAfter(next) : [],
+        };
+        return _query.IsCounted ? WithCount(page) : page;
     }
 
-    /// <summary>A sort cannot end early with a cursor, so it has more time.</summary>
-    private TimeSpan TimeOfPage(QueryPlan plan) =>
-        plan is QueryPlan.InOrder || (plan is QueryPlan.ByIds && query.Order.IsById) ? query.Limits.Time : query.Limits.SortTime;
+    public void Dispose() => _examiner.Dispose();
 
-    private void Begin(QueryPlan plan, Deadline deadline)
+    /// <summary>
+    /// Executes plans until one completes the answer, or the query must stop. A plan that has nothing to show until its end leaves half
+    /// of the time to the resumable one, so that each request gets further than the one before it.
+    /// </summary>
+    /// <param name="execute">Executes the current plan, and returns whether the answer is complete.</param>
+    private bool TryInTurn(QueryPlans plans, Deadline deadline, Func<bool> execute)
+    {
+        _budget.Renew(deadline);
+        foreach (var plan in plans.InTurn)
+        {
+            var before = _after;
+            var reserved = plans.Resumable is null ? TimeSpan.Zero : deadline.Remaining / 2;
+            Begin(plan);
+            _budget.Reserve(() => reserved);
+            if (execute())
+            {
+                return true;
+            }
+
+            if (_budget.Stop is null)
+            {
+                continue;
+            }
+
+            if (plans.Resumable is null || _after != before || _budget.Stop == QueryStop.Memory)
+            {
+                return false;
+            }
+
+            _budget.Renew(deadline);
+            Begin(plans.Resumable);
+            return execute();
+        }
+
+        throw new InvariantBrokenException("the last plan of a query does not give way");
+    }
+
+    private List<byte[]> CandidatesAfter(QueryPosition position)
+    {
+        var last = Encoding.UTF8.GetBytes(position.Id);
+        var ids = _candidates.Select(candidate => candidate.Id);
+        return [.. ids.SkipWhile(id => id.AsSpan().SequenceCompareTo(last) <= 0).Take(_query.IdsAhead)];
+    }
+
+    private void Begin(QueryPlan plan)
     {
         _plan = plan;
-        _budget.Begin(plan, deadline);
+        _candidates = [];
+        _examiner.Slice = plan.Scanned;
+        _budget.Begin(plan.MaxRows);
     }
 
-    /// <summary>Returns null if the plan exceeds its limits.</summary>
-    private QueryResult.Page? Execute(QueryPlan plan, bool isLast)
+    private bool FillPage() => _plan switch
     {
-        var order = query.Order;
-        switch (plan)
-        {
-            case QueryPlan.ByIds(var ranges) when order.IsById:
-                return Walk(_rows.InRanges(ranges, order.IsDescending, query.After?.Id), isLast);
-            case QueryPlan.Search search when order.IsById:
-                var found = new KeySearch(connection, query, _budget).Find(search, order.IsDescending, query.After?.Id);
-                return found is null ? null : Walk(found, isLastPlan: true);
-            case QueryPlan.InOrder(var slice):
-                var paths = order.ValuePaths.Count();
-                var start = query.After is { } after ? new IndexStart([.. after.Keys.Take(paths)], after.Id) : null;
-                bool[] descending = [.. order.Paths.Take(paths).Select(by => by.Descending), order.IsDescending];
-                return Walk(new IndexRows(connection, slice, descending).From(start), isLast);
-            case QueryPlan.PartlyInOrder partly:
-                return SortGroups(partly);
-            case QueryPlan.NearlyInOrder(var slice):
-                return SortDays(slice);
-            default:
-                return AllRows(plan) is { } rows ? Sort(rows, isBeyond: (_, _) => false) : null;
-        }
-    }
-
-    /// <summary>Reads the documents that may match, each once, in any order. Returns null if the plan exceeds its limits.</summary>
-    private IEnumerable<DocumentRow>? AllRows(QueryPlan plan) => plan switch
-    {
-        QueryPlan.ByIds(var ranges) => _rows.InRanges(ranges, isDescending: false, afterId: null),
-        QueryPlan.Unordered(var slice) => IndexRows.All(connection, slice),
-        QueryPlan.Search search => new KeySearch(connection, query, _budget).Find(search, isDescending: false, afterId: null),
-        _ => throw new InvariantBrokenException("a plan that reads all documents is of a known kind"),
+        _ when _query.VersionsOf is { } id => Walk(_rows.VersionsOf(id, _after)),
+        QueryPlan.InOrder => ReadInOrder(Walk),
+        QueryPlan.ByIds or QueryPlan.Search when _query.Order.IsById => ReadInOrder(Walk),
+        QueryPlan.PartlyInOrder partly => SortGroups(partly),
+        QueryPlan.NearlyInOrder(var slice) => SortDays(slice),
+        _ => SortAll(),
     };
 
-    /// <summary>Returns null if a limit is reached before the page is full, and another plan follows.</summary>
-    /// <param name="rows">Rows in the order of the list, starting at the page.</param>
-    private QueryResult.Page? Walk(IEnumerable<DocumentRow> rows, bool isLastPlan)
+    /// <summary>Passes on the plan's rows in the order of the list. Returns whether the answer is complete.</summary>
+    /// <param name="take">Returns false if it has ended before the last row, and needs more.</param>
+    private bool ReadInOrder(Func<IEnumerable<DocumentRow>, bool> take)
     {
-        var items = new List<StoredDocument>();
-        long bytes = 0;
-        QueryPosition? reached = null;
-        foreach (var row in rows)
+        var order = _query.Order;
+        switch (_plan)
         {
-            if (items.Count == query.Limits.Documents)
-            {
-                return new(items, PositionOf(items[^1]), Cost);
-            }
-
-            if (reached is not null)
-            {
-                return isLastPlan ? new(items, reached, Cost) : null;
-            }
-
-            var document = Examine(row);
-            if (Matches(row, document))
-            {
-                bytes += document.Body.Length;
-                if (items.Count > 0 && bytes > maxPageBytes)
-                {
-                    return new(items, PositionOf(items[^1]), Cost);
-                }
-
-                items.Add(row.ToDocument(document));
-            }
-
-            reached = _budget.IsSpent ? query.Order.PositionOf(document) : null;
+            case QueryPlan.ByIds(var ranges):
+                return take(_rows.InRanges(ranges, order.IsDescending, _after?.Id));
+            case QueryPlan.InOrder(var slice):
+                var paths = order.ValuePaths.Count();
+                var start = _after is { } after ? new IndexStart([.. after.Keys.Take(paths)], after.Id) : null;
+                bool[] descending = [.. order.Paths.Take(paths).Select(by => by.Descending), order.IsDescending];
+                return take(new IndexRows(_connection, slice, descending).From(start));
+            default:
+                return SearchInOrder(new KeySearch(_connection, _query.Collection, (QueryPlan.Search)_plan, _budget), take);
         }
-
-        return new(items, Next: null, Cost);
     }
 
-    private QueryPosition PositionOf(StoredDocument item) => query.Order.PositionOf(item.ToListed());
-
-    /// <summary>Counts a row as read, and verifies it against its hash and against the index entry that led to it.</summary>
-    private ListedDocument Examine(DocumentRow row)
+    private bool SearchInOrder(KeySearch search, Func<IEnumerable<DocumentRow>, bool> take)
     {
-        var document = row.ToListed();
-        _budget.CountDocument(document.Body.Length);
-        row.Verify(query.Collection, document);
-        if (_plan.Scanned is { } slice && !HasKey(document, slice.Paths, IndexRows.KeyOf(row)))
-        {
-            throw new DamagedIndexException(slice.Number);
-        }
-
-        return document;
-    }
-
-    /// <summary>An index that is being converted can still have a time under the key of its text.</summary>
-    private bool HasKey(in ListedDocument document, IndexPaths paths, ReadOnlySpan<byte> key) =>
-        IsAmong(key, paths.KeysOf(document, query.Order.Instants)) || IsAmong(key, paths.KeysOf(document, InstantForms.None));
-
-    private bool Matches(DocumentRow row, in ListedDocument document)
-    {
-        if (!IsVisible(row, document.Version))
+        if (search.FindFirst(_query.Order.IsDescending, _after?.Id) is not { } candidates)
         {
             return false;
         }
 
-        _evaluator.Budget.Refill(query.DocumentWork);
-        var matches = _evaluator.MeetsAll(query.Filters, document);
-        _budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
-        return _evaluator.Budget.IsSpent ? throw CostlyDocumentException.OfFilter(document.Id) : matches;
+        _candidates = candidates;
+        if (!take(search.Read(candidates)))
+        {
+            return false;
+        }
+
+        if (!search.HasMore || _page.EndsBeforeNext())
+        {
+            return true;
+        }
+
+        _after = _query.Order.PositionOf(new ListedDocument(Encoding.UTF8.GetString(candidates[^1].Id), default, updatedAt: 0, body: []));
+        return false;
     }
 
-    private bool IsVisible(DocumentRow row, Position version) =>
-        view?.Shows(row) ?? !hidden.Contains(query.Collection, version, row.Meta.ExpiresAt);
-
-    private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
+    /// <summary>Passes on the documents that may match, each once, in any order. Returns whether all were taken.</summary>
+    private bool ReadAll(Func<IEnumerable<DocumentRow>, bool> take)
     {
-        for (var i = 0; i < keys.Count; i++)
+        switch (_plan)
         {
-            if (key.SequenceEqual(keys[i]))
+            case QueryPlan.ByIds(var ranges):
+                return take(_rows.InRanges(ranges, isDescending: false, afterId: null));
+            case QueryPlan.Unordered(var slice):
+                return take(IndexRows.All(_connection, slice, slice.Ranges));
+            default:
+                // A search that may give way does so before it reads a document.
+                var plan = (QueryPlan.Search)_plan;
+                var search = new KeySearch(_connection, _query.Collection, plan, _budget);
+                var found = plan.MaxRows <= plan.MaxIds ? search.FindFirst(isDescending: false, afterId: null) : search.FindAll();
+                return found is not null && take(search.Read(found)) && !search.WasStopped;
+        }
+    }
+
+    /// <summary>Returns false if the budget is spent before the page is full.</summary>
+    /// <param name="rows">Rows in the order of the list.</param>
+    private bool Walk(IEnumerable<DocumentRow> rows)
+    {
+        _budget.Reserve(null);
+        var isSpent = false;
+        foreach (var row in rows)
+        {
+            if (_page.EndsBeforeNext() || isSpent)
+            {
+                return _page.Next is not null;
+            }
+
+            var document = _examiner.Read(row);
+            var matches = _examiner.Matches(row, document);
+            if (matches && _page.IsSkipping)
+            {
+                _page.Skip();
+            }
+            else if (matches && !_page.TryAdd(row, _examiner.Verify(row, document)))
             {
                 return true;
             }
+
+            isSpent = IsSpentAfter(row, document);
         }
 
-        return false;
+        return true;
+    }
+
+    /// <summary>If the budget is spent, records where the next plan or page continues.</summary>
+    private bool IsSpentAfter(DocumentRow row, in ListedDocument document)
+    {
+        if (!_budget.IsSpent)
+        {
+            return false;
+        }
+
+        _after = _query.Order.PositionOf(_examiner.Verify(row, document));
+        return true;
     }
 }

@@ -3,7 +3,7 @@ namespace RestReplicas.Storage.Queries;
 /// <summary>One way to find the documents of a list. A closed set.</summary>
 internal abstract record QueryPlan
 {
-    /// <summary>The maximum number of documents to read, if it is lower than that of a page.</summary>
+    /// <summary>The number of documents after which the plan gives way to the next one.</summary>
     public long MaxRows { get; init; } = long.MaxValue;
 
     /// <summary>The slice whose entries are joined with their documents; null if there is none.</summary>
@@ -39,8 +39,20 @@ internal abstract record QueryPlan
 
     /// <summary>Collects ids from the keys of indexes, and reads those documents.</summary>
     /// <param name="Sources">One for each alternative of a filter.</param>
-    public sealed record Search(IReadOnlyList<SearchSource> Sources) : QueryPlan;
+    public sealed record Search(IReadOnlyList<SearchSource> Sources) : QueryPlan
+    {
+        /// <summary>The most ids that one search holds in memory.</summary>
+        public const int MaxIdsInMemory = 65_536;
+
+        /// <summary>In the order of ids, the search finds only the first so many documents. The next plan continues there.</summary>
+        public long MaxIds { get; init => field = Math.Clamp(value, 1, MaxIdsInMemory); } = MaxIdsInMemory;
+    }
 }
+
+/// <summary>The plans of a query. Each one continues where the one before it has given way.</summary>
+/// <param name="InTurn">Produced only as far as they are needed, because choosing a later plan takes work.</param>
+/// <param name="Resumable">A plan that can end anywhere with a cursor; null if the query cannot answer in part.</param>
+internal sealed record QueryPlans(IEnumerable<QueryPlan> InTurn, QueryPlan? Resumable);
 
 /// <summary>Where a search finds the documents that may meet one alternative. A closed set.</summary>
 internal abstract record SearchSource

@@ -3,12 +3,6 @@ namespace RestReplicas.Storage.Queries;
 // Plans searches in the keys of indexes: for a part of a text, and for each of some alternatives.
 internal sealed partial class QueryPlanner
 {
-    /// <summary>Reading a document takes about as long as reading so many keys.</summary>
-    private const int KeysPerDocument = 10;
-
-    /// <summary>If a search finds documents for so many pages, reading in order probably fills a page sooner.</summary>
-    private const int ManyPages = 20;
-
     /// <summary>Up to this size of a query, its other conditions narrow each alternative, too. That takes time for each pair.</summary>
     private const int MaxCombinedSize = 64;
 
@@ -22,10 +16,9 @@ internal sealed partial class QueryPlanner
             return null; // those documents may be far fewer than the keys
         }
 
-        var search = _filter.Conjuncts.Where(IsSearched).OrderByDescending(ShortestText)
+        return _filter.Conjuncts.Where(IsSearched).OrderByDescending(ShortestText)
             .Select(filter => SourcesOf(filter) is { } sources ? new QueryPlan.Search(sources) : null)
             .FirstOrDefault(plan => plan is not null && !IsOneSlice(plan));
-        return search is not null && HasFewEnoughKeys(search) ? search : null;
     }
 
     private static int ShortestText(Filter filter) => filter.Leaves
@@ -108,20 +101,4 @@ internal sealed partial class QueryPlanner
         };
         return new(slice.Fixed == narrowed ? slice with { Next = null } : slice, text);
     }
-
-    private bool HasFewEnoughKeys(QueryPlan.Search search) =>
-        search.Sources.Count(source => source is SearchSource.OfIndex { Slice.Narrowed: 0 }) * Documents <= query.Limits.Keys;
-
-    /// <summary>
-    /// A search reads all keys for each page. If it finds many documents, reading in order is tried, for as long as the keys would take.
-    /// That fails if the documents are close to each other, as the newest are.
-    /// </summary>
-    private List<QueryPlan> SearchPlans(QueryPlan.Search search, QueryPlan? inOrder) => inOrder is null
-        ? [search]
-        :
-        [
-            search with { MaxRows = (long)ManyPages * query.Limits.Documents },
-            inOrder with { MaxRows = Documents / KeysPerDocument },
-            search,
-        ];
 }

@@ -6,15 +6,26 @@ namespace RestReplicas.Storage.Queries;
 
 /// <summary>Chooses how to find the documents of a list: through indexes, or by reading the collection in the order of ids.</summary>
 /// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
-internal sealed partial class QueryPlanner(SqliteConnection connection, DocumentQuery query, IReadOnlySet<long> distrusted)
+internal sealed partial class QueryPlanner(
+    SqliteConnection connection, DocumentQuery query, EntryCounter counter, IReadOnlySet<long> distrusted)
 {
-    private readonly IndexSlicer _slicer = new(connection, query.Order.Instants);
+    /// <summary>Up to so many documents are read through an index even if they are most of the collection.</summary>
+    private const int FewDocuments = 10_000;
+
+    /// <summary>Reading a document through an index takes about as long as scanning so many.</summary>
+    private const int ScannedPerLookup = 3;
+
+    /// <summary>An aggregation repeats a search at most so often, because each time it reads all keys again.</summary>
+    private const int MaxSearches = 4;
+
+    private readonly IndexSlicer _slicer = new(counter, query.Order.Instants);
     private readonly Filter _filter = Filter.All(query.Filters);
 
     /// <summary>The ranges of ids that the filters allow, in order; null if no filter limits them.</summary>
     private readonly IReadOnlyList<KeyRange>? _ids = AllowedKeys.OfIds(Filter.All(query.Filters), new WorkBudget(AllowedKeys.MaxWork));
 
     private List<List<IndexSlice>>? _slices;
+    private long? _documents;
 
     /// <summary>The slices of each usable index (<see cref="IndexSlicer.SlicesOf"/>).</summary>
     private List<List<IndexSlice>> Slices => _slices ??=
@@ -23,48 +34,61 @@ internal sealed partial class QueryPlanner(SqliteConnection connection, Document
     /// <summary>The narrowest slice of each index that a filter applies to.</summary>
     private List<IndexSlice> Narrowest => [.. Slices.Select(slices => slices[^1]).Where(slice => slice.Narrowed > 0)];
 
-    private long Documents => CollectionCounts.Read(connection, query.Collection);
+    private long Documents => _documents ??= CollectionCounts.Read(connection, query.Collection);
 
-    /// <summary>
-    /// The plans to try, best first. If one would read too much, the next is tried. If all fail, the list needs an index.
-    /// </summary>
-    public List<QueryPlan> Plans()
+    /// <summary>The number of documents above which scanning the collection is faster than an index.</summary>
+    private long MaxLookups => Math.Max(FewDocuments, Documents / ScannedPerLookup);
+
+    /// <summary>The slices and the ids that each contain all matches.</summary>
+    private List<SearchSource> Sources =>
+    [
+        .. Narrowest.Select(slice => new SearchSource.OfIndex(slice, Text: null)),
+        .. _ids is null ? [] : (SearchSource[])[new SearchSource.OfIds(_ids)],
+    ];
+
+    private bool NeedsNoIndex => query.At is not null || AllowedKeys.AreSingle(_ids) || (query.Order.IsById && query.Filters is []);
+
+    public QueryPlans PlanPage()
     {
-        if (AllowedKeys.AreSingle(_ids) || (query.Order.IsById && query.Filters is []))
+        if (NeedsNoIndex)
         {
-            return [PlanIds()];
+            return new([PlanIds()], query.Order.IsById ? PlanIds() : null);
         }
 
-        var plans = PlansInOrder();
-        var inOrder = plans.FirstOrDefault();
-        if (_ids is not null && inOrder?.Scanned is not null)
-        {
-            plans.Insert(0, PlanIds() with { MaxRows = MaxSorted(canScan: true) }); // an index cannot apply a filter on ids
-        }
-
-        plans.InsertRange(0, Shortcuts(inOrder));
-        if (plans is not [.., QueryPlan.InOrder or QueryPlan.ByIds] && CanSortAll())
-        {
-            plans.Add(PlanIds());
-        }
-
-        return plans;
+        var inOrder = PlansInOrder();
+        return inOrder is [var best, ..]
+            ? new(Race(best), inOrder.Find(plan => plan is QueryPlan.InOrder or QueryPlan.ByIds))
+            : new([PlanAll()], Resumable: null);
     }
 
-    /// <summary>The plans that find all documents that match, in any order, best first. The last one reads in the order of ids.</summary>
-    public List<QueryPlan> PlansForAll()
+    /// <summary>All these plans read in the order of ids, so that a cursor can continue with any of them.</summary>
+    public QueryPlans PlanAggregation() => new(NeedsNoIndex ? [PlanIds()] : PlansOfAggregation(), PlanIds());
+
+    /// <summary>Returns the plan that finds all documents that match, in any order.</summary>
+    public QueryPlan PlanAll()
     {
-        if (AllowedKeys.AreSingle(_ids))
+        if (NeedsNoIndex)
         {
-            return [PlanIds()];
+            return PlanIds();
         }
 
-        if (MostSelective(Narrowest, query.Limits.Rows) is { } selective)
+        // With a limit on the documents that are read, the plan that reads fewer is better than the faster one.
+        var most = Math.Max(MaxLookups, Math.Min(query.Limits.Rows ?? 0, Documents));
+        return FindSmallest(Sources, most) is var (source, _) ? PlanAll(source) : PlanSearch() ?? (QueryPlan)PlanIds();
+    }
+
+    /// <summary>Returns a slice that has all matches, and those of its keys that decide the filter; null if no keys do.</summary>
+    public (IndexSlice Slice, IReadOnlyList<KeyRange> Certain)? FindDecidingIndex()
+    {
+        foreach (var slice in Narrowest.OrderByDescending(slice => slice.Paths.HasEach).ThenBy(slice => slice.Paths.Count))
         {
-            return [new QueryPlan.Unordered(selective), PlanIds()];
+            if (_slicer.CertainIn(slice, _filter) is [_, ..] certain)
+            {
+                return (slice, certain);
+            }
         }
 
-        return PlanSearch() is { } search ? [search, PlanIds()] : [PlanIds()];
+        return null;
     }
 
     /// <summary>The name of the index that can sort the list once it is complete; null if there is none.</summary>
@@ -76,7 +100,30 @@ internal sealed partial class QueryPlanner(SqliteConnection connection, Document
 
     private QueryPlan.ByIds PlanIds() => new(_ids ?? [KeyRange.All]);
 
-    private bool CanSortAll() => _ids is not null || query.At is not null || Documents <= query.Limits.Rows;
+    /// <summary>Returns the plan that reads all documents of a source, in any order.</summary>
+    private QueryPlan PlanAll(SearchSource source) =>
+        source is SearchSource.OfIndex(var slice, _) ? new QueryPlan.Unordered(slice) : PlanIds();
+
+    private IEnumerable<QueryPlan> PlansOfAggregation()
+    {
+        var most = Math.Min(MaxLookups, MaxSearches * QueryPlan.Search.MaxIdsInMemory);
+        var search = PlanSearch();
+        if (FindSmallest(Sources, most) is (SearchSource.OfIndex index, _))
+        {
+            search = new([index]);
+            if (PlanInOrder(index.Slice) is { } inOrder)
+            {
+                yield return inOrder;
+            }
+        }
+
+        for (var i = 0; search is not null && i < MaxSearches; i++)
+        {
+            yield return search;
+        }
+
+        yield return PlanIds();
+    }
 
     /// <summary>
     /// The plans that read in the order of the list, or nearly so. Those that apply more filters come first. The list ends with the first
@@ -120,56 +167,29 @@ internal sealed partial class QueryPlanner(SqliteConnection connection, Document
     private bool HasOrder(IndexSlice slice) => slice.FreePaths.SequenceEqual(query.Order.ValuePaths);
 
     private bool MayHaveTimesAsTexts(IndexSlice slice) =>
-        slice.Index.State == IndexState.Converting && _slicer.CountEntries(slice.Number, [InstantKey.Candidates], most: 1) > 0;
-
-    /// <summary>Returns the plans that are faster than reading in order if few documents match.</summary>
-    /// <param name="inOrder">The best plan that reads in order; null if there is none.</param>
-    private List<QueryPlan> Shortcuts(QueryPlan? inOrder)
-    {
-        var search = PlanSearch();
-        var ordered = inOrder?.Scanned;
-        var applied = ordered?.NarrowedPaths ?? [];
-        var narrowest = Narrowest;
-        if (search is null && narrowest.TrueForAll(slice => slice.NarrowedPaths.All(applied.Contains)))
-        {
-            return [];
-        }
-
-        // If two slices have the same entries, the last one wins.
-        narrowest.AddRange(ordered is { Narrowed: > 0 } ? [ordered] : []);
-        var canScan = inOrder is not (null or QueryPlan.PartlyInOrder); // that plan fails if many documents have the same value
-        if (MostSelective(narrowest, MaxSorted(canScan)) is { } selective)
-        {
-            return selective == ordered ? [] : [new QueryPlan.Unordered(selective)];
-        }
-
-        return search is null ? [] : SearchPlans(search, inOrder);
-    }
-
-    /// <summary>
-    /// Returns how many documents are worth sorting. If m of n documents match, a scan in order reads about limit × n ÷ m documents to fill
-    /// a page, and a sort reads m. The sort is cheaper while m is below the square root of limit × n.
-    /// </summary>
-    private long MaxSorted(bool canScan)
-    {
-        var breakEven = (long)Math.Sqrt((double)query.Limits.Documents * Documents);
-        return canScan ? Math.Min(breakEven, query.Limits.Rows) : query.Limits.Rows;
-    }
+        slice.Index.State == IndexState.Converting && counter.HasEntries(slice.Number, [InstantKey.Candidates]);
 
     /// <summary>Returns no indexes for a list of the history, because indexes contain only present documents.</summary>
     private List<LocalIndex> ReadIndexes() => query.At is null ? LocalIndex.ReadAll(connection, query.Collection) : [];
 
-    /// <summary>The slice with the fewest entries; null if all have more than <paramref name="max"/>.</summary>
-    private IndexSlice? MostSelective(List<IndexSlice> slices, long max)
+    /// <summary>
+    /// Returns the source with the fewest entries, or the last of several; null if all have more than <paramref name="most"/>. The bound
+    /// grows in steps, so that a large source is not counted before a small one is found.
+    /// </summary>
+    private (SearchSource Source, long Entries)? FindSmallest(List<SearchSource> sources, long most)
     {
-        IndexSlice? best = null;
-        foreach (var slice in slices)
+        most = Math.Min(most, query.Limits.Keys);
+        if (sources.Count > 1 && most > FewDocuments && FindSmallest(sources, most / 16) is { } small)
         {
-            var entries = _slicer.CountEntries(slice.Number, slice.Ranges, max + 1);
-            if (entries <= max)
+            return small;
+        }
+
+        (SearchSource Source, long Entries)? best = null;
+        foreach (var source in sources)
+        {
+            if (counter.Count(source, best?.Entries ?? most) is { } entries)
             {
-                best = slice;
-                max = entries;
+                best = (source, entries);
             }
         }
 

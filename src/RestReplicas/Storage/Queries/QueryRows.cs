@@ -15,12 +15,17 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
 
     internal const string ByIdDownwards = $"{ById} DESC";
 
+    private const string Expired = $"""
+        SELECT {DocumentRow.Present} FROM removals r LEFT JOIN documents d ON r.collection = ?1 AND d.collection = ?1 AND d.id = r.id
+        WHERE r.at BETWEEN 1 AND ?2
+        """;
+
     /// <summary>Greater than every character of an id.</summary>
     private static readonly byte[] AboveIds = [byte.MaxValue];
 
     /// <summary>The first id of a range of keys, and the one before which it ends, in UTF-8.</summary>
-    public static (byte[] From, byte[] To) BoundsOf(KeyRange ids) =>
-        (ValueKey.TextOf(ids.From).ToArray(), ValueKey.TextOf(ids.To) is { IsEmpty: false } end ? end.ToArray() : AboveIds);
+    public static KeyRange BoundsOf(KeyRange ids) =>
+        new(ValueKey.TextOf(ids.From).ToArray(), ValueKey.TextOf(ids.To) is { IsEmpty: false } end ? end.ToArray() : AboveIds);
 
     /// <summary>Reads the versions of a document, the newest first.</summary>
     /// <param name="after">The position after which the page begins, by <c>.version</c>.</param>
@@ -53,6 +58,25 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
             {
                 yield return row;
             }
+        }
+    }
+
+    /// <summary>
+    /// Reads the documents that have expired, and are not removed yet. Each one of another collection gives a row that does not exist, so
+    /// that the caller can count its work.
+    /// </summary>
+    public IEnumerable<DocumentRow> ExpiredAt(long now)
+    {
+        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        {
+            yield break;
+        }
+
+        using var rows = connection.Rent(Expired);
+        rows.Bind(1, collection).Bind(2, now);
+        while (rows.Step())
+        {
+            yield return new(rows);
         }
     }
 

@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Queries;
@@ -57,7 +58,8 @@ public sealed partial class DocumentReader
         PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, applied) =>
     {
         var point = RestorePoint.Find(reader.Connection, at, collection: "");
-        var rowsLeft = limits.Rows;
+        var deadline = Deadline.After(limits.Time);
+        var rowsLeft = limits.Rows ?? long.MaxValue;
         var found = new List<(string, long?)>();
         foreach (var (name, first) in HistoryReader.Collections(reader.Connection))
         {
@@ -67,12 +69,14 @@ public sealed partial class DocumentReader
                 continue;
             }
 
-            var query = ListAt(name, at, limits with { Documents = 1, Rows = Math.Max(1, rowsLeft) }) with { IsCounted = true };
+            var left = limits with { Documents = 1, Rows = Math.Max(1, rowsLeft), Time = deadline.Remaining };
+            var query = ListAt(name, at, left) with { IsCounted = true };
             var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
             using var executor = new QueryExecutor(
                 reader.Connection, query, view, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
             var page = (QueryResult.Page)executor.Read();
-            rowsLeft -= (int)page.Cost.Rows;
+            var mustStop = page.Stop is not null || limits.Pause?.Invoke(deadline.Remaining) is not null;
+            rowsLeft = mustStop ? 0 : rowsLeft - page.Cost.Rows - (page.Cost.OfCount?.Rows ?? 0);
             if (page.Count is not { Documents: 0, IsExact: true })
             {
                 found.Add((name, page.Count is { IsExact: true } exact ? exact.Documents : null));

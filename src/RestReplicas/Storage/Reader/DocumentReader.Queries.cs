@@ -36,7 +36,7 @@ public sealed partial class DocumentReader
     public (Position Applied, RestorePoint? At, AggregationPage<T> Result) Aggregate<T>(
         DocumentQuery query, Func<T> create, CancellationToken cancelled)
         where T : IAggregation =>
-        Execute(query, executor => executor.Aggregate(create), cancelled);
+        Execute(query, executor => executor.Aggregate(create()), cancelled);
 
     private (Position Applied, RestorePoint? At, T Result) Execute<T>(
         DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled) =>

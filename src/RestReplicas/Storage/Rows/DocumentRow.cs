@@ -68,6 +68,8 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <summary>The entry that replaced or removed the version, or emptied its collection; null if there is none.</summary>
     public LogPoint? End => OptionalLong(Column.EndIndex) is { } index ? new LogPoint(index, Long(Column.EndedAt)) : null;
 
+    public bool HasId(ReadOnlySpan<byte> utf8) => statement.Blob((int)Column.Id).SequenceEqual(utf8);
+
     /// <summary>Returns whether this was the document's version just before the entry with this index was applied.</summary>
     public bool ExistedBefore(long index) => Long(Column.Index) < index && index <= (End?.Index ?? long.MaxValue);
 

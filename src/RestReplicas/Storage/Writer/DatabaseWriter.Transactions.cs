@@ -35,6 +35,7 @@ public sealed partial class DatabaseWriter
     private void RunTransactionOnce(bool syncs, Action write)
     {
         LimitSize();
+        _checkpointer.LimitGrowth(_storageLow);
         if (syncs != _syncs)
         {
             // This pragma works only outside a transaction. The next synced commit also makes earlier unsynced ones

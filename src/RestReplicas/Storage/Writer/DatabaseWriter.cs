@@ -61,7 +61,8 @@ public sealed partial class DatabaseWriter : IDisposable
         _readers = new(directory, options.PooledReaders);
         _unapplied = new(options.UnappliedBytes);
         _logSizes = LogSizeTracker.Read(connection, options, _log.Base, _stateMachine.LastIndex);
-        _checkpointer = new(directory.Database, connection, options, _preallocation, () => _reserve.Release());
+        _checkpointer = new(
+            directory.Database, connection, options, _preallocation, directory.Readers, () => _reserve.Release(), () => Wake(() => { }));
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
         directory.Hidden = _stateMachine.Hidden;

@@ -45,6 +45,35 @@ internal sealed class FilterGenerator(Dice dice, IReadOnlyList<SampleDocument> d
         }
     }
 
+    /// <summary>Returns one or two conditions that the entries of an index can decide for most documents.</summary>
+    public string SimpleFilter()
+    {
+        string[] index = Indexes.Count > 0 ? dice.Pick(Indexes) : ["n", "at"];
+        var paths = Array.ConvertAll(
+            index, path => path.Replace("[folded]", "", StringComparison.Ordinal).Replace("[]", "", StringComparison.Ordinal));
+        var first = paths[0];
+        return dice.Below(10) switch
+        {
+            < 2 => ObjectOf((dice.Pick("$or", "$or", "$and", "$nor"), ArrayOf([OnFirst(), OnFirst()]))),
+            < 5 when paths.Length > 1 => ObjectOf((first, Bound(first)), (paths[1], SimpleTest(paths[1]))),
+            < 7 when paths.Length > 1 => ObjectOf((first, SimpleTest(first)), (paths[^1], SimpleTest(paths[^1]))),
+            < 3 => ObjectOf((first, SimpleTest(first)), ("n", SimpleTest("n"))),
+            _ => OnFirst(),
+        };
+
+        string OnFirst() => ObjectOf((first, SimpleTest(first)));
+    }
+
+    private string SimpleTest(string path) => dice.Below(12) switch
+    {
+        < 4 => ObjectOf((dice.Pick("$eq", "$ne"), dice.Chance(60) ? Bound(path) : Operand(path))),
+        < 6 => ObjectOf((dice.Pick("$in", "$nin"), ArrayOf(dice.Repeat(1, 3, () => dice.Chance(15) ? "null" : Bound(path))))),
+        < 8 => ObjectOf((dice.Pick("$gt", "$gte", "$lt", "$lte"), Bound(path))),
+        < 9 => ObjectOf((dice.Pick("$gt", "$gte"), Bound(path)), (dice.Pick("$lt", "$lte"), Bound(path))),
+        < 11 => ObjectOf(("$not", ObjectOf((dice.Pick("$eq", "$gt", "$gte", "$lt", "$lte"), Bound(path))))),
+        _ => Operators(path, depth: 0),
+    };
+
     private string AnyPath() => dice.Pick(isPortable ? PortablePaths : AllPaths);
 
     private string ForIndexes() => dice.Below(10) switch

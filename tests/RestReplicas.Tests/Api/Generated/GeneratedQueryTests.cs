@@ -1,6 +1,8 @@
+using RestReplicas.Tests.Api.Queries;
+
 namespace RestReplicas.Tests.Api.Generated;
 
-/// <summary>Indexes, pages and history never change what a query selects. With even seeds, a page reads few documents.</summary>
+/// <summary>Indexes, pages and history never change what a query selects. With even seeds, queries are stopped anywhere.</summary>
 public sealed class GeneratedQueryTests : FolderTest
 {
     private const int Seeds = 4;
@@ -16,12 +18,21 @@ public sealed class GeneratedQueryTests : FolderTest
         var differences = new Differences();
         foreach (var seed in Dice.Seeds(Seeds))
         {
-            var hasShortScans = seed % 2 == 0;
-            (string, string)[] settings = hasShortScans ? [("Documents:MaxScan", "100")] : [];
-            await using var node = await WebNode.StartAlone(Path.Combine(Folder, $"{seed}"), settings);
-            using var collection = new SampleCollection(node.Url, "things");
-            var checker = new QueryChecker(seed, collection, indexes, differences, hasShortScans);
-            await checker.Fill();
+            await using var node = await WebNode.StartAlone(Path.Combine(Folder, $"{seed}"));
+            await node.KeepHiddenRows();
+            using var collection = new SampleCollection(node.Url, "things") { Stops = seed % 2 == 0 ? new RandomStops(node, seed) : null };
+            var checker = new QueryChecker(seed, collection, indexes, differences);
+            await checker.Fill(isEmptiedFirst: seed % 4 == 0);
+            if (seed % 4 >= 2 || seed % 8 == 0)
+            {
+                await checker.ExpireSome();
+            }
+
+            for (var i = 0; i < QueriesPerSeed / 2; i++)
+            {
+                await checker.CheckSimpleQuery();
+            }
+
             for (var i = 0; i < QueriesPerSeed; i++)
             {
                 await checker.CheckAnyQuery();

@@ -53,6 +53,13 @@ internal static partial class NaiveValues
         _ => Rank(a).CompareTo(Rank(b)),
     };
 
+    /// <summary>Groups are sorted by whole strings, and by times as they are written.</summary>
+    public static int CompareGrouped(JsonElement a, JsonElement b) => (a.ValueKind, b.ValueKind) switch
+    {
+        (JsonValueKind.String, JsonValueKind.String) => CompareBytes(a.GetString()!, b.GetString()!, int.MaxValue),
+        _ => CompareSorted(a, b),
+    };
+
     /// <summary>Returns a time with an offset in UTC, and any other string as it is.</summary>
     public static string Instant(string text) => NaiveQuery.Instant(ClusterLevel.Newest, text);
 

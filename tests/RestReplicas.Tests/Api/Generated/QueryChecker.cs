@@ -4,38 +4,75 @@ using static RestReplicas.Tests.Api.Generated.SampleCollection;
 namespace RestReplicas.Tests.Api.Generated;
 
 /// <summary>Fills a collection, sends generated queries to each route, and compares the responses with the naive evaluator.</summary>
-/// <param name="hasShortScans">Whether the node reads fewer documents for a page than there are, and so refuses some sorts.</param>
-internal sealed class QueryChecker(int seed, SampleCollection collection, IndexSet indexes, Differences differences, bool hasShortScans)
+internal sealed class QueryChecker(int seed, SampleCollection collection, IndexSet indexes, Differences differences)
 {
+    private const int Count = 100;
+
     private static readonly string[] SortPaths = ["a", "b", "n", "name", "name[folded]", "at", "a.b", "tags", "lines.0.sku", ".id"];
 
     private static readonly string[] UrlPaths =
         ["a", "a[]", "a.b", "a[].b", "n", "name", "at", "tags", "tags[]", "lines.sku", "lines[].sku", "lines[].size", "[a,name]"];
 
     private readonly Dice _dice = new(seed);
-    private readonly int _count = hasShortScans ? 240 : 90;
     private List<SampleDocument> _present = [];
     private List<SampleDocument> _past = [];
     private string _moment = "";
 
     /// <summary>An index gets some documents when it is built, and others by writes, which also replace and delete some.</summary>
-    public async Task Fill()
+    /// <param name="isEmptiedFirst">Whether documents from before an emptying lie between the others.</param>
+    public async Task Fill(bool isEmptiedFirst)
     {
         var generator = new DocumentGenerator(_dice, isPortable: false);
-        _past = generator.Documents(_count);
-        await collection.Write(_past.Take(_count / 2));
+        _past = generator.Documents(Count);
+        await collection.Write(_past.Take(Count / 2));
         await collection.Define(indexes.Definitions);
-        await collection.Write(_past.Skip(_count / 2));
+        if (isEmptiedFirst)
+        {
+            await collection.Write(_past.Where(_ => _dice.Chance(30)).Select(one => generator.Document(Count) with { Id = $"{one.Id}e" }));
+            await collection.Empty();
+            await collection.Write(_past.Take(Count / 2));
+        }
+
+        await collection.Write(_past.Skip(Count / 2));
 
         var deleted = _past.FindAll(_ => _dice.Chance(10));
-        var written = generator.Documents(_count + 10).FindAll(one => _dice.Chance(30) && !deleted.Exists(gone => gone.Id == one.Id));
+        var written = generator.Documents(Count + 10).FindAll(one => _dice.Chance(30) && !deleted.Exists(gone => gone.Id == one.Id));
         _moment = (await collection.Write(written, deleted))["Replica-At"]!;
         _present = NaiveOrder.Sort(written.UnionBy(_past.Except(deleted), document => document.Id), ".id");
     }
 
+    /// <summary>Lets some documents expire, and gives others an expiry that is far ahead.</summary>
+    public async Task ExpireSome()
+    {
+        var shuffled = _dice.Shuffle(_present.ToArray());
+        var expired = shuffled[..20];
+        await collection.WriteExpiring(expired, year: 2001);
+        await collection.WriteExpiring(shuffled[20..40], year: 2099);
+        _present = [.. _present.Except(expired)];
+        _past = [.. _past.ExceptBy(expired.Select(document => document.Id), document => document.Id)]; // an expiry hides the history, too
+    }
+
+    /// <summary>Checks the count and the first pages of a filter that an index can decide.</summary>
+    public Task CheckSimpleQuery()
+    {
+        if (_dice.Chance(30))
+        {
+            string[] index = indexes.Paths.Count > 0 ? _dice.Pick(indexes.Paths) : ["n", "at"];
+            var paths = Array.ConvertAll(index, path => path.Replace("[folded]", "", StringComparison.Ordinal));
+            var inUrl = UrlCondition.Draw(_dice, _present, paths);
+            var selected = _present.FindAll(document => inUrl.TrueForAll(one => one.Holds(document)));
+            return CheckFirstPages(new([("filters", Quote(string.Join('&', inUrl)))], _present, selected));
+        }
+
+        var where = new FilterGenerator(_dice, _present, isPortable: false) { Indexes = indexes.Paths }.SimpleFilter();
+        return CheckFirstPages(new([("where", where)], _present, NaiveFilter.Ours.Select(_present, where)));
+    }
+
     public Task CheckAnyQuery() => _dice.Below(100) switch
     {
-        < 82 => CheckList(DrawQuery(isPast: _dice.Chance(12))),
+        < 56 => CheckList(DrawQuery(isPast: _dice.Chance(12))),
+        < 76 => CheckFirstPages(DrawQuery(isPast: _dice.Chance(12))),
+        < 82 => CheckTopGroups(DrawQuery(isPast: _dice.Chance(20))),
         < 92 => CheckAggregation(DrawQuery(isPast: _dice.Chance(20))),
         < 95 => CheckPatch(DrawChange()),
         _ => CheckDeleteAndRestore(DrawChange()),
@@ -78,12 +115,33 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
         var limit = $"{_dice.Pick(3, 10, 25, 1000, 1000)}";
         (string, string?)[] fields = [.. query.Fields, ("sort", Quote(sort)), ("limit", limit), ("fields", Quote("serial"))];
         var pages = await collection.Post("_find", fields);
-        if (hasShortScans && sort.TrimStart('-') != ".id" && pages[^1].Field("type") == "needs-index")
+        CompareIds("_find", fields, NaiveOrder.Sort(query.Selected, sort), pages, query.Documents);
+    }
+
+    private Task CheckFirstPages(Query query) =>
+        new PageChecker(seed, _dice, collection, differences).Check(query.Fields, _dice.Chance(60) ? ".id" : DrawSort(), query.Selected);
+
+    private async Task CheckTopGroups(Query query)
+    {
+        var aggregation = _dice.Pick(Array.FindAll(NaiveAggregation.All, one => one.Group.Length > 0));
+        var path = aggregation.Sum;
+        List<string> totals = ["count", $"sum.{path}", $"min.{path}", $"max.{path}", .. aggregation.Group.Select(one => $"by.{one}")];
+        if (path == "serial")
         {
-            return;
+            totals.Add("avg.serial"); // equal averages of prices can be rounded to different lengths
         }
 
-        CompareIds("_find", fields, NaiveOrder.Sort(query.Selected, sort), pages, query.Documents);
+        var sort = _dice.Repeat(0, 4, () => _dice.Pick<string>(totals)).Distinct().Select(total => _dice.Pick("", "-") + total).ToList();
+        var limit = _dice.Pick(1, 3, 10, 1000);
+        (string, string?)[] fields =
+        [
+            .. query.Fields, ("group", ArrayOf(aggregation.Group.Select(Quote))),
+            ("sum", Quote(path)), ("min", Quote(path)), ("max", Quote(path)), ("avg", Quote(path)),
+            ("sort", sort.Count == 0 ? null : ArrayOf(sort.Select(Quote))), ("limit", $"{limit}"),
+        ];
+        var pages = await collection.Post("_summary", fields);
+        var actual = pages is [{ Status: 200 }] ? NaiveAggregation.ReadTop(ItemsIn(pages)) : pages[0].Text;
+        differences.Compare(Describe("_summary", fields), aggregation.ComputeTop(query.Selected, sort, limit), actual);
     }
 
     private async Task CheckAggregation(Query query)

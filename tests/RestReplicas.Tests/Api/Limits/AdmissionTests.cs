@@ -154,7 +154,7 @@ public class AdmissionTests
         (request.ContentType, request.Headers.ContentEncoding) = (RequestBodyReader.MediaType, "gzip");
         request.Body = new MemoryStream(ContentEncodings.Encode(ContentEncoding.Gzip, new byte[4 << 20]).ToArray());
 
-        var body = await new RequestBodyReader(budget, repeated: null!, new(scheduler, budget), Options.Create(new KestrelServerOptions())).ReadBytes(request, 4 << 20, [RequestBodyReader.MediaType]);
+        var body = await new RequestBodyReader(budget, repeated: null!, new(scheduler, budget, new(), new()), Options.Create(new KestrelServerOptions())).ReadBytes(request, 4 << 20, [RequestBodyReader.MediaType]);
 
         Assert.Equal((null, 4 << 20), (body.Problem, body.Bytes.Length));
         Assert.NotNull(budget.Hold(new Request(null).Context, Resource.BodyBytes, 11 << 20));
@@ -166,7 +166,7 @@ public class AdmissionTests
     public async Task A_large_body_with_an_idempotency_key_is_hashed_on_the_pool_for_writes()
     {
         using var scheduler = new Scheduler();
-        var work = new RequestWork(scheduler, Create());
+        var work = new RequestWork(scheduler, Create(), new(), new() { TimeLimit = Eventually.Limit });
         var request = new Request("shop").Context.Request;
         request.Headers[IdempotencyKeyHeader.Name] = "8e03";
         using var all = await scheduler.Writes.Turns.Take(ClientId.OfKey("other"), scheduler.Writes.Turns.Seats, Cancelled);

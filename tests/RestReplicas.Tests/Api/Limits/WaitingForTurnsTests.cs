@@ -24,6 +24,29 @@ public class WaitingForTurnsTests
     }
 
     [Fact]
+    public async Task Compressing_parsing_and_patching_wait_for_their_turn_only_until_the_timeout()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        var large = $$"""{"text":"{{new string('x', 50_000)}}"}""";
+        var version = (await node.Put("/v1/things/a", large)).Is(201)["ETag"];
+        var scheduler = node.Services.GetRequiredService<Scheduler>();
+        using var reads = await scheduler.Reads.Turns.Take(ClientId.OfKey("other"), scheduler.Reads.Turns.Seats, Cancelled);
+        using var writes = await scheduler.Writes.Turns.Take(ClientId.OfKey("other"), scheduler.Writes.Turns.Seats, Cancelled);
+
+        TestResponse[] responses =
+        [
+            await node.Get("/v1/things/a?timeout=50", ("Accept-Encoding", "gzip")),
+            await node.Post("/v1/things/_find?timeout=50", """{"where":{"name":"M\u00fcller"}}"""),
+            await node.Put("/v1/things/a?timeout=50", large),
+            await node.Merge("/v1/things/a?timeout=50", """{"n":1}"""),
+        ];
+
+        Assert.All(responses, response => Assert.Equal("none", response.IsProblem(429, "overloaded").Field("outcome")));
+        Assert.Equal(version, (await node.Get("/v1/things/a")).Is(200)["ETag"]);
+    }
+
+    [Fact]
     public async Task A_write_that_times_out_waiting_for_other_writes_with_many_unique_values_gets_429_and_small_writes_do_not_wait()
     {
         await using var cluster = await WebCluster.Start(1);

@@ -166,6 +166,6 @@ public class AggregationOptionTests(WebNodeFixture fixture) : IClassFixture<WebN
     {
         var zone = ZonedTime.FindZone(name);
         Assert.NotNull(zone);
-        return new(path, TimeLength: 10) { Zone = zone };
+        return new(path, TimeUnit.Day) { Zone = zone };
     }
 }

@@ -7,7 +7,7 @@ using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Api.Queries;
 
-public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
+public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClassFixture<AggregationTests.SmallMemoryNode>
 {
     private static readonly string[] Values =
     [
@@ -71,20 +71,6 @@ public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         Assert.Matches("^list;.*\"5 documents read, without an index\"$", (await Node.Get("/v1/nights/_summary?group=.updatedAt[year]"))["Server-Timing"]);
     }
 
-    [Fact]
-    public async Task An_aggregation_page_has_at_most_10000_groups_and_the_next_page_has_the_rest()
-    {
-        foreach (var part in Enumerable.Range(0, 10_001).Chunk(1000))
-        {
-            await Node.Node.Write(new(null, [.. part.Select(n => new Change.Put("groups", $"{n:D5}", null, Encoding.UTF8.GetBytes($$"""{"n":{{n}}}""")))]), Acks.Majority, Eventually.Limit, Cancelled);
-        }
-
-        var first = (await Node.Get("/v1/groups/_summary?group=n")).Is(200);
-
-        Assert.Equal(10_000, first.Json.GetProperty("items").GetArrayLength());
-        Assert.Equal("""{"items":[{"by":{"n":10000},"count":1}],"next":null}""", (await Node.Get($"/v1/groups/_summary?group=n&cursor={first.Field("next")}")).Text);
-    }
-
     [Theory]
     [InlineData("exponents", "9e399", "9e-399")]
     [InlineData("growing", "1", "9e399")]
@@ -136,11 +122,11 @@ public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
     [InlineData("group=a,b,c,d", "group")]
     [InlineData("group=date,date[month]", "group")]
     [InlineData("group=tags[],lines[].sku", "group")]
-    [InlineData("group=date[week]", "group")]
+    [InlineData("group=date[minute]", "group")]
     [InlineData("sum=.updatedAt", "sum")]
     [InlineData("max=a..b", "max")]
-    [InlineData("sort=a", "sort")]
-    [InlineData("limit=5", "limit")]
+    [InlineData(".sort=a", ".sort")]
+    [InlineData(".limit=0", ".limit")]
     [InlineData("cursor=AAAA", "cursor")]
     public async Task An_invalid_aggregation_parameter_gets_400_naming_the_parameter(string query, string parameter) =>
         Assert.Equal(parameter, (await Node.Get($"/v1/nights/_summary?{query}")).IsProblem(400, "invalid-request").Field("parameter"));
@@ -160,6 +146,18 @@ public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         {
             await Node.Node.Write(new(null, [.. part]), Acks.Majority, Eventually.Limit, Cancelled);
         }
+    }
+
+    private static TimeUnit? UnitOf(int? timeLength) =>
+        timeLength switch { 4 => TimeUnit.Year, 7 => TimeUnit.Month, 10 => TimeUnit.Day, _ => null };
+
+    private static JsonElement ValueOf(AggregationGroup group, int path)
+    {
+        using var text = new MemoryStream();
+        using var json = new Utf8JsonWriter(text);
+        group.WriteValue(path, json);
+        json.Flush();
+        return JsonElement.Parse(text.ToArray());
     }
 
     private static BigInteger Billionths(string number)
@@ -191,10 +189,10 @@ public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         do
         {
             var query = new DocumentQuery("things", filter.Length == 0 ? [] : [UrlFilter.Parse("c", filter, out _)!], new([]), after) { Limits = new(1, rows, long.MaxValue) };
-            var page = world.Reader.Aggregate(query, () => new Aggregation([.. by.Select(g => new GroupPath(FieldPath.Of(g.Text), g.TimeLength))], [FieldPath.Of("a")]), TestContext.Current.CancellationToken).Result;
+            var page = world.Reader.Aggregate(query, () => new Aggregation([.. by.Select(g => new GroupPath(FieldPath.Of(g.Text), UnitOf(g.TimeLength)))], [FieldPath.Of("a")]), TestContext.Current.CancellationToken).Result;
             foreach (var group in page.Aggregation.Groups)
             {
-                var key = string.Join(" | ", by.Zip(group.Values, (g, value) => g.TimeLength is not null && value.ValueKind == JsonValueKind.String ? value.GetString() : GroupOf(JsonSerializer.SerializeToElement(new { v = value }), "v", null)));
+                var key = string.Join(" | ", by.Zip(by.Select((_, path) => ValueOf(group, path)), (g, value) => g.TimeLength is not null && value.ValueKind == JsonValueKind.String ? value.GetString() : GroupOf(JsonSerializer.SerializeToElement(new { v = value }), "v", null)));
                 var before = total.GetValueOrDefault(key);
                 total[key] = (before.Count + group.Count, before.Sum + Billionths(group.Numbers[0].Sum), before.Numbers + group.Numbers[0].Count);
             }
@@ -204,5 +202,10 @@ public class AggregationTests(WebNodeFixture fixture) : IClassFixture<WebNodeFix
         while (after is not null);
 
         return total;
+    }
+
+    public sealed class SmallMemoryNode : WebNodeFixture
+    {
+        protected override (string Key, string Value)[] Settings => [("Reads:GroupBytes", "1")];
     }
 }

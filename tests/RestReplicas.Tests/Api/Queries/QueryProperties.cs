@@ -306,7 +306,7 @@ public class QueryProperties
             seen.AddRange(page.Items.Select(item => item.Id));
             Assert.InRange(page.Items.Count, page.Next is null || order.IsById ? 0 : 1, limits.Documents);
             Assert.InRange(page.Items.Skip(1).Sum(item => item.Body.Length), 0, limits.PageBytes);
-            Assert.InRange(page.Items.Select(item => item.Body.Length).Order().SkipLast(1).Sum(), 0, limits.Bytes); // any of them may have been the last that was read
+            Assert.InRange(page.Items.Select(item => item.Body.Length).Order().SkipLast(1).Sum(), 0, limits.Bytes!.Value); // any of them may have been the last that was read
             after = page.Next is null ? null : Cursor.Read(Cursor.After(page.Next, "q"u8), "q"u8);
         }
         while (after is not null);

@@ -58,15 +58,14 @@ public sealed partial class IndexTests
     }
 
     [Fact]
-    public async Task A_substring_search_scans_at_most_50_times_as_many_index_keys_as_the_row_scan_limit()
+    public async Task A_substring_search_scans_any_number_of_index_keys_unless_they_are_limited()
     {
         await RunAndFill([Index("i", "status,name"), .. Enumerable.Range(0, 1000).Select(Order)]);
         var query = Query("", "status=paid&name[contains]=999");
+        var limits = new QueryLimits(5, Rows: 10, Bytes: null);
 
-        Assert.Equal(new QueryCost(1, "i"),
-            World.Reader.List(query with { Limits = new(5, Rows: 20, long.MaxValue) }, Cancelled).Result.Cost);
-        Assert.Empty(Assert.IsType<QueryResult.Page>(World.Reader.List(query with { Limits = new(5, 19, long.MaxValue) }, Cancelled).Result)
-            .Items);
+        Assert.Equal(new QueryCost(1, "i"), World.Reader.List(query with { Limits = limits }, Cancelled).Result.Cost);
+        Assert.Equal(QueryStop.ScanLimit, World.Reader.List(query with { Limits = limits with { Keys = 900 } }, Cancelled).Result.Stop);
     }
 
     [Fact]
@@ -127,7 +126,7 @@ public sealed partial class IndexTests
 
         Assert.Equal(new QueryCost(1, Index: null), Page(World, "", "name[like]=muller", limit: 1).Cost);
         Assert.Equal("e000", IdsOf(Page(World, "", "name[like]=urgent", limit: 1)));
-        Assert.Equal(new QueryCost(95 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
+        Assert.Equal(new QueryCost(124 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
     }
 
     [Fact]
@@ -145,7 +144,7 @@ public sealed partial class IndexTests
         var text = new string('x', 100_000);
         await World.RunAll([.. Enumerable.Range(0, 20).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"text":"{{text}}{{i}}"}"""))]);
         var costly = Query("", "text[contains]=19");
-        var limits = costly.Limits with { Time = TimeSpan.Zero, SortTime = TimeSpan.Zero };
+        var limits = costly.Limits with { Time = TimeSpan.Zero, WholeTime = TimeSpan.Zero };
 
         var pages = new List<QueryResult.Page>();
         do
@@ -155,9 +154,9 @@ public sealed partial class IndexTests
         }
         while (pages[^1].Next is not null);
 
-        Assert.Equal(["", "", "d19"], pages.Select(IdsOf));
+        Assert.Equal(["", "d19"], pages.Select(IdsOf));
         var sorted = costly with { Limits = limits, Order = Query("n", "").Order };
-        Assert.True(Assert.IsType<QueryResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).IsOutOfTime);
+        Assert.Equal(QueryStop.Time, Assert.IsType<QueryResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).Stop);
         var counted = costly with { Limits = limits, IsCounted = true };
         Assert.Equal(new MatchCount(0, IsExact: false), ((QueryResult.Page)World.Reader.List(counted, Cancelled).Result).Count);
         Assert.Equal("d19", IdsOf((QueryResult.Page)World.Reader.List(Query("n", "n=19") with { Limits = limits }, Cancelled).Result));

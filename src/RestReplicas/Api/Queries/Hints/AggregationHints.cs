@@ -13,7 +13,8 @@ internal static class AggregationHints
         "The documents take several pages, so no page has 'avg'. Add up 'sum', 'count' and 'skipped' of each group over all pages: "
         + "its average is sum / (count - skipped).";
 
-    private static readonly string[] OwnParameters = ["group", "sum", "min", "max", ".avg", ".zone", "sort", "fields", "limit"];
+    private static readonly string[] OwnParameters =
+        ["group", "sum", "min", "max", ".avg", ".zone", "sort", ".sort", "fields", "limit", ".limit"];
 
     /// <summary>Parameters of other APIs. Without a dot they are filters here, because documents may have such members.</summary>
     private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]
@@ -22,12 +23,12 @@ internal static class AggregationHints
         ("tz zone timezone time_zone offset utcOffset",
             "To group times by the days of a zone, write group=at[day]&.zone=Europe/Berlin, with the dot."),
         ("group groups groupBy group_by group-by by apply", "To group, write group=status, or group=at[month],status."),
-        ("interval bucket granularity period", "To group times, write group=at[day], at[month] or at[year]."),
+        ("interval bucket granularity period", "To group times, write group=at[hour], at[day], at[week], at[month] or at[year]."),
         ("distinct unique", "For the different values of a field, write group=status."),
         ("sum sums total min minimum max maximum aggregate aggregates agg metric metrics",
             "Name the numbers with sum=price, min=price, max=price or .avg=price."),
         ("count", "Every group has 'count', without a parameter."),
-        ("having", "Filters select documents, not groups: select the groups from the response."),
+        ("having", "Filters select documents, not groups: for the largest groups, write .sort=-count&.limit=10."),
     }
     .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice)))
     .ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
@@ -45,10 +46,18 @@ internal static class AggregationHints
 
     public static string? Of(AggregationRequest request, AggregationPage<Aggregation> page, DocumentReader reader, HttpContext context)
     {
+        const string Effect = "Continue with 'next', and add up the pages. These totals cover only some documents";
+        var ofStop = page.Stop is { } stop ? StopHints.Of(Effect, stop, request.List.Query, reader) : null;
+        return StopHints.Join(ofStop, OfGroups(request, page, reader, context));
+    }
+
+    private static string? OfGroups(
+        AggregationRequest request, AggregationPage<Aggregation> page, DocumentReader reader, HttpContext context)
+    {
         var list = request.List;
         var withoutItems = new QueryResult.Page([], page.Next, page.Cost);
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
-        var groups = page.Aggregation.UnsortedGroups.ToList();
+        var groups = page.Aggregation.Groups;
         if (groups.Count == 0)
         {
             return OfForeignFilters(list, sample) ?? QueryHints.Of(list, withoutItems, reader, context);
@@ -59,8 +68,8 @@ internal static class AggregationHints
             return AveragesOfPages;
         }
 
-        var withoutValues = request.Groups.Where((_, i) => groups.TrueForAll(group => group.Values[i].ValueKind == JsonValueKind.Null));
-        var withoutNumbers = request.Numbers.Where((_, i) => groups.TrueForAll(group => group.Numbers[i].Count == 0));
+        var withoutValues = request.Groups.Where((_, i) => groups.All(group => group.KeyAt(i) is [(byte)ValueKey.Kind.Null]));
+        var withoutNumbers = request.Numbers.Where((_, i) => groups.All(group => group.Numbers[i].Count == 0));
         var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
             .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
             .Concat(list.Filters.Where(given => given.Operator == "ne").Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
@@ -99,7 +108,7 @@ internal static class AggregationHints
             return $"'{by.Path}' is an array, and arrays are in the group null. To group by each of its elements, write {by.Path}[].";
         }
 
-        return by.TimeLength is null ? null : $"No matching document has a time in '{by.Path}': a string that begins like 2026-12-22.";
+        return by.Unit is null ? null : $"No matching document has a time in '{by.Path}': a string like 2026-12-22T18:27.";
     }
 
     private static string? OfNumber(FieldPath path, DocumentSample sample)

@@ -47,6 +47,11 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
     /// <summary>Whether there is an array at the path.</summary>
     public bool HasArray(FieldPath path) => Matches(new Filter.Field(path.EndsWithEach ? path.Plain : path, IsArray));
 
+    /// <summary>Whether the first or the last document has an array at the path.</summary>
+    public bool HasArrayAtAnEnd(FieldPath path) =>
+        documents[0].ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Array]
+        || documents[^1].ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Array];
+
     /// <summary>Returns the path with <c>[]</c> after the first name at which documents have an array; null if there is none.</summary>
     public FieldPath? IntoArray(FieldPath path)
     {

@@ -10,7 +10,7 @@ internal static class ForeignParameters
     {
         ("page _page p pageNumber page_number pageToken offset _offset skip $skip start _start _end "
             + "starting_after from after continue bookmark",
-            "Pages are not numbered: send a page's 'next' as cursor=… to get the following page. The Link header has the whole URL."),
+            "For the following page, send a page's 'next' as cursor=…. For a numbered page, skip matches with .offset=50, with the dot."),
         ("limit page[size] page[limit]", "For more documents, read the following page: send a page's 'next' as cursor."),
         ("per_page perPage _per_page pageSize page_size $top top size _size _limit first last rows max "
             + "maxResults max_results results take num count_per_page",
@@ -27,7 +27,8 @@ internal static class ForeignParameters
             "In a URL, a filter is total[gte]=10, and all must match. POST /v1/{collection}/_find takes MongoDB's filters, with $or: "
             + """{"where": {"$or": [{"status": "open"}, {"total": {"$gte": 10}}]}}."""),
         ("fields select $select _fields field attributes columns properties only exclude projection view",
-            "Select fields with fields=title,author in a list; for one document, use .id=edda&fields=title."),
+            "Select fields with fields=title,author in a list, or leave some out with .omit=text; "
+            + "for one document, use .id=edda&fields=title."),
         ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "
             + "totalCount skipTotal count_total",
             "To count the matching documents, send the header Prefer: count=exact."),

@@ -22,6 +22,17 @@ internal static class QueryHints
 
     public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
     {
+        var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : null;
+        return StopHints.Join(ofStop, OfMistakes(list, page, reader, context));
+    }
+
+    private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
+        page.Next is null || page.Items.Count == list.Query.Limits.Documents
+            ? "The count may be too low"
+            : $"More documents may match: continue with 'next'. This page ends after {page.Cost.Rows} documents were read";
+
+    private static string? OfMistakes(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
+    {
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
         if (page.Items.Count > 0)
         {
@@ -29,7 +40,7 @@ internal static class QueryHints
             return ExcludedValues.Find(list.Filters, shown)?.Hint ?? OfSortAndFields(list, shown, sample);
         }
 
-        var ofFilters = list.HasFilter && sample.Value.Count > 0 ? OfFilters(list, page, sample.Value, reader) : null;
+        var ofFilters = list.HasFilter && sample.Value.Count > 0 ? OfFilters(list, sample.Value, reader) : null;
         return ofFilters ?? OfCollection(list, page, reader, context);
     }
 
@@ -41,6 +52,12 @@ internal static class QueryHints
             return null;
         }
 
+        // Arrays sort after other values, so they are at one end of the page.
+        if (list.Query.Order.Paths.FirstOrDefault(by => shown.HasArrayAtAnEnd(by.Path)) is { Path.Plain: var array })
+        {
+            return $"'{array}' holds arrays, and all arrays are equal in a sort. To sort by the first element, write {array}.0.";
+        }
+
         var unsorted = list.Query.Order.Paths.Select(by => by.Path).Where(path => !path.IsMetadata && !shown.Has(path));
         var unselected = (list.Fields ?? []).Where(path =>
             !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
@@ -48,7 +65,7 @@ internal static class QueryHints
         return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);
     }
 
-    private static string? OfFilters(QueryRequest list, QueryResult.Page page, DocumentSample sample, DocumentReader reader)
+    private static string? OfFilters(QueryRequest list, DocumentSample sample, DocumentReader reader)
     {
         if (list.Query.UsesSchema && reader.GetSchema(list.Query.Collection).Schema is null)
         {
@@ -56,26 +73,13 @@ internal static class QueryHints
         }
 
         var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
-        var ofFilter = unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
+        return unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
             ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
-        if (ofFilter is not null || page.Next is null)
-        {
-            return ofFilter;
-        }
-
-        return $"None of the {page.Cost.Rows} documents read for this page matches, and there are more: continue with 'next'."
-            + OfMissingIndexes(list.Query, sample, reader);
     }
 
     private static string? Of(GivenFilter given, DocumentSample sample) => sample.Has(given.Field!.Path)
         ? ValueHints.Of(given, sample)
         : FieldHints.None(given.Field.Path, sample.Count) + FieldHints.ForFilter(given.Name, given.Field, sample);
-
-    /// <summary>Names the paths of a filter that an index would serve, and that have none. Empty if there is no such filter.</summary>
-    private static string OfMissingIndexes(DocumentQuery query, DocumentSample sample, DocumentReader reader) =>
-        query.At is null && new WantedIndexes(sample).Missing(query.Filters, reader.Indexes(query.Collection).Indexes) is [_, ..] missing
-            ? $" An index on {string.Join(" and one on ", missing.Select(path => $"'{path}'"))} would find matches directly."
-            : "";
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
     private static string? OfCollection(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)

@@ -1,7 +1,7 @@
 namespace RestReplicas.Api.Queries.Requests;
 
 /// <summary>A page of an aggregation.</summary>
-/// <param name="Items">The groups, in the order of their values.</param>
+/// <param name="Items">The groups, in the order of <c>sort</c>, and then of their values.</param>
 /// <param name="Next">
 /// The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.
 /// </param>

@@ -20,18 +20,29 @@ public sealed partial record AggregationRequest(
     /// <summary>The paths of all numbers, in the order of <see cref="AggregationGroup.Numbers"/>.</summary>
     public IReadOnlyList<FieldPath> Numbers { get; } = [.. Sums.Concat(Minima).Concat(Maxima).Concat(Averages).Distinct()];
 
-    /// <summary>Parses the parameters. Returns null after an error, which is recorded in <paramref name="query"/>.</summary>
+    public GroupOrder Order { get; private init; } = GroupOrder.ByValues;
+
+    /// <summary>The number of groups to return; null for all.</summary>
+    public int? Limit { get; private init; }
+
+    /// <summary>Whether the request asks for the top groups, which those of a part of the documents would not tell.</summary>
+    public bool MustBeWhole => Limit is not null || Order != GroupOrder.ByValues;
+
+    /// <summary>Parses the parameters. Errors are recorded in <paramref name="query"/>.</summary>
     public static AggregationRequest? Read(QueryStringReader query, string collection, DocumentOptions limits, PointInTime? at)
     {
-        foreach (var name in (string[])["sort", "fields", "limit"])
+        if (query.Text("fields") is not null)
         {
-            if (query.Text(name) is not null)
-            {
-                query.Refuse(
-                    name,
-                    $"An aggregation takes no '{name}': all groups come in the order of their values. "
-                    + $"For a field of that name, write {name}[eq]=….");
-            }
+            query.Refuse("fields", "An aggregation takes no 'fields'. For a field of that name, write fields[eq]=….");
+        }
+
+        query.Rename("sort", ".sort");
+        query.Rename("limit", ".limit");
+        var sort = query.Text(".sort");
+        var limit = (int?)query.Number(".limit", 1, limits.MaxPageSize, "groups");
+        if ((sort is not null || limit is not null) && query.Text("cursor") is not null)
+        {
+            query.Refuse("cursor", "Groups with a sort or a limit come in one response, so they take no cursor.");
         }
 
         var groups = InZone(query, ReadGroups(query, query.Text("group")));
@@ -53,31 +64,58 @@ public sealed partial record AggregationRequest(
         }
 
         var bounded = arrays is [] ? list : list with { Query = list.Query with { DocumentWork = DocumentQuery.MaxDocumentWork } };
-        return new(bounded, groups, sums, minima, maxima, averages);
+        var request = new AggregationRequest(bounded, groups, sums, minima, maxima, averages) { Limit = limit };
+        return sort is null ? request : request with { Order = request.ReadOrder(query, sort) };
     }
-
-    public Aggregation Create() => new(Groups, Numbers);
 
     /// <summary>Whether a page has all matching documents. Only then it has averages, lest a part be taken for the whole.</summary>
     public bool IsWhole(AggregationPage<Aggregation> page) => List.Query.After is null && page.Next is null;
 
-    /// <param name="isWhole">See <see cref="IsWhole"/>.</param>
-    public AggregationItem ToBody(AggregationGroup group, bool isWhole)
+    /// <summary>The paths that a field of each group has in the response.</summary>
+    public IEnumerable<FieldPath> PathsOf(GroupField field) => field switch
     {
-        var totals = Numbers.Zip(group.Numbers).ToDictionary(number => number.First, number => number.Second);
-        var skipped = totals.Where(total => total.Value.Count < group.Count)
-            .ToDictionary(total => total.Key.Text, total => group.Count - total.Value.Count);
-        return new(
-            Groups.Zip(group.Values).ToDictionary(value => value.First.Path.Text, value => value.Second),
-            group.Count,
-            Of(Sums.Union(Averages), total => JsonElement.Parse(total.Sum)),
-            Of(Minima.Where(path => totals[path].Count > 0), total => JsonElement.Parse(total.Minimum)),
-            Of(Maxima.Where(path => totals[path].Count > 0), total => JsonElement.Parse(total.Maximum)),
-            Of(Averages.Where(path => isWhole && totals[path].Count > 0), total => JsonElement.Parse(total.Average)),
-            skipped.Count == 0 ? null : skipped);
+        GroupField.By => Groups.Select(group => group.Path),
+        GroupField.Sum => Sums.Union(Averages),
+        GroupField.Min => Minima,
+        GroupField.Max => Maxima,
+        GroupField.Avg => Averages,
+        _ => [],
+    };
 
-        Dictionary<string, T>? Of<T>(IEnumerable<FieldPath> paths, Func<NumberTotals, T> value) =>
-            paths.ToDictionary(path => path.Text, path => value(totals[path])) is { Count: > 0 } values ? values : null;
+    /// <summary>The number of one of those paths in an <see cref="AggregationGroup"/>.</summary>
+    public int NumberOf(GroupField field, FieldPath path) => (field == GroupField.By ? PathsOf(field) : Numbers).ToList().IndexOf(path);
+
+    public static string NameOf(GroupField field) => JsonNamingPolicy.CamelCase.ConvertName(field.ToString());
+
+    private GroupOrder ReadOrder(QueryStringReader query, string sort)
+    {
+        var sorts = FieldPath.SplitList(sort).Select(ReadSort).ToList();
+        if (sorts.Count > QueryOrder.MaxPaths || sorts.Contains(null))
+        {
+            var names = from field in Enum.GetValues<GroupField>() from path in PathsOf(field) select $"{NameOf(field)}.{path}";
+            query.Refuse(
+                ".sort",
+                $"Groups are sorted by up to {QueryOrder.MaxPaths} of the fields that this request gives them: "
+                + $"{string.Join(", ", names.Prepend("count"))}. For descending order, write -count.");
+        }
+
+        return new([.. sorts.OfType<GroupSort>()]);
+    }
+
+    /// <summary>Returns null unless the text names a field of the groups.</summary>
+    private GroupSort? ReadSort(string text)
+    {
+        var isDescending = text.StartsWith('-');
+        var parts = text[(isDescending ? 1 : 0)..].Split('.', 2);
+        if (parts is ["count"])
+        {
+            return new(GroupField.Count, Path: 0, isDescending);
+        }
+
+        var field = Enum.GetValues<GroupField>().FirstOrDefault(field => NameOf(field) == parts[0], GroupField.Count);
+        return parts is [_, var name] && FieldPath.Parse(name, out _) is { } path && PathsOf(field).Contains(path)
+            ? new(field, NumberOf(field, path), isDescending)
+            : null;
     }
 
     /// <summary>Parameters that earlier releases lack count only if they are given, so that cursors stay valid during an upgrade.</summary>
@@ -102,7 +140,7 @@ public sealed partial record AggregationRequest(
                 "There is no time zone of that name. Write a name from the tz database, with its capitals, or an offset: "
                 + "Europe/Berlin, America/New_York, UTC, +05:30. In a URL, a + is written %2B.");
         }
-        else if (groups.TrueForAll(group => group.TimeLength is null))
+        else if (groups.TrueForAll(group => group.Unit is null))
         {
             query.Refuse(
                 ".zone",
@@ -124,7 +162,7 @@ public sealed partial record AggregationRequest(
                 return groups;
             }
 
-            groups.Add(new(path, time.Value switch { "[year]" => 4, "[month]" => 7, "[day]" => 10, _ => null }));
+            groups.Add(new(path, time.Success ? Enum.Parse<TimeUnit>(time.Groups[1].Value, ignoreCase: true) : null));
         }
 
         if (groups.Count > MaxGroupPaths || groups.DistinctBy(group => group.Path).Count() < groups.Count)
@@ -147,6 +185,6 @@ public sealed partial record AggregationRequest(
         return paths;
     }
 
-    [GeneratedRegex(@"\[(year|month|day)\]\z")]
+    [GeneratedRegex(@"\[(year|month|week|day|hour)\]\z")]
     private static partial Regex Time();
 }

@@ -13,6 +13,8 @@ public sealed record QueryRequest(
 {
     public const int MaxFilters = 16;
 
+    public const int MaxOffset = 10_000;
+
     /// <summary>
     /// Names that need an operator to be filters: a misspelt or misplaced parameter must not become a filter without matches.
     /// </summary>
@@ -24,12 +26,34 @@ public sealed record QueryRequest(
 
     public bool IsFromBody { get; init; }
 
+    /// <summary>The members to leave out of each document; null for none.</summary>
+    public Omission? Omitted { get; private init; }
+
     /// <summary>Whether the query has a condition. <c>"where": {}</c> is none.</summary>
     public bool HasFilter => Query.Filters.Count > 0;
 
     /// <summary>The filters of both forms, each with the parameter that has it.</summary>
     public IEnumerable<(string Parameter, Filter Filter)> AllFilters =>
         Filters.Select(given => (given.Name, given.Filter)).Concat(Where is null ? [] : [(QueryField.Where.Name, Where.Filter)]);
+
+    /// <summary>Like <see cref="Read"/>, with the parameters that only a page of documents takes.</summary>
+    public static QueryRequest? ReadList(QueryStringReader query, string collection, DocumentOptions options, PointInTime? at)
+    {
+        var offset = (int?)query.Number(".offset", 0, MaxOffset, "documents") ?? 0;
+        var omitted = query.Text(".omit") is { } text ? ReadPaths(query, ".omit", text, Projection.MaxPaths) : null;
+        if (omitted is not null && (query.Text("fields") is not null || omitted.Exists(path => path.IsMetadata)))
+        {
+            query.Refuse(".omit", $"'{query.NameOf(".omit")}' takes paths in the documents, and cannot be combined with 'fields'.");
+        }
+
+        if (Read(query, collection, options, at) is not { } list)
+        {
+            return null;
+        }
+
+        var skipping = list.Query with { Offset = list.Query.After is null ? offset : 0 }; // a cursor includes the offset
+        return list with { Query = skipping, Omitted = omitted is null ? null : new Omission(omitted) };
+    }
 
     /// <summary>
     /// Call this last: all parameters that were not read yet are filters. Errors are recorded in <paramref name="query"/>.
@@ -66,7 +90,7 @@ public sealed record QueryRequest(
         {
             At = at,
             DocumentWork = where is null ? long.MaxValue : DocumentQuery.MaxDocumentWork,
-            Limits = new QueryLimits(limit, options.MaxScan, options.MaxScanBytes) { Time = QueryLimits.PageTime },
+            Limits = new QueryLimits(limit, options.MaxScan, options.MaxScanBytes),
         };
         if (list.UsesAuthors && query.Level < ClusterLevel.Authors)
         {
@@ -115,6 +139,10 @@ public sealed record QueryRequest(
                     name,
                     $"The parameter '{meant}' is misspelt, or lists do not take it. "
                     + $"To filter by a field of that name, write {name}[eq]={value}.");
+            }
+            else if (name is ".offset" or ".omit")
+            {
+                query.Refuse(name, $"Only a list of documents takes '{name}', as a parameter of its own.");
             }
             else if (UrlFilter.Parse(name, value, out var error) is not { } filter)
             {

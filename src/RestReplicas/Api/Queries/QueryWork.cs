@@ -1,0 +1,48 @@
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
+using RestReplicas.Scheduling;
+
+namespace RestReplicas.Api.Queries;
+
+/// <summary>Runs the query of a request on the pool, within the request's time.</summary>
+public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission admission)
+{
+    /// <inheritdoc cref="RequestWork.BeginDeadline"/>
+    public RequestDeadline BeginDeadline(HttpContext context) => work.BeginDeadline(context);
+
+    /// <summary>Responds with a problem instead if there are too many queries.</summary>
+    /// <param name="read">Gets the limits with the times and the pause. It may be abandoned, and called again.</param>
+    /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
+    public async ValueTask<(Position Applied, IResult Response)> Run(
+        HttpContext context, QueryLimits limits, Func<QueryLimits, (Position Applied, IResult Response)> read)
+    {
+        if (admission.Hold(context, Resource.Lists) is { } full)
+        {
+            return (default, full);
+        }
+
+        var time = BeginDeadline(context);
+        try
+        {
+            return await runner.Run(admission.ClientOf(context), time.Deadline, Attempt, context.RequestAborted);
+        }
+        finally
+        {
+            admission.Hold(context, Resource.Lists, 0);
+        }
+
+        (Position Applied, IResult Response) Attempt(QueryPause pause)
+        {
+            try
+            {
+                return read(limits with { Time = time.TimeForPart, WholeTime = time.TimeForWhole, Pause = pause });
+            }
+            catch (QueryMustWaitException)
+            {
+                admission.Hold(context, Resource.ResponseBytes, 0);
+                admission.Hold(context, Resource.GroupBytes, 0);
+                throw;
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using RestReplicas.Common;
+using RestReplicas.Storage.DataDirectories;
+
+namespace RestReplicas.Scheduling;
+
+/// <summary>
+/// Runs queries of any length on the pool for reads, in short turns. Between its turns, a query keeps a thread and a snapshot, which only a
+/// few may do. A query that finds no seat among those few is abandoned, waits without either, and begins again.
+/// </summary>
+public sealed class QueryRunner(Scheduler scheduler, DataDirectory directory)
+{
+    /// <param name="query">It may be called again, after its pause has thrown an exception.</param>
+    /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
+    public async ValueTask<T> Run<T>(ClientId client, Deadline deadline, Func<QueryPause, T> query, CancellationToken cancelled)
+    {
+        var turns = new QueryTurns(scheduler, directory.Readers, client, cancelled) { MayWait = true };
+        while (true)
+        {
+            try
+            {
+                return await turns.Run(deadline, query);
+            }
+            catch (QueryMustWaitException abandoned)
+            {
+                turns.MayWait = await turns.WaitForSeat(abandoned.IsLong, abandoned.Deadline);
+            }
+        }
+    }
+
+    /// <summary>For queries whose callers hold locks: one that finds no seat ends with what it has.</summary>
+    /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
+    public ValueTask<T> RunOnce<T>(ClientId client, Deadline deadline, Func<QueryPause, T> query) =>
+        new QueryTurns(scheduler, directory.Readers, client, CancellationToken.None).Run(deadline, query);
+}

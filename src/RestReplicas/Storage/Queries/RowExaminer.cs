@@ -1,0 +1,101 @@
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>
+/// Tells which rows match a query, and counts them as read. A scan reads only the columns that the query needs, and leaves the hash to
+/// <see cref="Verify"/>, through which everything must pass that a response is made of.
+/// </summary>
+/// <param name="view">Null if only present documents are read.</param>
+internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, HiddenDocuments hidden, QueryBudget budget) : IDisposable
+{
+    private readonly FilterEvaluator _evaluator = new() { FitsSchema = query.FitsSchema };
+    private readonly bool _mayBeEmptied = hidden.Emptied.ContainsKey(query.Collection);
+
+    private readonly bool _needsMetadata =
+        query.Order.Paths is [{ Path.IsMetadata: true }, ..] || query.Leaves.Any(leaf => leaf is Filter.Field { Path.IsMetadata: true });
+
+    /// <summary>The slice whose entries lead to the rows, and are checked against them; null if there is none.</summary>
+    public IndexSlice? Slice { get; set; }
+
+    /// <summary>Returns the document as the filters and the first path of the sort need it.</summary>
+    public ListedDocument Read(DocumentRow row)
+    {
+        var document = _needsMetadata || Slice is not null ? row.ToListed() : new ListedDocument(id: "", default, updatedAt: 0, row.Body);
+        budget.CountDocument(document.Body.Length);
+        return document;
+    }
+
+    /// <param name="document">The result of <see cref="Read"/>.</param>
+    public bool Matches(DocumentRow row, in ListedDocument document)
+    {
+        try
+        {
+            return Evaluate(row, document);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            Verify(row, document); // damage can cause any exception
+            throw;
+        }
+    }
+
+    /// <summary>Returns the whole document, or throws if the row does not match its hash.</summary>
+    /// <param name="read">The result of <see cref="Read"/>, if there is one.</param>
+    public ListedDocument Verify(DocumentRow row, ListedDocument read = default)
+    {
+        var document = string.IsNullOrEmpty(read.Id) ? row.ToListed() : read;
+        row.Verify(query.Collection, document);
+        return document;
+    }
+
+    /// <summary>Returns false if the aggregation has no room for the document.</summary>
+    public bool AddTo(IAggregation aggregation, in ListedDocument document)
+    {
+        _evaluator.Budget.Refill(query.DocumentWork);
+        var isAdded = aggregation.Add(document, _evaluator.Budget);
+        budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
+        return isAdded;
+    }
+
+    public void Dispose() => _evaluator.Dispose();
+
+    private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
+    {
+        for (var i = 0; i < keys.Count; i++)
+        {
+            if (key.SequenceEqual(keys[i]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool Evaluate(DocumentRow row, in ListedDocument document)
+    {
+        if (Slice is { } slice && !HasKey(document, slice.Paths, IndexRows.KeyOf(row)))
+        {
+            throw new DamagedIndexException(slice.Number);
+        }
+
+        _evaluator.Budget.Refill(query.DocumentWork);
+        var matches = _evaluator.MeetsAll(query.Filters, document);
+        budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
+        if (_evaluator.Budget.IsSpent && IsVisible(row))
+        {
+            throw CostlyDocumentException.OfFilter(row.Id);
+        }
+
+        return matches && IsVisible(row);
+    }
+
+    /// <summary>An index that is being converted can still have a time under the key of its text.</summary>
+    private bool HasKey(in ListedDocument document, IndexPaths paths, ReadOnlySpan<byte> key) =>
+        IsAmong(key, paths.KeysOf(document, query.Order.Instants)) || IsAmong(key, paths.KeysOf(document, InstantForms.None));
+
+    private bool IsVisible(DocumentRow row) =>
+        view?.Shows(row) ?? !(row.Meta.ExpiresAt <= hidden.Now || (_mayBeEmptied && hidden.WasEmptied(query.Collection, row.Version)));
+}
