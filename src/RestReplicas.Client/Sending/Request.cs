@@ -48,6 +48,9 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>True for writes, and for a read that precedes a write: the leader has the newest state.</summary>
     public bool PrefersLeader { get => IsWrite || field; init; }
 
+    /// <summary>Whether a query always has a timeout. Without one, a node responds in part within a second.</summary>
+    public bool WantsWholeAnswer { get; init; }
+
     public bool ReadsOwnWrites => !IsWrite && !IsPlain && Consistency.IsSession;
 
     /// <summary>The path without the document's id, for span names, which should have a low cardinality.</summary>
@@ -113,7 +116,7 @@ internal sealed record Request(HttpMethod Method, string Path)
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
         var consistency = IsWrite || IsPlain ? null : Consistency.Query(minPosition);
-        if (!IsWrite && consistency is null)
+        if (!IsWrite && !WantsWholeAnswer && consistency is null)
         {
             return Query.Length == 0 ? "" : $"?{Query}";
         }

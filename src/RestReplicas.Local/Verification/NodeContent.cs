@@ -16,6 +16,9 @@ internal static class NodeContent
     /// <summary>The id of the document that is written last.</summary>
     public const string Last = "end";
 
+    /// <summary>A node's time for a page, in milliseconds: less than the request timeout of <see cref="VerifyRun"/>.</summary>
+    private const int PageTimeout = 4_000;
+
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
@@ -51,7 +54,7 @@ internal static class NodeContent
         var content = new Dictionary<string, StoredDocument>();
         for (var cursor = ""; cursor is not null;)
         {
-            var body = await node.Http.GetByteArrayAsync($"v1/{collection}?limit=1000{cursor}");
+            var body = await node.Http.GetByteArrayAsync($"v1/{collection}?limit=1000&timeout={PageTimeout}{cursor}");
             var page = JsonSerializer.Deserialize(body, WireFormat.Default.ListPage)!;
             foreach (var item in page.Items)
             {

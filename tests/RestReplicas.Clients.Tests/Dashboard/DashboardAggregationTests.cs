@@ -56,7 +56,7 @@ public sealed class DashboardAggregationTests(ServedCluster served) : DashboardT
                       {"by":{"typ":"a","paid":true},"count":1000,"sum":{"price":2.4}}],"next":null}
             """;
         await Served.Put("/v1/paged/1", """{"typ":"a","paid":true,"price":1}""");
-        await Page.RouteAsync(new Regex("/v1/paged/_summary.*group=typ%2Cpaid"), route => route.FulfillAsync(new()
+        await Page.RouteAsync(new Regex("/v1/paged/_summary.*group=typ%2Cpaid.*&timeout=10000"), route => route.FulfillAsync(new()
         {
             ContentType = "application/json",
             Body = route.Request.Url.Contains("cursor=more", StringComparison.Ordinal) ? Second : First,

@@ -242,6 +242,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
             if (place.Query.Contains("limit=1000", StringComparison.Ordinal) && !place.AbsolutePath.EndsWith("_changes", StringComparison.Ordinal) && !_isDone)
             {
                 _isDone = true;
+                Assert.Contains("timeout=", place.Query, StringComparison.Ordinal);
                 using var http = new HttpClient { BaseAddress = place };
                 (await http.DeleteAsync($"{place.AbsolutePath}?all=true", cancellationToken)).EnsureSuccessStatusCode().Dispose();
                 (await http.PutAsJsonAsync($"{place.AbsolutePath}/new", new { }, cancellationToken)).EnsureSuccessStatusCode().Dispose();

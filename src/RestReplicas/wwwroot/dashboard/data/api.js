@@ -40,10 +40,13 @@ export const MAX_PAGES = 10;
 
 export const JSON_BODY = { 'Content-Type': 'application/json' };
 
-/** Lists may keep a node busy for long. In milliseconds. */
-export const LIST_TIMES = { timeout: 60_000, wait: 10_000 };
+/** How long a node may work on a query, in milliseconds. Without a timeout, it responds in part within a second. */
+export const QUERY_TIMEOUT = 10_000;
 
-/** The fields of a query's body, by their names in a URL. All other parameters are filters. */
+/** A node that is silent for longer than a query may take is frozen, and another one is asked. In milliseconds. */
+export const LIST_TIMES = { timeout: 60_000, wait: QUERY_TIMEOUT + 2_000 };
+
+/** The fields of a query's body, by their names in a URL. All others but `timeout` are filters. */
 const STRING_FIELDS = ['sort', 'fields', 'cursor', 'group', 'sum', '.zone', '.at', '.until'];
 const JSON_FIELDS = ['where', 'limit', 'preview'];
 
@@ -115,7 +118,8 @@ export function callWithQuery(path, query, options) {
 
   const action = options.method === 'DELETE' ? '_delete' : '_find';
   const route = path.includes('/_') ? path : `${path}/${action}`;
-  return call(route, { ...options, method: 'POST', headers: JSON_BODY, body: bodyOf(query) });
+  const target = query.has('timeout') ? `${route}?timeout=${Number(query.get('timeout'))}` : route;
+  return call(target, { ...options, method: 'POST', headers: JSON_BODY, body: bodyOf(query) });
 }
 
 /** @param {URLSearchParams} query */
@@ -128,7 +132,7 @@ function bodyOf(query) {
       body[name] = parse(value);
     } else if (STRING_FIELDS.includes(name)) {
       body[name.replace('.', '')] = value;
-    } else {
+    } else if (name !== 'timeout') {
       filters.append(name, value);
     }
   }
@@ -207,6 +211,7 @@ export class PageReader {
   constructor(path, query, options, parsePage = parse) {
     this.#path = path;
     this.#query = new URLSearchParams(query);
+    this.#query.set('timeout', String(QUERY_TIMEOUT));
     this.#options = { ...options, ...LIST_TIMES };
     this.#parse = parsePage;
     this.next = query.get('cursor');

@@ -127,7 +127,7 @@ class ListView {
   }
 
   /**
-   * Fills the page. A node ends a page early if it has to read many documents, so the rows are shown as they are found.
+   * Fills the page. A node ends a page early at the query's timeout, so the rows are shown as they are found.
    * @param {AbortSignal} signal
    */
   async #readRows(signal) {

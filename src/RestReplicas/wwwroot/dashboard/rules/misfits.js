@@ -1,7 +1,7 @@
 // @ts-check
 // Asks a node how many stored documents would not fit a schema.
 
-import { call, JSON_BODY, LIST_TIMES, pathTo } from '../data/api.js';
+import { call, JSON_BODY, LIST_TIMES, pathTo, QUERY_TIMEOUT } from '../data/api.js';
 import { linkInNewTab } from '../data/parts.js';
 import { count, documents } from '../data/words.js';
 import { placeOf } from '../documents/mistakes.js';
@@ -35,7 +35,7 @@ export async function findMisfits(collection, schema, signal, showProgress) {
   do {
     showProgress(misfits);
     const body = `{"schema":${schema},"cursor":${JSON.stringify(cursor)}}`;
-    const response = await call(pathTo(collection, '_validate'), { ...options, body });
+    const response = await call(`${pathTo(collection, '_validate')}?timeout=${QUERY_TIMEOUT}`, { ...options, body });
     const page = await response.json();
     signal.throwIfAborted();
     misfits.checked += page.checked;
