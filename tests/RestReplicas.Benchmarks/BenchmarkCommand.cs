@@ -61,9 +61,13 @@ internal sealed class BenchmarkCommand(string name, string description, string e
         Takes(new Option<FileInfo>("--beside") { Description = "RestReplicas.dll of another build" }.AcceptExistingOnly());
 
     /// <summary>Some of what there is, by their words. Null: none is named, which stands for all.</summary>
-    public Option<IReadOnlyList<T>?> Only<T>(string description, string helpName, IReadOnlyList<T> all, Func<T, string> word)
+    /// <param name="group">Returns a second word, which several items share.</param>
+    public Option<IReadOnlyList<T>?> Only<T>(
+        string description, string helpName, IReadOnlyList<T> all, Func<T, string> word, Func<T, string>? group = null)
     {
-        var words = string.Join(", ", all.Select(word));
+        var groupOf = group ?? word;
+        var known = all.Select(word).Union(all.Select(groupOf)).ToList();
+        var words = string.Join(", ", known);
         return Takes(new Option<IReadOnlyList<T>?>("--only")
         {
             Description = $"{description}, with commas between them: {words} [default: all]",
@@ -71,12 +75,12 @@ internal sealed class BenchmarkCommand(string name, string description, string e
             CustomParser = r =>
             {
                 var asked = r.Tokens.SelectMany(t => t.Value.Split(',')).ToList();
-                foreach (var unknown in asked.Where(a => !all.Any(one => word(one) == a)))
+                foreach (var unknown in asked.Except(known))
                 {
                     r.AddError($"--only takes {words}, not '{unknown}'.");
                 }
 
-                return [.. all.Where(one => asked.Contains(word(one)))];
+                return [.. all.Where(one => asked.Contains(word(one)) || asked.Contains(groupOf(one)))];
             },
         });
     }

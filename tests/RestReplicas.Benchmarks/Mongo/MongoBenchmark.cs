@@ -2,9 +2,13 @@ namespace RestReplicas.Benchmarks.Mongo;
 
 /// <param name="Rounds">The rounds that count.</param>
 /// <param name="Milliseconds">The time of each side in each round.</param>
-internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IReadOnlyList<MongoRow> Rows, string Folder);
+internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IReadOnlyList<MongoRow> Rows, string Folder)
+{
+    /// <summary>The RestReplicas.dll of a build that runs beside this one in the everyday rows; null for none.</summary>
+    public string? OtherBuild { get; init; }
+}
 
-/// <summary>Starts both clusters, and runs main.mjs, which measures them in turn.</summary>
+/// <summary>Starts the clusters, and runs main.mjs, which measures them in turn.</summary>
 internal sealed class MongoBenchmark(MongoPlan plan)
 {
     private static readonly string Script = Path.Combine(Programs.Repository, "tests", "RestReplicas.Benchmarks", "Mongo", "main.mjs");
@@ -12,6 +16,9 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
     /// <summary>Far more than loading the most documents takes.</summary>
     private static readonly TimeSpan SpareTime = TimeSpan.FromMinutes(30);
+
+    /// <summary>More than a round of a row with whole answers takes, with the loading of the deleted orders.</summary>
+    private static readonly TimeSpan WholeRoundLimit = TimeSpan.FromMinutes(3);
 
     public async Task Run(CancellationToken cancelled)
     {
@@ -22,17 +29,30 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         await using var mongo = new MongoMembers(LogFolder("mongodb"));
         await ours.Begin(cancelled);
         await mongo.Begin(cancelled);
+        await using var other = CreateOtherBuild();
+        if (other is not null)
+        {
+            await other.Begin(cancelled);
+        }
 
-        var nodes = ours.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
-        var argument = new { nodes, MongoHosts = mongo.Hosts, plan.Documents, plan.Rounds, plan.Milliseconds, plan.Rows };
-        Console.WriteLine($"Loading {plan.Documents:N0} orders into both stores");
+        var argument = new
+        {
+            Nodes = AddressesOf(ours),
+            OtherNodes = other is null ? null : AddressesOf(other),
+            MongoHosts = mongo.Hosts,
+            plan.Documents,
+            plan.Rounds,
+            plan.Milliseconds,
+            plan.Rows,
+        };
+        Console.WriteLine($"Loading {plan.Documents:N0} orders into each store");
         await using var program = new ChildProcess(node, [Script, JsonSerializer.Serialize(argument, JsonSerializerOptions.Web)]);
         var results = await Follow(program, cancelled);
 
         var method = string.Create(
             CultureInfo.InvariantCulture,
             $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
-            + $"of {plan.Milliseconds} ms.");
+            + $"of {plan.Milliseconds} ms, or of one call for whole answers.");
         var text = $"{method} {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
         var file = Path.Combine(plan.Folder, "mongodb.md");
         await File.WriteAllTextAsync(file, text, cancelled);
@@ -41,12 +61,21 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
     private static async Task<string> FirstLine(string program) => (await Cli.Output([program, "--version"])).Split('\n')[0];
 
+    private static IEnumerable<string> AddressesOf(Ours cluster) => cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
+
+    /// <summary>Returns null if no row needs another build.</summary>
+    private Ours? CreateOtherBuild() => plan.OtherBuild is { } program && plan.Rows.Any(row => !row.IsWhole)
+        ? new Ours(new Loopback(), LogFolder("other-build")) { Program = program }
+        : null;
+
     private string LogFolder(string store) => Directory.CreateDirectory(Path.Combine(plan.Folder, "mongodb-logs", store)).FullName;
 
     /// <summary>Prints each row when the program has measured it, and returns all of them.</summary>
     private async Task<List<MongoResult>> Follow(ChildProcess program, CancellationToken cancelled)
     {
-        var limit = SpareTime + TimeSpan.FromMilliseconds(3.0 * plan.Rows.Count * (plan.Rounds + 1) * plan.Milliseconds);
+        var sides = Enum.GetValues<MongoSide>().Length;
+        var roundMilliseconds = plan.Rows.Sum(row => row.IsWhole ? WholeRoundLimit.TotalMilliseconds : sides * plan.Milliseconds);
+        var limit = SpareTime + TimeSpan.FromMilliseconds((plan.Rounds + 1) * roundMilliseconds);
         var exit = program.WaitForExit(limit);
         var results = new List<MongoResult>();
         bool hasEnded;

@@ -7,6 +7,8 @@ internal static class MongoCommand
     private const string Examples = """
         mongodb                                                  all rows, with 200,000 orders
         mongodb --only get-1,get-64 --thousands 20 --rounds 5    two rows, with 20,000 orders
+        mongodb --only whole --thousands 1000                    counts, scans, totals and bulk changes of a million orders
+        mongodb --only everyday --beside old/RestReplicas.dll    the other rows, also beside another build
         """;
 
     public static Command Make()
@@ -15,7 +17,8 @@ internal static class MongoCommand
         var thousands = command.Number("--thousands", "Thousands of orders in each store", 2, 5000, 200);
         var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
         var milliseconds = command.Number("--milliseconds", "How long each side is measured in each round", 50, 60_000, 1400);
-        var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word);
+        var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word, row => row.Group);
+        var beside = command.Beside();
         return command.Runs((parsed, folder, cancelled) =>
         {
             var plan = new MongoPlan(
@@ -24,7 +27,7 @@ internal static class MongoCommand
                 parsed.GetValue(milliseconds),
                 parsed.GetValue(only) ?? MongoRow.All,
                 folder);
-            return new MongoBenchmark(plan).Run(cancelled);
+            return new MongoBenchmark(plan with { OtherBuild = parsed.GetValue(beside)?.FullName }).Run(cancelled);
         });
     }
 }

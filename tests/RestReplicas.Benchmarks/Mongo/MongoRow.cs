@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>A row of the comparison with MongoDB.</summary>
 /// <param name="Word">Its name for <c>--only</c>.</param>
-/// <param name="Call">The name of its call in orders.mjs.</param>
+/// <param name="Call">The name of its call in orders.mjs or whole-answers.mjs.</param>
 internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {
     /// <summary>Reads come before writes, so that no store is measured while it cleans up after a burst of them.</summary>
@@ -23,5 +23,22 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         new("put-1", "put", "put", Callers: 1),
         new("put-64", "put", "put", Callers: 64),
         new("counter", "one counter", "counter", Callers: 64),
+        Whole("count-paid", "count two thirds of the orders by an index"),
+        Whole("count-open", "count 2 % of the orders by an index"),
+        Whole("largest", "the ten largest, without an index"),
+        Whole("scan", "one order by a field without an index"),
+        Whole("by-customer", "totals by customer"),
+        Whole("by-product", "totals by product"),
+        Whole("top-customers", "the top ten customers"),
+        Whole("bulk-patch", "patch 2 % by an index"),
+        Whole("bulk-delete", "delete the newest 10 % by an index"),
     ];
+
+    /// <summary>Whether the row needs much of a large collection. These rows come last, and have one call in each round.</summary>
+    public bool IsWhole { get; private init; }
+
+    /// <summary>The name for <c>--only</c> that selects all rows of this kind.</summary>
+    public string Group => IsWhole ? "whole" : "everyday";
+
+    private static MongoRow Whole(string word, string name) => new(word, name, word, Callers: 1) { IsWhole = true };
 }

@@ -1,7 +1,9 @@
 // The same shop on RestReplicas and on MongoDB, each written as its documentation recommends.
 import { MongoClient } from 'mongodb';
+import { mongoArchive, ourArchive } from './archives.mjs';
 
 /** @import { ReplicaStore } from 'restreplicas' */
+/** @import { Archive } from './archives.mjs' */
 /** @typedef {{ customer: string, name: string, status: string, total: number, at: string, note: string }} Order */
 /** @typedef {Order & { lines: { sku: string, count: number, cents: number }[] }} OrderWithLines */
 /** @typedef {[id: string, order: Order]} Entry */
@@ -25,6 +27,7 @@ import { MongoClient } from 'mongodb';
  * @property {() => Promise<unknown>} createCounter
  * @property {() => Promise<unknown>} count Returns the counter's new value.
  * @property {() => Promise<{ count: number }[]>} sumByStatus
+ * @property {Archive} archive
  * @property {() => Promise<void>} close
  */
 
@@ -81,6 +84,7 @@ export function ourShop(store) {
     createCounter: () => counters.put('orders', { n: 0 }),
     count: async () => (await counters.increment('orders', { n: 1 })).value?.n,
     sumByStatus: async () => (await orders.summarize({}, { group: 'status', sum: 'total' })).items,
+    archive: ourArchive(store),
     close: async () => {},
   };
 }
@@ -141,6 +145,7 @@ export async function mongoShop(url) {
       return (await counters.findOneAndUpdate({ _id: 'orders' }, { $inc: { n: 1 } }, { returnDocument: 'after' }))?.n;
     },
     sumByStatus: () => /** @type {Promise<{ count: number }[]>} */ (orders.aggregate(totals).toArray()),
+    archive: mongoArchive(client.db('shop')),
     close: () => client.close(),
   };
 }

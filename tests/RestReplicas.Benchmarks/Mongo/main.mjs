@@ -3,17 +3,20 @@ import { ReplicaStore as FetchingStore } from 'restreplicas';
 import { ReplicaStore as NodeStore } from 'restreplicas/node';
 import { initiateReplicaSet, mongoShop, ourShop } from './contestants.mjs';
 import { callsFor, compareAnswers, idOf, orderOf, orderWithLinesOf } from './orders.mjs';
+import { prepareArchives } from './whole-answers.mjs';
 
 /** @import { Shop } from './contestants.mjs' */
+/** @typedef {{ word: string, call: string, callers: number, isWhole: boolean }} Row */
 
 /**
  * @typedef {object} Plan
  * @property {string[]} nodes
+ * @property {string[] | null} otherNodes The cluster of another build.
  * @property {string[]} mongoHosts
  * @property {number} documents
  * @property {number} rounds
  * @property {number} milliseconds Of each side in each round.
- * @property {{ word: string, call: string, callers: number }[]} rows
+ * @property {Row[]} rows
  */
 
 const BATCH_SIZE = 1_000;
@@ -22,30 +25,60 @@ const CALLS_WITH_LINES = ['product', 'sales'];
 /** @type {Plan} */
 const plan = JSON.parse(process.argv[2]);
 const mongo = await mongoShop(await initiateReplicaSet(plan.mongoHosts));
-const sides = [ourShop(new NodeStore(plan.nodes)), ourShop(new FetchingStore(plan.nodes)), mongo];
+const ours = ourShop(new NodeStore(plan.nodes));
+const fetching = ourShop(new FetchingStore(plan.nodes));
+const otherBuilds = plan.otherNodes ? [ourShop(new NodeStore(plan.otherNodes))] : [];
+
+/** In the order of MongoSide. */
+const sides = [mongo, ours, fetching, ...otherBuilds];
+
+/** One side for each cluster. */
+const stores = [ours, mongo, ...otherBuilds];
 try {
-  for (const shop of [sides[0], mongo]) {
+  await measureEverydayRows(plan.rows.filter(row => !row.isWhole));
+  await measureWholeAnswers(plan.rows.filter(row => row.isWhole));
+} finally {
+  await mongo.close();
+}
+
+/** @param {Row[]} rows */
+async function measureEverydayRows(rows) {
+  if (!rows.length) {
+    return;
+  }
+
+  for (const shop of stores) {
     await shop.createIndexes();
     await shop.createCounter();
   }
 
   const loading = await load();
-  if (plan.rows.some(row => CALLS_WITH_LINES.includes(row.call))) {
+  if (rows.some(row => CALLS_WITH_LINES.includes(row.call))) {
     await loadWithLines();
   }
 
   const calls = callsFor(plan.documents);
-  for (const { word, call, callers } of plan.rows) {
+  for (const { word, call, callers } of rows) {
     await compareAnswers(sides, plan.documents, call);
     const rounds = call === 'load' ? [loading] : await takeTurns(calls[call], callers);
     console.log(JSON.stringify({ word, rounds }));
   }
-} finally {
-  await mongo.close();
+}
+
+/** @param {Row[]} rows */
+async function measureWholeAnswers(rows) {
+  if (!rows.length) {
+    return;
+  }
+
+  const measureCall = await prepareArchives([mongo.archive, ours.archive], plan);
+  for (const { word, call } of rows) {
+    console.log(JSON.stringify({ word, rounds: await measureCall(call) }));
+  }
 }
 
 /**
- * Stores all orders in both stores, which take turns by the batch, and returns the documents a second of each side.
+ * Stores all orders in all stores, which take turns by the batch, and returns the documents a second of each side.
  * Our two sides share a cluster, so each of them loads every other batch.
  */
 async function load() {
@@ -53,9 +86,10 @@ async function load() {
   for (let batch = 0; batch < plan.documents / BATCH_SIZE; batch++) {
     /** @type {Parameters<Shop['load']>[0]} */
     const orders = numbersOf(batch).map(number => [idOf(number), orderOf(number, plan.documents)]);
-    for (const side of [batch % 2, 2]) {
+    for (const shop of [batch % 2 === 0 ? ours : fetching, mongo, ...otherBuilds]) {
+      const side = sides.indexOf(shop);
       const start = performance.now();
-      await sides[side].load(orders);
+      await shop.load(orders);
       spent[side].milliseconds += performance.now() - start;
       spent[side].documents += BATCH_SIZE;
     }
@@ -68,7 +102,7 @@ async function loadWithLines() {
   for (let batch = 0; batch < plan.documents / BATCH_SIZE; batch++) {
     /** @type {Parameters<Shop['loadWithLines']>[0]} */
     const orders = numbersOf(batch).map(number => [idOf(number), orderWithLinesOf(number, plan.documents)]);
-    await Promise.all([sides[0].loadWithLines(orders), mongo.loadWithLines(orders)]);
+    await Promise.all(stores.map(shop => shop.loadWithLines(orders)));
   }
 }
 

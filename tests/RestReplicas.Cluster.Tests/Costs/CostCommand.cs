@@ -6,11 +6,14 @@ internal static class CostCommand
     public const string Name = "costs";
 
     private static readonly IReadOnlyList<CostlyClient> All =
-        [.. SendingClients.All, .. ReadingClients.All, .. QueryingClients.All, .. ConstraintClients.All, .. StepClients.All];
+    [
+        .. SendingClients.All, .. ReadingClients.All, .. QueryingClients.All, .. ConstraintClients.All, .. StepClients.All,
+        ScanningClient.Create(),
+    ];
 
     private static readonly string Help = $"""
         costs [--seconds N] [--only NAME,NAME] [--program RestReplicas.dll]
-          --seconds  how long each load lasts, 1 to 60 (default 10)
+          --seconds  how long each load lasts, 1 to 600 (default 10)
           --program  another build, to compare with
           {string.Join(", ", All.Select(client => client.Name))}
         """;
@@ -21,7 +24,7 @@ internal static class CostCommand
         var (seconds, program, chosen) = (10, Programs.Replica, All);
         var understood = CommandOptions.Read(arguments, Help, (option, value) => option switch
         {
-            "--seconds" => int.TryParse(value, CultureInfo.InvariantCulture, out seconds) && seconds is >= 1 and <= 60,
+            "--seconds" => int.TryParse(value, CultureInfo.InvariantCulture, out seconds) && seconds is >= 1 and <= 600,
             "--only" => (chosen = [.. All.Where(client => value.Split(',').Contains(client.Name))]).Count == value.Split(',').Length,
             "--program" => File.Exists(program = Path.GetFullPath(value)),
             _ => false,
@@ -32,14 +35,21 @@ internal static class CostCommand
         }
 
         Console.WriteLine($"{program}, heap limited to {CostRun.HeapBytes >> 20} MiB, {seconds} s each, {CostRun.Writers} ordinary clients beside it");
-        Console.WriteLine("| load | longest write of the others | writes | failed tries | leader | most memory of a node |");
-        Console.WriteLine("| --- | --- | --- | --- | --- | --- |");
+        Console.WriteLine(
+            "| load | longest write of the others | longest read by id | writes | failed tries | leader | most memory of a node "
+            + "| largest WAL |");
+        Console.WriteLine("| --- | --- | --- | --- | --- | --- | --- | --- |");
         var good = true;
         foreach (var client in chosen)
         {
             var result = await CostRun.Of(client, program, TimeSpan.FromSeconds(seconds));
             good &= result.IsGood;
             Console.WriteLine(result);
+        }
+
+        foreach (var report in chosen.Select(client => client.Report).OfType<Func<string>>())
+        {
+            Console.WriteLine($"\n{report()}");
         }
 
         return good ? 0 : 1;

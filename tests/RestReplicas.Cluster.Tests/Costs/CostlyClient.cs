@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Costs;
 
 /// <summary>A client that costs much.</summary>
-/// <param name="Load">Loads the leader until it is cancelled. Responses and errors do not matter to it.</param>
+/// <param name="Load">Loads the leader until it is cancelled.</param>
 internal sealed record CostlyClient(string Name, string Text, Func<ReplicaProcess, CancellationToken, Task> Load)
 {
     /// <summary>Files that each node may open; null: as many as this process.</summary>
@@ -11,10 +11,13 @@ internal sealed record CostlyClient(string Name, string Text, Func<ReplicaProces
     public bool IsForwarded { get; init; }
 
     /// <summary>The requests that each ordinary client sends in turn, given its number.</summary>
-    public Func<int, OrdinaryWrite[]> Others { get; init; } = _ => [new("POST", "/v1/orders", """{"item":"pencil","count":12}""")];
+    public Func<int, OrdinaryRequest[]> Others { get; init; } = _ => [new("POST", "/v1/orders", """{"item":"pencil","count":12}""")];
 
     /// <summary>Before the load, for example to write documents.</summary>
     public Func<ReplicaProcess, Task> Prepare { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Returns a table of the load's own responses, after the run; null if they do not matter.</summary>
+    public Func<string>? Report { get; init; }
 }
 
-internal sealed record OrdinaryWrite(string Method, string Path, string? Json = null);
+internal sealed record OrdinaryRequest(string Method, string Path, string? Json = null);
