@@ -62,10 +62,24 @@ internal sealed partial class JsonTree
         if (field.Value == Root)
         {
             field.Value = Size;
-            Parse(field.Text, budget);
+            ParseValue(field.Text, budget);
         }
 
         return budget.IsSpent ? null : field.Value;
+    }
+
+    /// <summary>Most values that filters test are plain strings, which take less time than setting up a reader.</summary>
+    private void ParseValue(Range value, WorkBudget budget)
+    {
+        if (_text.AsSpan(value) is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
+        {
+            Pooled.Reserve(ref _tokens, Size + 1);
+            _tokens[Size++] = new(JsonTypes.String, value.Start.Value + 1, text.Length);
+        }
+        else
+        {
+            Parse(value, budget);
+        }
     }
 
     /// <param name="Value">The index of the value; <see cref="Root"/> until it is parsed.</param>

@@ -18,6 +18,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     /// <summary>Sorting and sending the groups takes about so long for each byte of their memory.</summary>
     private const double MicrosecondsPerByte = 0.01;
 
+    private const int GroupsBetweenPauses = 1024;
     private const int ValueCost = 100;
     private const int ByteCost = 4;
 
@@ -36,9 +37,6 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     private bool _isFull;
     private long _maxBytes = OwnBytes;
 
-    /// <summary>The number of groups in the response; null for all.</summary>
-    public int? Limit { get; init; }
-
     /// <summary>Asks for so many bytes beyond <see cref="OwnBytes"/>, in place of those that it got before.</summary>
     public Func<long, bool> TryReserve { get; init; } = _ => false;
 
@@ -48,7 +46,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     /// <summary>The groups, in no particular order.</summary>
     public IReadOnlyCollection<AggregationGroup> Groups => _groups.Values;
 
-    public TimeSpan TimeToRespond => Limit is null ? TimeSpan.FromMicroseconds(Bytes * MicrosecondsPerByte) : TimeSpan.Zero;
+    public TimeSpan TimeToRespond => TimeSpan.FromMicroseconds(Bytes * MicrosecondsPerByte);
 
     /// <summary>Whether the result is only the number of documents.</summary>
     public bool IsCount => by.Count == 0 && numbers.Count == 0;
@@ -65,28 +63,30 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     /// <summary>
     /// Returns the first groups of an order as a heap, which leaves most of the sorting to the turns in which the response is sent.
     /// </summary>
-    public PriorityQueue<AggregationGroup, AggregationGroup> Select(GroupOrder order)
+    /// <param name="limit">Null for all groups.</param>
+    /// <param name="pause">Lets other work pass.</param>
+    public PriorityQueue<AggregationGroup, AggregationGroup> Select(GroupOrder order, int? limit, Action pause)
     {
-        if (Limit is null)
-        {
-            return new(Groups.Select(group => (group, group)), order);
-        }
-
         var lastFirst = Comparer<AggregationGroup>.Create((one, other) => order.Compare(other, one));
-        var kept = new PriorityQueue<AggregationGroup, AggregationGroup>(lastFirst);
-        foreach (var group in Groups)
+        var kept = new PriorityQueue<AggregationGroup, AggregationGroup>(limit ?? Groups.Count, limit is null ? order : lastFirst);
+        foreach (var (number, group) in Groups.Index())
         {
-            if (kept.Count < Limit)
-            {
-                kept.Enqueue(group, group);
-            }
-            else
+            if (kept.Count == limit)
             {
                 kept.EnqueueDequeue(group, group);
             }
+            else
+            {
+                kept.Enqueue(group, group);
+            }
+
+            if (number % GroupsBetweenPauses == GroupsBetweenPauses - 1)
+            {
+                pause();
+            }
         }
 
-        return new(kept.UnorderedItems, order);
+        return limit is null ? kept : new(kept.UnorderedItems, order);
     }
 
     /// <summary>Adds the rows of a document. Returns false, and does nothing, if this page has no room for their groups.</summary>

@@ -6,9 +6,11 @@ namespace RestReplicas.Queries;
 /// Removes the members that <c>omit</c> names from a document. The other values keep their bytes and their order. In an array, a number
 /// names one element, as in a filter; any other name applies to every element.
 /// </summary>
-public sealed class Omission(IEnumerable<FieldPath> paths)
+public sealed class Omission(IReadOnlyList<FieldPath> paths)
 {
     private readonly List<Rest> _paths = [.. paths.Select(path => new Rest(path, Step: 0))];
+
+    public IReadOnlyList<FieldPath> Paths { get; } = paths;
 
     /// <param name="body">A document.</param>
     public ReadOnlyMemory<byte> Of(ReadOnlyMemory<byte> body)

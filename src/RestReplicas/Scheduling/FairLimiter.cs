@@ -18,6 +18,8 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
 
     public int Seats => seats;
 
+    public bool HasWaiting => Volatile.Read(ref _waitingClients) > 0;
+
     /// <summary>For turns that last long: the most that one client may have at a time, even if seats stay idle. Null for any.</summary>
     public int? TurnsOfClient { get; init; }
 
@@ -42,7 +44,8 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
             Dispatch();
         }
 
-        return Wait(request, timeout, cancelled);
+        // A timer throws for more than 49 days, and the queued request would then get a turn that nobody ends.
+        return Wait(request, timeout > TimeSpan.FromDays(49) ? Timeout.InfiniteTimeSpan : timeout, cancelled);
     }
 
     /// <summary>Returns the number of a client's requests that wait.</summary>

@@ -22,7 +22,7 @@ public sealed class QueryRunner(Scheduler scheduler, DataDirectory directory)
             }
             catch (QueryMustWaitException abandoned)
             {
-                turns.MayWait = await turns.WaitForSeat(abandoned.IsLong, abandoned.Deadline);
+                await turns.WaitForSeat(abandoned.IsLong, abandoned.Deadline);
             }
         }
     }

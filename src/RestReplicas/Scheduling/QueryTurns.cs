@@ -11,14 +11,17 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
     /// <summary>A query is long once its turns have taken so much.</summary>
     private static readonly TimeSpan BriefTime = TimeSpan.FromMilliseconds(50);
 
+    private static readonly TimeSpan LittleTime = TimeSpan.FromSeconds(1);
+
     private IDisposable? _turn;
     private IDisposable? _seat;
     private GateReader? _reader;
     private long _turnBegan;
     private TimeSpan _used;
+    private bool _hasWaitedInVain;
 
     /// <summary>Whether the query is abandoned if it finds no seat. Otherwise it is told to stop.</summary>
-    public bool MayWait { get; set; }
+    public bool MayWait { get; init; }
 
     /// <summary>Makes one attempt, after which the query has neither a turn nor a seat.</summary>
     public async ValueTask<T> Run<T>(Deadline deadline, Func<QueryPause, T> query)
@@ -49,26 +52,26 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
     }
 
     /// <summary>
-    /// Returns false if the time is over first. After half of it, the query goes to the end of the queue. Under an overload, each query
+    /// Waits until the deadline at most. After half of that time, the query goes to the end of the queue. Under an overload, each query
     /// would otherwise get its seat just before its deadline, and none would finish.
     /// </summary>
-    public async ValueTask<bool> WaitForSeat(bool isLong, Deadline deadline)
+    public async ValueTask WaitForSeat(bool isLong, Deadline deadline)
     {
         var lane = LaneOf(isLong);
         var seat = await lane.TryTake(client, 1, deadline.Remaining / 2, cancelled)
             ?? await lane.TryTake(client, 1, deadline.Remaining, cancelled);
         while (seat is not null && !deadline.IsOver && !cancelled.IsCancellationRequested)
         {
-            if (TryEnter(seat, isLong))
+            if (TryEnter(seat, isLong, deadline))
             {
-                return true;
+                return;
             }
 
             await gate.Opened.WaitAsync(deadline.Remaining, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         seat?.Dispose();
-        return false;
+        _hasWaitedInVain = true;
     }
 
     private FairLimiter LaneOf(bool isLong) => isLong ? scheduler.LongQueries : scheduler.BriefQueries;
@@ -79,13 +82,16 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
         var used = _used + Stopwatch.GetElapsedTime(_turnBegan);
         if (used - _used < TurnTime || left == TimeSpan.Zero)
         {
-            return null;
+            return _hasWaitedInVain && left < TurnTime ? QueryStop.Busy : null;
         }
+
+        var deadline = Deadline.After(left);
 
         // The first turn may be long only because the machine is busy, or the disk was read.
         var isLong = _reader is not null && used > BriefTime;
-        var hasSeat = (_reader is not null && (_reader.IsLong || !isLong)) || TryTakeSeat(isLong);
-        if (!hasSeat && MayWait && left > 2 * used)
+        var isInLane = _reader is not null && (_reader.IsLong || !isLong);
+        var hasSeat = isInLane || TryTakeSeat(isLong, deadline) || (isLong && MayStayBrief(used, left));
+        if (!hasSeat && MayWait && !_hasWaitedInVain && left > 2 * used)
         {
             throw new QueryMustWaitException(isLong, Deadline.After(left - (2 * used)));
         }
@@ -105,15 +111,22 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
             return QueryStop.Disk;
         }
 
-        return hasSeat ? null : QueryStop.Busy;
+        return hasSeat && !(_hasWaitedInVain && deadline.IsOver) ? null : QueryStop.Busy;
     }
+
+    /// <summary>
+    /// Whether a long query keeps its seat among the brief ones, so that a tenth of a second does not wait for a minute. It does for a
+    /// little time, if nobody needs that seat, or if it has too little time left to begin again.
+    /// </summary>
+    private bool MayStayBrief(TimeSpan used, TimeSpan left) =>
+        left <= LittleTime || (used <= LittleTime && !scheduler.BriefQueries.HasWaiting && gate.Opened.IsCompleted);
 
     private static T Block<T>(ValueTask<T> wait) => wait.AsTask().GetAwaiter().GetResult();
 
-    private bool TryTakeSeat(bool isLong)
+    private bool TryTakeSeat(bool isLong, Deadline deadline)
     {
         var seat = Block(LaneOf(isLong).TryTake(client, 1, TimeSpan.Zero, cancelled));
-        if (seat is not null && TryEnter(seat, isLong))
+        if (seat is not null && TryEnter(seat, isLong, deadline))
         {
             return true;
         }
@@ -122,9 +135,9 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
         return false;
     }
 
-    private bool TryEnter(IDisposable seat, bool isLong)
+    private bool TryEnter(IDisposable seat, bool isLong, Deadline deadline)
     {
-        if (gate.TryEnter(isLong) is not { } reader)
+        if (gate.TryEnter(isLong, deadline) is not { } reader)
         {
             return false;
         }

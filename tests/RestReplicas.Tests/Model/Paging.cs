@@ -80,7 +80,7 @@ internal sealed class Paging(World world, Reading reading)
 
         Assert.Equal("Accept-Encoding", answer.Is(200)["Vary"]);
         Assert.Matches(
-            """^list;dur=[0-9]+\.[0-9];desc="[0-9]+ documents read, (without an index|index(es)? by-[a-z]((,| and) by-[a-z])*)"$""",
+            """^((list;dur=[0-9]+\.[0-9]|, count);desc="[0-9]+ documents read, (without an index|index by-[a-z](, by-[a-z])*)"){1,2}$""",
             answer["Server-Timing"]);
         Assert.Contains(answer["Content-Encoding"], new[] { null, Reading.NameOf(step.Accepted) });
         using var page = JsonDocument.Parse(CompressionTests.Decoded(answer));

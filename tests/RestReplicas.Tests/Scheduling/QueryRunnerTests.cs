@@ -1,6 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Queries;
 using RestReplicas.Scheduling;
+using RestReplicas.Storage.Disk;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Scheduling;
@@ -50,8 +51,7 @@ public sealed class QueryRunnerTests : IDisposable
     {
         using var all = await _scheduler.LongQueries.Take(ClientId.OfKey("other"), _scheduler.LongQueries.Seats, Cancelled);
 
-        Assert.Equal(QueryStop.Busy, await Runner.Run(Shop, Patient, pause => Work(pause, TimeSpan.FromMilliseconds(300)), Cancelled));
-        Assert.Equal(QueryStop.Busy, await Runner.RunOnce(Shop, Patient, pause => Work(pause, Eventually.Limit)));
+        Assert.Equal(QueryStop.Busy, await Runner.Run(Shop, Patient, pause => Work(pause, TimeSpan.FromSeconds(2.5)), Cancelled));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class QueryRunnerTests : IDisposable
     [Fact]
     public async Task A_long_query_ends_at_the_limit_of_the_WAL_and_the_next_one_begins_after_its_restart_without_further_writes()
     {
-        using var reader = _world.Data.Readers.TryEnter(isLong: true)!;
+        using var reader = _world.Data.Readers.TryEnter(isLong: true, Patient)!;
         var query = RunEndless(Shop, Cancelled);
         await Eventually.Holds(() => Volatile.Read(ref _longQueries) == 1);
         var entries = 0;
@@ -81,13 +81,64 @@ public sealed class QueryRunnerTests : IDisposable
 
         Assert.Equal(QueryStop.Disk, await query);
         Assert.InRange(entries * 200_000L, MaxWal / 2, MaxWal + (1 << 20));
-        Assert.Null(_world.Data.Readers.TryEnter(isLong: true));
+        Assert.Null(_world.Data.Readers.TryEnter(isLong: true, Patient));
         var next = RunEndless(Shop, Cancelled);
         reader.Dispose();
 
         await Eventually.Holds(() => Volatile.Read(ref _longQueries) == 2);
         _end.SetResult();
         Assert.Null(await next);
+    }
+
+    [Fact]
+    public void A_closed_gate_admits_only_queries_that_end_before_a_long_one_inside()
+    {
+        var gate = _world.Data.Readers;
+        var inside = gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromHours(1)))!;
+        Assert.False(gate.Close(() => { }));
+
+        Assert.Null(gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromHours(2))));
+        Assert.IsType<GateReader>(gate.TryEnter(isLong: true, Patient)).Dispose();
+        Assert.IsType<GateReader>(gate.TryEnter(isLong: false, Deadline.After(TimeSpan.FromHours(2)))).Dispose();
+        inside.Dispose();
+        Assert.Null(gate.TryEnter(isLong: false, Patient));
+    }
+
+    [Fact]
+    public async Task A_query_with_little_time_goes_on_without_a_seat_among_the_long_ones()
+    {
+        using var all = await _scheduler.LongQueries.Take(ClientId.OfKey("other"), _scheduler.LongQueries.Seats, Cancelled);
+        var query = Runner.Run(Shop, Patient, pause => Work(pause, TimeSpan.FromMilliseconds(750)), Cancelled).AsTask();
+
+        await Eventually.Holds(() => Volatile.Read(ref _longQueries) == 1 || query.IsCompleted);
+        _end.SetResult();
+
+        Assert.Null(await query);
+    }
+
+    [Fact]
+    public async Task A_query_keeps_a_brief_seat_that_nobody_needs_for_a_second()
+    {
+        using var all = await _scheduler.LongQueries.Take(ClientId.OfKey("other"), _scheduler.LongQueries.Seats, Cancelled);
+        var watch = Stopwatch.StartNew();
+
+        var stop = await Runner.RunOnce(Shop, Patient, pause => Work(pause, Eventually.Limit));
+
+        Assert.Equal(QueryStop.Busy, stop);
+        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
+    }
+
+    [Fact]
+    public async Task A_wait_without_a_time_limit_loses_no_turn()
+    {
+        var turns = _scheduler.Reads.Turns;
+        var all = await turns.Take(Shop, turns.Seats, Cancelled);
+        var waiting = turns.TryTake(Shop, 1, TimeSpan.MaxValue, Cancelled).AsTask();
+
+        all.Dispose();
+
+        (await waiting)!.Dispose();
+        await AssertAllSeatsAreFree();
     }
 
     private async Task AssertAllSeatsAreFree()
@@ -102,17 +153,17 @@ public sealed class QueryRunnerTests : IDisposable
     private Task<QueryStop?> RunEndless(ClientId client, CancellationToken cancelled) =>
         Runner.Run(client, Patient, pause => Work(pause, Eventually.Limit), cancelled).AsTask();
 
-    /// <summary>Each turn takes at least 20 ms, so a query that has had five is among the long ones.</summary>
+    /// <summary>Counts a query as long when it has had turns for more than a second.</summary>
     private QueryStop? Work(QueryPause pause, TimeSpan left)
     {
-        for (var turns = 1; !_end.Task.Wait(20, Cancelled); turns++)
+        for (var turns = 1; !_end.Task.Wait(100, Cancelled); turns++)
         {
             if (pause(left) is { } stop)
             {
                 return stop;
             }
 
-            Interlocked.Add(ref _longQueries, turns == 5 ? 1 : 0);
+            Interlocked.Add(ref _longQueries, turns == 11 ? 1 : 0);
         }
 
         return null;

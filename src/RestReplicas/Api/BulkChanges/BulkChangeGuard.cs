@@ -19,15 +19,13 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
 
     private const long SampledBytes = 256L << 20;
 
+    /// <summary>The searches keep their turn, so that the verdict does not depend on other queries.</summary>
     private static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
-
-    private QueryPause? _pause;
 
     /// <param name="found">The documents of a step.</param>
     /// <param name="isFirst">Whether nothing was changed yet.</param>
-    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst, QueryPause? pause)
+    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst)
     {
-        _pause = pause;
         var deadline = Deadline.After(SampleTime);
         var refusal = meansAll ? null : FindCatchall();
         if (isFirst && !meansAll)
@@ -105,20 +103,9 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
             ? FindExcludedValue(FindOne([.. list.Query.Filters, Filter.Any(inArrays)], deadline).Items)
             : null;
 
-    /// <summary>The verdict must not depend on other queries.</summary>
-    private QueryStop? PauseWithoutStopping(TimeSpan left)
-    {
-        _pause?.Invoke(left);
-        return null;
-    }
-
     private QueryResult.Page FindOne(IReadOnlyList<Filter> filters, Deadline deadline)
     {
-        var one = new QueryLimits(1, limits.MaxScan ?? SampledDocuments, limits.MaxScanBytes ?? SampledBytes)
-        {
-            Time = deadline.Remaining,
-            Pause = PauseWithoutStopping,
-        };
+        var one = new QueryLimits(1, limits.MaxScan ?? SampledDocuments, limits.MaxScanBytes ?? SampledBytes) { Time = deadline.Remaining };
         var query = list.Query with { Filters = filters, After = null, Limits = one };
         return (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
     }

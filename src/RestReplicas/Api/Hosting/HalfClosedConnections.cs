@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using RestReplicas.Api.Http;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Api.Hosting;
@@ -21,6 +22,7 @@ public static class HalfClosedConnections
         var isHttp2 = tls is not null && tls.ApplicationProtocol.Span.SequenceEqual("h2"u8);
         using var gone = new CancellationTokenSource();
         await using var closing = connection.ConnectionClosed.Register(() => gone.CancelAfter(isHttp2 ? TimeSpan.Zero : Grace));
+        connection.Features.Set(new ClientInput(connection.ConnectionClosed));
         connection.ConnectionClosed = gone.Token;
         var scheduler = listener.ApplicationServices.GetRequiredService<Scheduler>();
         var input = new ClientPipeReader(connection.Transport.Input, scheduler, ClientId.OfConnection(connection.ConnectionId));

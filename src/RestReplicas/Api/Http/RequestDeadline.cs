@@ -17,6 +17,9 @@ public sealed record RequestDeadline(Deadline Deadline, bool IsGiven)
     /// <summary>The same for a query that can answer in part.</summary>
     public TimeSpan TimeForPart => IsGiven ? TimeForWhole : Min(TimeForWhole, Deadline.RemainingOf(DefaultTimeForPart));
 
+    /// <summary>Whether the time is over in which a query without a <c>timeout</c> answers in part.</summary>
+    public bool IsPastDefault => Deadline.RemainingOf(DefaultTimeForPart) == TimeSpan.Zero;
+
     /// <summary>Returns the request's deadline if it has begun, or else one that begins now.</summary>
     public static Deadline Of(HttpContext context, TimeSpan timeout) =>
         context.Features.Get<RequestDeadline>()?.Deadline ?? Deadline.After(timeout);

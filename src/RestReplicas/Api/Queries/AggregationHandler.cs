@@ -44,7 +44,14 @@ public sealed class AggregationHandler(
     {
         var started = Stopwatch.GetTimestamp();
         var query = request.List.Query with { Limits = request.MustBeWhole ? timed with { Time = timed.WholeTime } : timed };
+        var time = work.BeginDeadline(context);
+
+        // Without a timeout, the client must have read the response within a second, so the page stays small.
+        var mayGrow = time.IsGiven || request.MustBeWhole;
         var (applied, at, page) = reader.Aggregate(query, Create, context.RequestAborted);
+        page = page.Stop == QueryStop.Memory && !mayGrow ? page with { Stop = QueryStop.Time } : page;
+        var groups = page.Aggregation.Select(
+            request.Order, request.Limit, () => timed.Pause!(mayGrow ? time.TimeForWhole : time.TimeForPart));
         costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost, request.PathsOf(GroupField.By));
         context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
         if (request.MustBeWhole && page.Stop is { } stop)
@@ -59,7 +66,7 @@ public sealed class AggregationHandler(
             return (applied, tooLarge);
         }
 
-        return (applied, new AggregationHttpResult(request, page.Aggregation.Select(request.Order), request.IsWhole(page))
+        return (applied, new AggregationHttpResult(request, groups, request.IsWhole(page))
         {
             Next = page.Next is null ? null : Cursor.After(page.Next, request.List.QueryKey.Span),
             Hint = AggregationHints.Of(request, page, reader, context),
@@ -67,8 +74,7 @@ public sealed class AggregationHandler(
 
         Aggregation Create() => new(request.Groups, request.Numbers)
         {
-            Limit = request.Limit,
-            TryReserve = bytes => admission.Hold(context, Resource.GroupBytes, bytes) is null,
+            TryReserve = bytes => mayGrow && admission.Hold(context, Resource.GroupBytes, bytes) is null,
         };
     }
 }

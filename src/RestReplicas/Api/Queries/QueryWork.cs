@@ -22,6 +22,7 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
         }
 
         var time = BeginDeadline(context);
+        var closed = context.Features.Get<ClientInput>()?.Closed ?? CancellationToken.None;
         try
         {
             return await runner.Run(admission.ClientOf(context), time.Deadline, Attempt, context.RequestAborted);
@@ -35,7 +36,7 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
         {
             try
             {
-                return read(limits with { Time = time.TimeForPart, WholeTime = time.TimeForWhole, Pause = pause });
+                return read(limits with { Time = time.TimeForPart, WholeTime = time.TimeForWhole, Pause = PauseUnlessLeft });
             }
             catch (QueryMustWaitException)
             {
@@ -43,6 +44,10 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
                 admission.Hold(context, Resource.GroupBytes, 0);
                 throw;
             }
+
+            // The request is canceled only seconds later, because its client may still read. That client gets an answer in part.
+            QueryStop? PauseUnlessLeft(TimeSpan left) =>
+                closed.IsCancellationRequested && time.IsPastDefault ? QueryStop.Time : pause(left);
         }
     }
 }

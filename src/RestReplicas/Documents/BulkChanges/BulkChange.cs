@@ -10,9 +10,9 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
 {
     /// <summary>
     /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
-    /// with the documents of each step that has some, with whether nothing was changed yet, and with the pause for its own queries.
+    /// with the documents of each step that has some, and with whether nothing was changed yet.
     /// </summary>
-    public Func<IReadOnlyList<StoredDocument>, bool, QueryPause?, WriteResult.Unclear?> CheckFilters { get; init; } = (_, _, _) => null;
+    public Func<IReadOnlyList<StoredDocument>, bool, WriteResult.Unclear?> CheckFilters { get; init; } = (_, _) => null;
 
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");

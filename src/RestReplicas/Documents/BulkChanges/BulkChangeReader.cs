@@ -103,11 +103,12 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
             Time = bounds.Deadline.AtMost(MaxPageTime * PagesInTimeout) / PagesInTimeout,
+            WholeTime = bounds.Deadline.Remaining,
             Pause = pause,
         };
         var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
         var page = bounds.Search.Read(reader, query);
-        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst, pause) : null);
+        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst) : null);
     }
 }
 

@@ -1,3 +1,5 @@
+using RestReplicas.Common;
+
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
@@ -25,19 +27,22 @@ public sealed class ReaderGate
     /// <summary>Completes when the gate is open.</summary>
     public Task Opened => Volatile.Read(ref _reopened)?.Task ?? Task.CompletedTask;
 
-    /// <summary>Returns null if the gate is closed. A brief query still passes while the WAL waits for a long one anyway.</summary>
-    public GateReader? TryEnter(bool isLong)
+    /// <summary>Returns null if the gate is closed. A query still passes if the WAL waits for a longer one anyway.</summary>
+    public GateReader? TryEnter(bool isLong, Deadline deadline)
     {
         lock (_lock)
         {
-            if (_reopened is not null && (isLong || !_readers.Exists(reader => reader.IsLong)))
+            if (_reopened is not null && !_readers.Exists(IsLonger))
             {
                 return null;
             }
 
-            _readers.Add(new GateReader(this, isLong));
+            _readers.Add(new GateReader(this, isLong, deadline));
             return _readers[^1];
         }
+
+        bool IsLonger(GateReader other) =>
+            other is { IsLong: true, MustEnd: false } && (!isLong || other.Deadline.Remaining >= deadline.Remaining);
     }
 
     /// <summary>Closes the gate, and returns whether no query is inside.</summary>
@@ -85,9 +90,11 @@ public sealed class ReaderGate
 }
 
 /// <summary>A query inside the <see cref="ReaderGate"/>.</summary>
-public sealed class GateReader(ReaderGate gate, bool isLong) : IDisposable
+public sealed class GateReader(ReaderGate gate, bool isLong, Deadline deadline) : IDisposable
 {
     public bool IsLong => isLong;
+
+    public Deadline Deadline => deadline;
 
     public bool MustEnd
     {

@@ -18,7 +18,7 @@ internal sealed partial class QueryExecutor
         return page with
         {
             Count = count with { Documents = Math.Max(count.Documents, _page.Matches) },
-            Cost = page.Cost with { OfCount = Cost with { Rows = _budget.Rows - page.Cost.Rows } },
+            Cost = page.Cost with { OfCount = new QueryCost(_budget.Rows - page.Cost.Rows, _plan.IndexNames) },
             Stop = count.IsExact ? page.Stop : page.Stop ?? _budget.Stop,
         };
     }
@@ -72,7 +72,17 @@ internal sealed partial class QueryExecutor
         return new(matches, isExact);
     }
 
-    private bool Matches(DocumentRow row) => _examiner.Matches(row, _examiner.Read(row));
+    private bool Matches(DocumentRow row)
+    {
+        var document = _examiner.Read(row);
+        if (!_examiner.Matches(row, document))
+        {
+            return false;
+        }
+
+        _examiner.Verify(row, document);
+        return true;
+    }
 
     /// <summary>Returns false if the budget is spent before the last row.</summary>
     private bool TryCount(IEnumerable<DocumentRow> rows, Func<DocumentRow, bool> counts, ref long count)

@@ -29,6 +29,9 @@ internal sealed partial class QueryExecutor : IDisposable
     /// <summary>The position up to which earlier pages and plans have dealt with all documents.</summary>
     private QueryPosition? _after;
 
+    /// <summary>The indexes of the last plan that has got further with any, and then given way.</summary>
+    private string? _earlierIndexes;
+
     /// <summary>The documents that the plan has found by their keys.</summary>
     private Candidate[] _candidates = [];
 
@@ -59,7 +62,7 @@ internal sealed partial class QueryExecutor : IDisposable
         _page = new(query, maxPageBytes);
     }
 
-    private QueryCost Cost => new(_budget.Rows, _plan.IndexNames);
+    private QueryCost Cost => new(_budget.Rows, _plan.IndexNames ?? _earlierIndexes);
 
     /// <summary>
     /// Throws <see cref="DamagedIndexException"/>, <see cref="DamagedVersionException"/>, <see cref="DamagedStateException"/> or
@@ -114,6 +117,7 @@ internal sealed partial class QueryExecutor : IDisposable
 
             if (_budget.Stop is null)
             {
+                _earlierIndexes = _after == before ? _earlierIndexes : Cost.Index;
                 continue;
             }
 

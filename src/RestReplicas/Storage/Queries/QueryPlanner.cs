@@ -67,7 +67,7 @@ internal sealed partial class QueryPlanner(
     /// <summary>Returns the plan that finds all documents that match, in any order.</summary>
     public QueryPlan PlanAll()
     {
-        if (NeedsNoIndex)
+        if (NeedsNoIndex || (_ids is not null && Narrowest is []))
         {
             return PlanIds();
         }
@@ -106,9 +106,17 @@ internal sealed partial class QueryPlanner(
 
     private IEnumerable<QueryPlan> PlansOfAggregation()
     {
-        var most = Math.Min(MaxLookups, MaxSearches * QueryPlan.Search.MaxIdsInMemory);
         var search = PlanSearch();
-        if (FindSmallest(Sources, most) is (SearchSource.OfIndex index, _))
+        var sources = Narrowest is [] ? [] : Sources;
+        var smallest = FindSmallest(sources, FewDocuments);
+        if (smallest is null && sources is not [] && MaxLookups > FewDocuments)
+        {
+            // Counting more entries takes long, so a page with little time first gets somewhere.
+            yield return PlansInOrder()[0] with { MaxRows = FewDocuments };
+            smallest = FindSmallest(sources, Math.Min(MaxLookups, MaxSearches * QueryPlan.Search.MaxIdsInMemory));
+        }
+
+        if (smallest is (SearchSource.OfIndex index, _))
         {
             search = new([index]);
             if (PlanInOrder(index.Slice) is { } inOrder)

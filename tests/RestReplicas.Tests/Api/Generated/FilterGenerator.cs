@@ -48,7 +48,7 @@ internal sealed class FilterGenerator(Dice dice, IReadOnlyList<SampleDocument> d
     /// <summary>Returns one or two conditions that the entries of an index can decide for most documents.</summary>
     public string SimpleFilter()
     {
-        string[] index = Indexes.Count > 0 ? dice.Pick(Indexes) : ["n", "at"];
+        var index = Indexes.Count > 0 ? dice.Pick(Indexes) : ["n", "at"];
         var paths = Array.ConvertAll(
             index, path => path.Replace("[folded]", "", StringComparison.Ordinal).Replace("[]", "", StringComparison.Ordinal));
         var first = paths[0];

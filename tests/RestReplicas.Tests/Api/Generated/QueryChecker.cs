@@ -57,7 +57,7 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
     {
         if (_dice.Chance(30))
         {
-            string[] index = indexes.Paths.Count > 0 ? _dice.Pick(indexes.Paths) : ["n", "at"];
+            var index = indexes.Paths.Count > 0 ? _dice.Pick(indexes.Paths) : ["n", "at"];
             var paths = Array.ConvertAll(index, path => path.Replace("[folded]", "", StringComparison.Ordinal));
             var inUrl = UrlCondition.Draw(_dice, _present, paths);
             var selected = _present.FindAll(document => inUrl.TrueForAll(one => one.Holds(document)));

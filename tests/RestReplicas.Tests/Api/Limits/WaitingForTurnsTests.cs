@@ -1,3 +1,7 @@
+using Microsoft.AspNetCore.Http;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Queries;
+using RestReplicas.Common;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Api.Limits;
@@ -21,6 +25,27 @@ public class WaitingForTurnsTests
         }
 
         Assert.Contains("Ida", (await node.Get("/v1/things?name[like]=ida")).Is(200).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_long_query_ends_in_part_after_its_client_has_closed_its_side_of_the_connection()
+    {
+        await using var cluster = await WebCluster.Start(1);
+        var node = await cluster.Leader();
+        for (var i = 0; i < 10; i++)
+        {
+            await node.Write($"d{i}", $$"""{"text":"{{new string('x', 900_000)}}"}""");
+        }
+
+        var context = new DefaultHttpContext { RequestServices = node.Services, Request = { Method = "GET", QueryString = new("?n=1") } };
+        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: true);
+        context.Features.Set(time);
+        context.Features.Set(new ClientInput(new CancellationToken(canceled: true)));
+        await Eventually.Holds(() => time.IsPastDefault);
+
+        var response = await node.Services.GetRequiredService<QueryHandler>().List("things", context);
+
+        Assert.InRange(Assert.IsType<PageHttpResult>(response).Page.Cost.Rows, 1, 9);
     }
 
     [Fact]

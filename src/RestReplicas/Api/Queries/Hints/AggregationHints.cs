@@ -14,7 +14,7 @@ internal static class AggregationHints
         + "its average is sum / (count - skipped).";
 
     private static readonly string[] OwnParameters =
-        ["group", "sum", "min", "max", ".avg", ".zone", "sort", ".sort", "fields", "limit", ".limit"];
+        ["group", "sum", "min", "max", ".avg", ".zone", "sort", ".sort", "fields", "limit", ".limit", ".offset"];
 
     /// <summary>Parameters of other APIs. Without a dot they are filters here, because documents may have such members.</summary>
     private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]

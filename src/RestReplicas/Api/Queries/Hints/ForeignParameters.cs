@@ -26,7 +26,7 @@ internal static class ForeignParameters
         ("filter $filter where _where selector and or $or not match",
             "In a URL, a filter is total[gte]=10, and all must match. POST /v1/{collection}/_find takes MongoDB's filters, with $or: "
             + """{"where": {"$or": [{"status": "open"}, {"total": {"$gte": 10}}]}}."""),
-        ("fields select $select _fields field attributes columns properties only exclude projection view",
+        ("fields select $select _fields field attributes columns properties only exclude omit projection view",
             "Select fields with fields=title,author in a list, or leave some out with .omit=text; "
             + "for one document, use .id=edda&fields=title."),
         ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "

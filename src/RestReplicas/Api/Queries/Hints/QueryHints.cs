@@ -59,7 +59,7 @@ internal static class QueryHints
         }
 
         var unsorted = list.Query.Order.Paths.Select(by => by.Path).Where(path => !path.IsMetadata && !shown.Has(path));
-        var unselected = (list.Fields ?? []).Where(path =>
+        var unselected = (list.Fields ?? list.Omitted?.Paths ?? []).Where(path =>
             !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
         var missing = unsorted.Concat(unselected).Take(MaxWords).ToList();
         return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);

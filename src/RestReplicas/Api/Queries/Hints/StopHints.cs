@@ -8,7 +8,7 @@ internal static class StopHints
     /// <param name="effect">What the response lacks, as the beginning of a sentence.</param>
     public static string Of(string effect, QueryStop stop) => effect + stop switch
     {
-        QueryStop.Time => ", because the time was over. Allow more milliseconds with timeout in the URL, such as timeout=30000.",
+        QueryStop.Time => ", because the time was too short. Allow more milliseconds with timeout in the URL, such as timeout=30000.",
         QueryStop.ScanLimit => ", because this node has the setting Documents:MaxScan or Documents:MaxScanBytes. "
             + "Without them, a query runs until its timeout.",
         QueryStop.Disk => ", because writes filled the WAL before the timeout (Storage:MaxWalBytes), or the disk is low.",

@@ -140,6 +140,10 @@ public sealed record QueryRequest(
                     $"The parameter '{meant}' is misspelt, or lists do not take it. "
                     + $"To filter by a field of that name, write {name}[eq]={value}.");
             }
+            else if (name is ".sort" or ".limit")
+            {
+                query.Refuse(name, $"Only an aggregation takes '{name}'. Elsewhere, write {name[1..]}, without the dot.");
+            }
             else if (name is ".offset" or ".omit")
             {
                 query.Refuse(name, $"Only a list of documents takes '{name}', as a parameter of its own.");
