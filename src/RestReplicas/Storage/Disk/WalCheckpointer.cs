@@ -121,6 +121,7 @@ internal sealed class WalCheckpointer : IDisposable
         _stopping = true;
         _requested.Release();
         _thread.Join();
+        _readers.EndLongQueries(); // a store that opens this file again needs the whole WAL
         _readers.Open();
         _background.Dispose();
         _requested.Dispose();
