@@ -1,9 +1,13 @@
 namespace RestReplicas.LogCommands;
 
 /// <summary>Why a well-formed patch cannot be applied to the current document.</summary>
-/// <param name="Operation">The zero-based index of the operation in a JSON Patch; 0 for a merge patch.</param>
+/// <param name="Operation">The zero-based index of the operation in a JSON Patch, or of the path in an update; else 0.</param>
 /// <param name="Target">The path in the document, as given in the operation.</param>
-public sealed record PatchError(PatchErrorKind Kind, int Operation, string Target);
+public sealed record PatchError(PatchErrorKind Kind, int Operation, string Target)
+{
+    /// <summary>The operator of an update that failed, such as <c>$inc</c>; null for other errors.</summary>
+    public string? Operator { get; init; }
+}
 
 /// <summary>The numbers are stored in log entries, and must not change.</summary>
 public enum PatchErrorKind : byte
@@ -40,4 +44,13 @@ public enum PatchErrorKind : byte
 
     /// <summary>The value to increment, or the sum, is too long. <see cref="PatchErrorCodec"/> does not store this number.</summary>
     NumberTooLong = 10,
+
+    /// <summary>An update needs an array. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    NotAnArray = 11,
+
+    /// <summary>No element meets the condition of a <c>$</c>. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    NoMatchingElement = 12,
+
+    /// <summary>A path of a <c>$rename</c> leads into an array. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    InsideArray = 13,
 }

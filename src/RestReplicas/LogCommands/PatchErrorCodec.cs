@@ -2,7 +2,8 @@ namespace RestReplicas.LogCommands;
 
 /// <summary>
 /// Encodes the errors of patches, in commands and outcomes. Earlier releases stop at a kind that they do not know. So the errors of
-/// <c>increment</c> are stored as a failed <c>test</c>, with a prefix before the target. No JSON Pointer begins with such a prefix.
+/// <c>increment</c> and of updates are stored as a failed <c>test</c>, with a prefix before the target. An update's operator stands
+/// between the two. No JSON Pointer begins with a prefix or an operator.
 /// </summary>
 internal static class PatchErrorCodec
 {
@@ -10,6 +11,9 @@ internal static class PatchErrorCodec
     {
         [PatchErrorKind.NotANumber] = "not a number: ",
         [PatchErrorKind.NumberTooLong] = "number too long: ",
+        [PatchErrorKind.NotAnArray] = "not an array: ",
+        [PatchErrorKind.NoMatchingElement] = "no matching element: ",
+        [PatchErrorKind.InsideArray] = "inside an array: ",
     };
 
     public static void Write(ByteWriter writer, PatchError error)
@@ -17,7 +21,7 @@ internal static class PatchErrorCodec
         var prefix = Prefixes.GetValueOrDefault(error.Kind);
         writer.Byte((byte)(prefix is null ? error.Kind : PatchErrorKind.TestFailed));
         writer.Int(error.Operation);
-        writer.Text(prefix + error.Target);
+        writer.Text(error.Operator is null ? prefix + error.Target : $"{prefix}{error.Operator} {error.Target}");
     }
 
     public static PatchError Read(ByteReader reader)
@@ -28,10 +32,13 @@ internal static class PatchErrorCodec
         {
             if (stored.Kind == PatchErrorKind.TestFailed && stored.Target.StartsWith(prefix, StringComparison.Ordinal))
             {
-                return stored with { Kind = kind, Target = stored.Target[prefix.Length..] };
+                return SplitOperator(stored with { Kind = kind, Target = stored.Target[prefix.Length..] });
             }
         }
 
-        return stored;
+        return SplitOperator(stored);
     }
+
+    private static PatchError SplitOperator(PatchError error) =>
+        error.Target.Split(' ', 2) is [['$', ..] name, var path] ? error with { Operator = name, Target = path } : error;
 }

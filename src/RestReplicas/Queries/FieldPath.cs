@@ -109,6 +109,9 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
     /// <summary>Splits at commas that are not escaped with a backslash.</summary>
     public static IReadOnlyList<string> SplitList(string paths) => Split(paths, ',');
 
+    /// <summary>Splits at dots that are not escaped with a backslash. The parts keep their backslashes.</summary>
+    public static IReadOnlyList<string> SplitNames(string path) => Split(path, '.');
+
     private static bool IsShort(ReadOnlySpan<char> text, out string error)
     {
         error = $"A path has at most {MaxLength} characters.";

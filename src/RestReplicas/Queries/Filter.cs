@@ -34,6 +34,10 @@ public abstract record Filter
         var several => new AnyOf(several),
     };
 
+    /// <summary>The condition that an element of an array has one of some types.</summary>
+    internal static Filter ElementIs(params ValueKey.Kind[] kinds) =>
+        new Field(FieldPath.Element, new ValueTest.InRanges([.. kinds.Select(kind => KeyRange.OfType(kind))]));
+
     /// <summary>Returns the same filter for a state that compares times as instants.</summary>
     public Filter WithInstants(InstantForms forms) => this switch
     {

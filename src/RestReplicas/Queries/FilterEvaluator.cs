@@ -27,7 +27,7 @@ internal sealed class FilterEvaluator : IDisposable
     private bool? _fitsSchema;
 
     /// <summary>Without a limit, until the owner refills it.</summary>
-    public WorkBudget Budget { get; } = new(long.MaxValue);
+    public WorkBudget Budget { get; init; } = new(long.MaxValue);
 
     /// <summary>Checks a body, for <see cref="Filter.FitsSchema"/>; null if there is no schema.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? FitsSchema { get; init; }
@@ -54,6 +54,13 @@ internal sealed class FilterEvaluator : IDisposable
         _tree.Open(document.Body);
         _fitsSchema = null;
         return !AnyIs(false, filters, JsonTree.Root, document);
+    }
+
+    /// <summary>Returns for each element of an array whether it meets a filter, whose paths begin at the element.</summary>
+    public List<bool> TestElements(Filter filter, ReadOnlySpan<byte> array)
+    {
+        var elements = _tree.TryParse(array, Budget) ? _tree.ChildrenOf(JsonTree.Root).ToList() : [];
+        return elements.ConvertAll(element => Budget.Spend(ValueCost) && Holds(filter, element, document: default));
     }
 
     public void Dispose()

@@ -16,12 +16,26 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     /// <summary>The approximate memory that the filter needs, in bytes. A short pattern or list can need a megabyte.</summary>
     public long Bytes { get; private init; }
 
+    /// <summary>The units of a <see cref="WorkBudget"/> that parsing took. A request with many filters limits their sum.</summary>
+    public long Work { get; private init; }
+
     /// <summary>Whether parsing may compile a pattern, which can take tens of milliseconds. A name may be written with escapes.</summary>
     public static bool MayHavePattern(ReadOnlySpan<byte> json) => json.IndexOf("$regex"u8) >= 0 || json.IndexOf(@"\u00"u8) >= 0;
 
     /// <summary>Returns null if the filter is not valid.</summary>
     /// <param name="json">Valid JSON.</param>
-    public static JsonFilter? Parse(ReadOnlySpan<byte> json, JsonFilterRules rules, out FilterRemark? error)
+    public static JsonFilter? Parse(ReadOnlySpan<byte> json, JsonFilterRules rules, out FilterRemark? error) =>
+        Parse(json, rules, parser => parser.Parse(), out error);
+
+    /// <summary>
+    /// Parses the object of a <c>$pull</c>, whose values share the limits of one filter. The result has a conjunct for each value, whose
+    /// paths begin at an element.
+    /// </summary>
+    public static JsonFilter? ParseForElements(ReadOnlySpan<byte> json, out FilterRemark? error) =>
+        Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseForElements(), out error);
+
+    private static JsonFilter? Parse(
+        ReadOnlySpan<byte> json, JsonFilterRules rules, Func<JsonFilterParser, Filter> read, out FilterRemark? error)
     {
         var budget = new WorkBudget(MaxWork);
         using var tree = new JsonTree();
@@ -35,9 +49,10 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
         try
         {
             var parser = new JsonFilterParser(tree, canonical, rules);
-            var parsed = new JsonFilter(parser.Parse(), canonical.Write(JsonTree.Root).ToArray(), parser.Catchall)
+            var parsed = new JsonFilter(read(parser), canonical.Write(JsonTree.Root).ToArray(), parser.Catchall)
             {
                 Bytes = parser.Bytes + ((long)TextCopies * json.Length),
+                Work = MaxWork - budget.Remaining + parser.PatternWork,
             };
             error = budget.IsSpent ? error : null;
             return budget.IsSpent ? null : parsed;

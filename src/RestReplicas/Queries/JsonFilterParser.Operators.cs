@@ -32,6 +32,9 @@ internal sealed partial class JsonFilterParser
     private readonly WorkBudget _trialWork = new(MaxPatternWork);
     private int _listedValues;
 
+    /// <summary>The work that the patterns have taken.</summary>
+    public long PatternWork => new[] { _patternWork, _fasterPatternWork, _trialWork }.Sum(work => work.Units - work.Remaining);
+
     private static string Unknown(string name) => $"The operator {Shorten(name)} is not supported.";
 
     private Filter ReadOperators(FieldPath path, int operators) =>
@@ -70,7 +73,8 @@ internal sealed partial class JsonFilterParser
     }
 
     /// <summary>A condition on the value at a path, or on an element if it is an array.</summary>
-    private Filter OfAny(FieldPath path, ValueTest test) => Counted(FieldOf(path, test) with { TriesElements = path.Names.Count > 0 });
+    private Filter OfAny(FieldPath path, ValueTest test) =>
+        Counted(FieldOf(path, test) with { TriesElements = path == FieldPath.Element ? !_isInElement : !path.IsMetadata });
 
     private Filter OfValue(FieldPath path, ValueTest test) => Counted(FieldOf(path, test));
 

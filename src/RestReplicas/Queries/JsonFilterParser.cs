@@ -31,6 +31,9 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
     /// <exception cref="RefusedException">The filter is not valid.</exception>
     public Filter Parse() => ReadFilter(JsonTree.Root);
 
+    /// <exception cref="RefusedException">A condition is not valid.</exception>
+    public Filter ParseForElements() => new Filter.AllOf(ReadMembers(JsonTree.Root, (_, value) => ReadPulled(value)));
+
     private static bool IsLogic(string name) => name is "$and" or "$or" or "$nor";
 
     private Filter ReadFilter(int value)
@@ -78,7 +81,7 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
     private Filter ReadField(string name, int value)
     {
         var isMetadata = name.StartsWith('.');
-        Require(!isMetadata || !_isInElement, "Inside $elemMatch, paths begin at the element, so none begins with a dot.");
+        Require(!isMetadata || !_isInElement, "In $elemMatch and $pull, paths begin at the element, so none begins with a dot.");
         Require(!isMetadata || !rules.IsForUniqueIndex, "The filter of a unique index takes no paths that begin with a dot.");
         if (name == FieldPath.Valid.Text)
         {
@@ -95,10 +98,27 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
     private bool HasOperators(int value) =>
         tree.TypeOf(value) == JsonTypes.Object && tree.ChildrenOf(value).ToList().Exists(name => tree.TextOf(name) is [(byte)'$', ..]);
 
+    private bool BeginsWithOperator(int value) => tree.CountOf(value) > 0 && tree.StringOf(value + 1) is ['$', ..] first && !IsLogic(first);
+
+    /// <summary>Reads a value, operators, or a filter for objects. As in MongoDB, operators treat an element like a field.</summary>
+    private Filter ReadPulled(int value)
+    {
+        var isObject = tree.TypeOf(value) == JsonTypes.Object;
+        if (isObject && BeginsWithOperator(value))
+        {
+            return ReadOperators(FieldPath.Element, value);
+        }
+
+        _isInElement = true;
+        var filter = isObject ? Filter.All([Filter.ElementIs(ValueKey.Kind.Object), ReadFilter(value)]) : Equal(FieldPath.Element, [value]);
+        _isInElement = false;
+        return filter;
+    }
+
     private Filter ReadElementMatch(FieldPath path, int value)
     {
         Require(tree.TypeOf(value) == JsonTypes.Object, """$elemMatch takes an object: {"sku": "a"}, or {"$gt": 1} for plain values.""");
-        var isOfValues = tree.CountOf(value) > 0 && tree.StringOf(value + 1) is ['$', ..] first && !IsLogic(first);
+        var isOfValues = BeginsWithOperator(value);
         var wasInElement = _isInElement;
         _isInElement = true;
         var filter = Nested(() => isOfValues ? ReadOperators(FieldPath.Element, value) : ReadFilter(value));

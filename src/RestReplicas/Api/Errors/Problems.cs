@@ -195,26 +195,13 @@ public static partial class Problems
         var (type, status, title) = error.Kind is PatchErrorKind.NotAnObject or PatchErrorKind.TooLarge or PatchErrorKind.TooDeep
             ? ("patch-unprocessable", 422, "The patched document would not be valid.")
             : ("patch-conflict", 409, "The document does not match what the patch expects.");
-        var why = error.Kind switch
-        {
-            PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
-            PatchErrorKind.NoSuchMember => "There is no such field.",
-            PatchErrorKind.NotAnIndex => "The path leads into an array, so it needs an index: 0, 1, 2, without leading zeros.",
-            PatchErrorKind.OutOfBounds => "The array has no such element.",
-            PatchErrorKind.NotAContainer => "The path leads into a value that is neither an object nor an array.",
-            PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
-            PatchErrorKind.NotANumber => "Only a number or a missing field can be incremented: 'replace' the value with a number first.",
-            PatchErrorKind.NumberTooLong =>
-                $"The number or the sum has more than {ExactNumber.MaxAddedDigits} digits before or after the point, when written out.",
-            PatchErrorKind.NotAnObject => "A document is a JSON object.",
-            PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
-            _ => "The document would have more levels than Documents:MaxDepth allows.",
-        };
+        var why = PatchErrorText.Of(error);
+        var (noun, another) = error.Operator is null ? ("patch", "a patch") : ("update", "an update");
         return new(
             type,
             status,
             title,
-            $"{why} Nothing was changed. The patch was applied to version {current}: read that version, and send a patch that fits.")
+            $"{why} Nothing was changed. The {noun} was applied to version {current}: read that version, and send {another} that fits.")
         {
             Operation = error.Operation,
             Target = error.Target,

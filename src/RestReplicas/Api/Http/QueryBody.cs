@@ -33,7 +33,7 @@ public sealed class QueryBody
     /// <summary>The size of the body in bytes.</summary>
     public int Length { get; }
 
-    /// <summary>All fields but <c>where</c>, <c>patch</c> and <c>schema</c>, by <see cref="QueryField.Parameter"/>.</summary>
+    /// <summary>All fields but <c>where</c>, <c>patch</c>, <c>update</c> and <c>schema</c>, by <see cref="QueryField.Parameter"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Parameters => _parameters;
 
     /// <summary>The JSON object of <c>where</c>; empty if there is none.</summary>
@@ -42,11 +42,14 @@ public sealed class QueryBody
     /// <summary>The object or array of <c>patch</c>; null if there is none.</summary>
     public JsonSlice? Patch { get; private set; }
 
+    /// <summary>The JSON object of <c>update</c>; null if there is none.</summary>
+    public JsonSlice? Update { get; private set; }
+
     /// <summary>The JSON object of <c>schema</c>; null if there is none.</summary>
     public JsonSlice? Schema { get; private set; }
 
     /// <summary>Whether the body is valid, and no field has a value.</summary>
-    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null && Schema is null;
+    public bool IsBlank => Fault is null && _parameters.Count == 0 && Where.IsEmpty && Patch is null && Update is null && Schema is null;
 
     /// <summary>The first error; null if there is none.</summary>
     public Problem? Fault { get; private set; }
@@ -114,12 +117,15 @@ public sealed class QueryBody
             case QueryFieldType.Patch:
                 Patch = value;
                 return null;
+            case QueryFieldType.Update:
+                Update = value;
+                return null;
             case QueryFieldType.Schema:
                 Schema = value;
                 return null;
             default:
                 return value.Text.Length > MaxParameterBytes
-                    ? $"'{field.Name}' has at most {MaxParameterBytes} bytes, as in a URL. Only 'where' and 'patch' may be longer."
+                    ? $"'{field.Name}' has at most {MaxParameterBytes} bytes, as in a URL. Only 'where', 'patch' and 'update' may be longer."
                     : ReadParameter(field, value);
         }
     }

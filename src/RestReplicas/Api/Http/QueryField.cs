@@ -24,6 +24,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         Avg = new("avg", QueryFieldType.Paths, """["price"]""") { Parameter = ".avg" },
         Zone = new("zone", QueryFieldType.Text, "\"Europe/Berlin\"") { Parameter = ".zone" },
         Patch = new("patch", QueryFieldType.Patch, """{"status": "paid"}"""),
+        Update = new("update", QueryFieldType.Update, """{"$set": {"status": "paid"}}"""),
         Schema = new("schema", QueryFieldType.Schema, """{"required": ["title"]}"""),
         Expires = new("expires", QueryFieldType.Text, "\"12h\""),
         Preview = new("preview", QueryFieldType.Flag, "true"),
@@ -42,6 +43,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         QueryFieldType.Flag => "a Boolean",
         QueryFieldType.Paths => "an array of paths or a string of paths with commas",
         QueryFieldType.Filter => "an object of conditions",
+        QueryFieldType.Update => "an object of operators",
         QueryFieldType.Schema => "an object (a JSON Schema)",
         _ => "an object (a merge patch) or an array (a JSON Patch)",
     };
@@ -52,7 +54,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         QueryFieldType.Number => kind is JsonValueKind.Number,
         QueryFieldType.Flag => kind is JsonValueKind.True or JsonValueKind.False,
         QueryFieldType.Paths => kind is JsonValueKind.Array or JsonValueKind.String,
-        QueryFieldType.Filter or QueryFieldType.Schema => kind is JsonValueKind.Object,
+        QueryFieldType.Filter or QueryFieldType.Update or QueryFieldType.Schema => kind is JsonValueKind.Object,
         _ => kind is JsonValueKind.Object or JsonValueKind.Array,
     };
 }
@@ -65,5 +67,6 @@ public enum QueryFieldType
     Paths,
     Filter,
     Patch,
+    Update,
     Schema,
 }

@@ -19,7 +19,7 @@ internal static class QueryFieldAdvice
             ("take top size pageSize", QueryField.Limit, "The number of documents is named 'limit'."),
             ("count", QueryField.Where, "To count, use _summary, or _find with the header Prefer: count=exact."),
             ("group sum min max avg", QueryField.Where, "Groups and totals are at _summary."),
-            ("update set $set", QueryField.Patch, """The new values are named 'patch': {"patch": {"status": "paid"}}."""),
+            ("patch set $set $inc", QueryField.Update, """The changes belong in 'update': {"update": {"$set": {"status": "paid"}}}."""),
             ("preview dryRun", QueryField.All, "To see the documents first, send the same 'where' to _find; _restore has 'preview'."),
         }
         .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, (row.Needed, row.Advice))))

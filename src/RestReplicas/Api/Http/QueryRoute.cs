@@ -31,7 +31,8 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
 
     public static readonly QueryRoute Delete = new("_delete", [.. Selecting, .. Changing], OfWrites);
 
-    public static readonly QueryRoute Patch = new("_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing], OfWrites);
+    public static readonly QueryRoute Patch = new(
+        "_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update], OfWrites);
 
     public static readonly QueryRoute Restore = new(
         "_restore", [.. Selecting, QueryField.At, QueryField.Until, QueryField.Preview, .. Changing], OfWrites)

@@ -155,7 +155,7 @@ public sealed class EditableValue
     private static long SizeOf(EditableMember member) =>
         member.Value.Size + 1 + (member.Name is null ? 0 : member.Key.Length + 1);
 
-    private static byte[] Quote(string name) =>
+    internal static byte[] Quote(string name) =>
         [(byte)'"', .. JsonEncodedText.Encode(name, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes, (byte)'"'];
 }
 

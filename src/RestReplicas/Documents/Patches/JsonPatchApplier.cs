@@ -12,11 +12,6 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
     /// <summary>The number of members that can be searched, or moved in memory, in the time that it takes to parse one byte.</summary>
     private const int MembersPerByte = 8;
 
-    /// <summary>The cost of a digit of a sum: as much as parsing this number of bytes.</summary>
-    private const long BytesPerDigit = 4;
-
-    private static readonly EditableValue Zero = EditableValue.Of("0"u8.ToArray());
-
     private PatchErrorKind _fault;
     private string _pointer = "";
 
@@ -41,10 +36,6 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
 
     private static bool AreEqual(EditableValue found, EditableValue expected) =>
         found.Kind == expected.Kind && JsonEquality.AreEqual(found.IsEdited ? found.ToBytes() : found.Text.Span, expected.Text.Span);
-
-    /// <summary>Returns null if the number or the sum has too many digits. The amount was checked when the patch was read.</summary>
-    private static ExactSum? Add(ExactNumber number, ExactNumber amount) =>
-        number.CanBeAdded && default(ExactSum).Plus(number).Plus(amount) is { CanBeAdded: true } sum ? sum : null;
 
     /// <summary>Returns null and sets <see cref="_fault"/> if the operation fails.</summary>
     private EditableValue? ApplyOperation(PatchOperation operation, EditableValue document)
@@ -99,16 +90,13 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
             return Fail<EditableValue>(PatchErrorKind.NotANumber);
         }
 
-        var number = found ?? Zero;
-        if (Add(new ExactNumber(number.Text), new ExactNumber(amount.Text)) is not { } sum)
+        if (PatchValues.Add(found, amount, work) is not { } sum)
         {
             return Fail<EditableValue>(PatchErrorKind.NumberTooLong);
         }
 
-        var text = Encoding.ASCII.GetBytes(sum.ToString());
-        work.Read(number.Size + amount.Size + (BytesPerDigit * text.Length));
         var verb = found is null ? PatchVerb.Add : PatchVerb.Replace;
-        return Put(document, path, verb, EditableValue.Of(new JsonSlice(text, Depth: 0)));
+        return Put(document, path, verb, sum);
     }
 
     private EditableValue? Put(EditableValue document, JsonPointer path, PatchVerb verb, EditableValue value)

@@ -1,14 +1,38 @@
 using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Json;
 
 namespace RestReplicas.Documents.Patches;
 
-/// <summary>A valid merge patch or JSON Patch.</summary>
+/// <summary>A valid merge patch, JSON Patch or update.</summary>
 public abstract record Patch
 {
     public sealed record Merge(EditableValue Value) : Patch;
 
     public sealed record Operations(IReadOnlyList<PatchOperation> Made) : Patch;
+
+    /// <summary>An object of operators in MongoDB's language, such as <c>$set</c>.</summary>
+    public sealed record Update : Patch
+    {
+        internal Update(UpdateTree tree, JsonFilter? pulled)
+        {
+            Tree = tree;
+            Pulled = pulled;
+        }
+
+        /// <summary>All conditions of <c>$pull</c>, whose memory and work the request accounts for; null if there are none.</summary>
+        public JsonFilter? Pulled { get; }
+
+        internal UpdateTree Tree { get; }
+
+        /// <summary>Returns the new document of an upsert, or the error.</summary>
+        /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
+        public (byte[]? Body, PatchError? Fault) Create(UpsertSeed seed, DocumentOptions limits, WorkBudget work)
+        {
+            var (after, fault) = new UpdateApplier(EditableValue.Of(seed.Document), isNew: true, limits.MaxBytes, work).Apply(Tree);
+            return after is null ? (null, fault) : Write(after, limits);
+        }
+    }
 
     /// <summary>Parses an object as a merge patch and an array as a JSON Patch.</summary>
     /// <param name="path">JSON Pointer to the patch in the request body; empty if the patch is the whole body.</param>
@@ -22,6 +46,32 @@ public abstract record Patch
         var (operations, fault) = JsonPatch.Read(json, path, limits.MaxPatchOperations);
         return fault is null ? (new Operations(operations), null) : (null, fault);
     }
+
+    /// <summary>Parses an update. That can take long, however short it is, if it <see cref="JsonFilter.MayHavePattern"/>.</summary>
+    /// <param name="path">JSON Pointer to the update in the request body; empty if the update is the whole body.</param>
+    /// <param name="where">The request's filters, which say what <c>$</c> in a path stands for.</param>
+    public static (Update? Update, ValidationError? Fault) ReadUpdate(
+        ReadOnlyMemory<byte> json, string path, DocumentOptions limits, IReadOnlyList<Filter> where)
+    {
+        try
+        {
+            var (tree, pulled) = new UpdateParser(limits, where).Parse(json, path);
+            return (new Update(tree, pulled), null);
+        }
+        catch (UpdateParser.RefusedException e)
+        {
+            return (null, e.Fault);
+        }
+    }
+
+    /// <summary>Whether the patch sets that whole path, something below it, or a value that contains it.</summary>
+    public bool Sets(IReadOnlyList<string> names) => this switch
+    {
+        Merge merge => WrittenPaths.IsMerged(merge.Value, [.. names]),
+        Operations patch => patch.Made.Any(operation => WrittenPaths.IsSet(operation, [.. names])),
+        Update update => update.Tree.Operations.Any(operation => WrittenPaths.IsSet(operation, [.. names])),
+        _ => false,
+    };
 
     /// <summary>Whether the patch gives documents a member of that name, or changes it.</summary>
     public bool Sets(string member) => this switch
@@ -42,13 +92,14 @@ public abstract record Patch
         {
             Merge merge => (MergePatch.Apply(before, merge.Value, work), null),
             Operations patch => new JsonPatchApplier(limits.MaxBytes, limits.MaxDepth, work).Apply(before, patch.Made),
+            Update update => new UpdateApplier(before, isNew: false, limits.MaxBytes, work).Apply(update.Tree),
             _ => throw new InvalidOperationException("a patch of an unknown kind"),
         };
-        if (after is null)
-        {
-            return (null, fault);
-        }
+        return after is null ? (null, fault) : Write(after, limits);
+    }
 
+    private (byte[]? Body, PatchError? Fault) Write(EditableValue after, DocumentOptions limits)
+    {
         PatchErrorKind? kind = after switch
         {
             { Kind: not JsonValueKind.Object } => PatchErrorKind.NotAnObject,

@@ -1,0 +1,56 @@
+using RestReplicas.Json;
+
+namespace RestReplicas.Documents.Patches;
+
+/// <summary>Adds and compares values that are not edited. All methods throw <see cref="WorkBudgetException"/> for too much work.</summary>
+internal static class PatchValues
+{
+    /// <summary>The cost of a digit of a sum: as much as parsing this number of bytes.</summary>
+    private const long BytesPerDigit = 4;
+
+    private static readonly EditableValue Zero = EditableValue.Of("0"u8.ToArray());
+
+    /// <summary>MongoDB's order of types.</summary>
+    private static readonly JsonValueKind[] Ranks =
+    [
+        JsonValueKind.Null, JsonValueKind.Number, JsonValueKind.String, JsonValueKind.Object, JsonValueKind.Array, JsonValueKind.False,
+        JsonValueKind.True,
+    ];
+
+    /// <summary>Returns null if the number or the sum has too many digits. The amount was checked when the patch was read.</summary>
+    /// <param name="number">Null counts as 0.</param>
+    public static EditableValue? Add(EditableValue? number, EditableValue amount, WorkBudget work)
+    {
+        number ??= Zero;
+        var exact = new ExactNumber(number.Text);
+        if (!exact.CanBeAdded || default(ExactSum).Plus(exact).Plus(new ExactNumber(amount.Text)) is not { CanBeAdded: true } sum)
+        {
+            return null;
+        }
+
+        var text = Encoding.ASCII.GetBytes(sum.ToString());
+        work.Read(number.Size + amount.Size + (BytesPerDigit * text.Length));
+        return EditableValue.Of(new JsonSlice(text, Depth: 0));
+    }
+
+    public static int Compare(EditableValue scalar, EditableValue other, WorkBudget work) => scalar.Kind == other.Kind
+        ? KeyOf(scalar, work).AsSpan().SequenceCompareTo(KeyOf(other, work))
+        : Array.IndexOf(Ranks, scalar.Kind) - Array.IndexOf(Ranks, other.Kind);
+
+    /// <summary>Returns the same bytes for values that filters call equal. Those of numbers and of strings sort like the values.</summary>
+    public static byte[] KeyOf(EditableValue value, WorkBudget work)
+    {
+        work.Read(value.Size);
+        if (!value.IsContainer)
+        {
+            var reader = new Utf8JsonReader(value.Text.Span);
+            reader.Read();
+            return InstantKey.Of(ValueKey.Of(ref reader));
+        }
+
+        using var tree = new JsonTree();
+        using var canonical = new CanonicalWriter(tree, work);
+        byte[] key = tree.TryParse(value.Text.Span, work) ? [(byte)ValueKey.Kind.Object, .. canonical.Write(JsonTree.Root)] : [];
+        return work.IsSpent ? throw new WorkBudgetException() : key;
+    }
+}

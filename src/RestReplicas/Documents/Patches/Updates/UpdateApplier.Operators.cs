@@ -1,0 +1,88 @@
+namespace RestReplicas.Documents.Patches.Updates;
+
+// Changes the value at the end of a path.
+internal sealed partial class UpdateApplier
+{
+    private EditableValue? ApplyOperation(UpdateOperation operation, EditableValue? value, Way way) => operation.Verb switch
+    {
+        UpdateVerb.Unset => null,
+        UpdateVerb.SetOnInsert when !isNew => value,
+        UpdateVerb.Rename => FindRenamed(operation with { Path = operation.From! }) is { } moved ? Move(operation, moved, way) : value,
+        _ when way == Way.Blocked => Fail(operation, PatchErrorKind.NotAContainer),
+        UpdateVerb.Set or UpdateVerb.SetOnInsert => operation.Value,
+        UpdateVerb.Increment when value is { Kind: not JsonValueKind.Number } => Fail(operation, PatchErrorKind.NotANumber),
+        UpdateVerb.Increment => PatchValues.Add(value, operation.Value, work) ?? Fail(operation, PatchErrorKind.NumberTooLong),
+        UpdateVerb.Min => value is null || PatchValues.Compare(operation.Value, value, work) < 0 ? operation.Value : value,
+        UpdateVerb.Max => value is null || PatchValues.Compare(operation.Value, value, work) > 0 ? operation.Value : value,
+        _ when value is { Kind: not JsonValueKind.Array } => Fail(operation, PatchErrorKind.NotAnArray),
+        UpdateVerb.Push => Push(operation, value),
+        UpdateVerb.AddToSet => AddToSet(operation, value),
+        UpdateVerb.Pull => value is null ? null : Pull(operation, value),
+        _ => throw new InvariantBrokenException("an update's operator is of a known kind"),
+    };
+
+    private EditableValue Push(UpdateOperation push, EditableValue? array)
+    {
+        var all = MembersOf(array).Concat(MembersOf(push.Value));
+        return WithElements(array, [.. push.Slice < 0 ? all.TakeLast(-push.Slice) : all.Take(push.Slice)]);
+    }
+
+    private EditableValue AddToSet(UpdateOperation add, EditableValue? array)
+    {
+        List<EditableMember> elements = [.. MembersOf(array)];
+        var present = elements.Select(element => PatchValues.KeyOf(element.Value, work)).ToHashSet(ValueKey.Comparer);
+        foreach (var element in MembersOf(add.Value))
+        {
+            if (present.Add(PatchValues.KeyOf(element.Value, work)))
+            {
+                elements.Add(element);
+            }
+        }
+
+        return WithElements(array, elements);
+    }
+
+    private EditableValue Pull(UpdateOperation pull, EditableValue array)
+    {
+        var isPulled = Test(array, pull.Pulled!);
+        return WithElements(array, [.. MembersOf(array).Where((_, position) => !isPulled[position])]);
+    }
+
+    /// <summary>Returns the value at the operation's path; null if it is missing, or cannot be moved.</summary>
+    private EditableValue? FindRenamed(UpdateOperation source)
+    {
+        var value = document;
+        var way = Way.Objects;
+        foreach (var (name, _) in source.Path.Steps)
+        {
+            if (value.Kind == JsonValueKind.Object)
+            {
+                value = MembersOf(value).FirstOrDefault(member => member.Name == name).Value;
+            }
+            else if (value.Kind == JsonValueKind.Array && FieldPath.IndexOf(name) is { } position)
+            {
+                value = MembersOf(value).ElementAtOrDefault(position).Value;
+                way = Way.Array;
+            }
+            else
+            {
+                return Fail(source, value.IsContainer ? PatchErrorKind.InsideArray : PatchErrorKind.NotAContainer);
+            }
+
+            if (value is null)
+            {
+                return null;
+            }
+        }
+
+        return Move(source, value, way);
+    }
+
+    /// <summary>Returns the value if a <c>$rename</c> may take that way.</summary>
+    private EditableValue? Move(UpdateOperation rename, EditableValue value, Way way) => way switch
+    {
+        Way.Objects => value,
+        Way.Array => Fail(rename, PatchErrorKind.InsideArray),
+        _ => Fail(rename, PatchErrorKind.NotAContainer),
+    };
+}
