@@ -109,14 +109,15 @@ public static class BulkChangeDocs
 /// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
 public sealed record DeleteQuery(object? Where = null, string? Filters = null, int? Limit = null, string? Cursor = null, bool? All = null);
 
-/// <summary>The documents to patch, and the patch.</summary>
-/// <param name="Patch">Required. An object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>
+/// <summary>The documents to patch, and either a patch or an update.</summary>
+/// <param name="Patch">An object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
 /// <param name="Expires">When the patched documents expire, like the parameter of PUT. By default each keeps its expiry.</param>
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
+/// <param name="Update">In place of 'patch': operators in MongoDB's language, such as $set, $inc, $push and $pull.</param>
 public sealed record PatchQuery(
     JsonElement? Patch = null,
     object? Where = null,
@@ -124,4 +125,5 @@ public sealed record PatchQuery(
     string? Expires = null,
     int? Limit = null,
     string? Cursor = null,
-    bool? All = null);
+    bool? All = null,
+    object? Update = null);

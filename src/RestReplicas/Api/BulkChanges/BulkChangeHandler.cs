@@ -27,35 +27,23 @@ public sealed class BulkChangeHandler(
     {
         var query = new QueryStringReader(context.Request);
         return query.OneOf("all", "true") is null || MaySelectAll(query)
-            ? ChangeMatching(collection, query, new BulkDelete(), patch: default, context)
+            ? ChangeMatching(collection, query, context)
             : Empty(collection, query, context);
     }
 
-    public async Task<IResult> PatchMatching(string collection, HttpContext context)
-    {
-        var (patch, body, problem) = await patches.Read(context.Request);
-        if (problem is not null)
-        {
-            return problem;
-        }
-
-        return await ChangeMatching(collection, new QueryStringReader(context.Request), new BulkPatch(patch!, limits), body, context);
-    }
+    public Task<IResult> PatchMatching(string collection, HttpContext context) => ChangeMatching(
+        collection, new QueryStringReader(context.Request), context, list => patches.Read(context.Request, list.Query.Filters));
 
     public Task<IResult> DeleteWhere(string collection, HttpContext context) => bodies.Serve(
-        context, QueryRoute.Delete, query => ChangeMatching(collection, query, new BulkDelete(), patch: default, context));
+        context, QueryRoute.Delete, query => ChangeMatching(collection, query, context));
 
-    public Task<IResult> PatchWhere(string collection, HttpContext context) => bodies.Serve(context, QueryRoute.Patch, async query =>
-    {
-        var (patch, problem) = await bodies.Run(context, query, () => patches.Read(query.Body!));
-        if (problem is not null)
-        {
-            return problem;
-        }
-
-        var operation = new BulkPatch(patch!, limits, WriteConditions.ReadExpiry(query));
-        return await ChangeMatching(collection, query, operation, query.Body!.Patch!.Value.Text, context);
-    });
+    public Task<IResult> PatchWhere(string collection, HttpContext context) => bodies.Serve(context, QueryRoute.Patch, query =>
+        ChangeMatching(
+            collection,
+            query,
+            context,
+            list => patches.Read(context.Request, query.Body!, list.Query.Filters, list.Where?.Bytes ?? 0),
+            WriteConditions.ReadExpiry(query)));
 
     /// <summary>Refuses the conditions and parameters that no change of several documents takes.</summary>
     internal static Problem? CheckConditions(HttpContext context, Acks acks)
@@ -130,8 +118,13 @@ public sealed class BulkChangeHandler(
         return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
     }
 
+    /// <param name="readPatch">Null for a deletion. It runs after the filters are read, because an update can refer to them.</param>
     private async Task<IResult> ChangeMatching(
-        string collection, QueryStringReader query, BulkOperation operation, ReadOnlyMemory<byte> patch, HttpContext context)
+        string collection,
+        QueryStringReader query,
+        HttpContext context,
+        Func<QueryRequest, ValueTask<ReceivedPatch>>? readPatch = null,
+        Expiry? expiry = null)
     {
         var conditions = WriteConditions.Read(query, options);
         var meansAll = MeansAll(query);
@@ -141,6 +134,13 @@ public sealed class BulkChangeHandler(
             return query.Finish()!;
         }
 
+        var (patch, identity, patchProblem) = readPatch is null ? default : await readPatch(list);
+        if (patchProblem is not null)
+        {
+            return patchProblem;
+        }
+
+        BulkOperation operation = readPatch is null ? new BulkDelete() : new BulkPatch(patch!, limits, expiry);
         if ((CheckConditions(context, conditions.Acks) ?? CheckBulkChange(query, list, operation)) is { } problem)
         {
             return problem;
@@ -153,7 +153,7 @@ public sealed class BulkChangeHandler(
         }
 
         var route = query.Body is { } body ? $"/v1/{collection}/{body.Route.Name}" : $"/v1/{collection}";
-        var (key, keyProblem) = await bodies.Run(context, query, () => BulkChangeKey.Read(context.Request, route, query, list, patch));
+        var (key, keyProblem) = await bodies.Run(context, query, () => BulkChangeKey.Read(context.Request, route, query, list, identity));
         if (keyProblem is not null)
         {
             return keyProblem;

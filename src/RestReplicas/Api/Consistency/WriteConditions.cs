@@ -30,7 +30,7 @@ public readonly record struct WriteConditions(
     /// <param name="path">The decoded path, so that another spelling of the URL is the same request.</param>
     /// <param name="storesOne">Whether the request stores one document, which can expire.</param>
     public static ValueTask<(Problem? Fault, WriteConditions Conditions)> Read(
-        HttpRequest request, string path, byte[] body, WriteOptions options, RequestWork work, bool storesOne = true)
+        HttpRequest request, string path, ReadOnlyMemory<byte> body, WriteOptions options, RequestWork work, bool storesOne = true)
     {
         var hashed = request.Headers.ContainsKey(IdempotencyKeyHeader.Name) ? body.Length : 0;
         return work.Run(request.HttpContext, hashed, () => (Read(request, path, body, options, out var conditions, storesOne), conditions));

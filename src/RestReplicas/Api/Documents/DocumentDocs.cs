@@ -132,6 +132,7 @@ public static class DocumentDocs
         "A merge patch (RFC 7396) sets fields, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
         + """atomically. It may also have {"op":"increment","path":"/loans","value":1}, which adds exactly, also decimals; a missing """
         + "field counts as 0. With Prefer: return=representation, the response has the new number. "
+        + "With Content-Type: application/json, an object of MongoDB's operators, such as $set, $inc and $pull, is an update. "
         + "All other values stay exactly as they were written, including the digits of numbers.")
     {
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding, Actor],

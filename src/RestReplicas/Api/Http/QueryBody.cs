@@ -33,7 +33,7 @@ public sealed class QueryBody
     /// <summary>The size of the body in bytes.</summary>
     public int Length { get; }
 
-    /// <summary>All fields but <c>where</c>, <c>patch</c>, <c>update</c> and <c>schema</c>, by <see cref="QueryField.Parameter"/>.</summary>
+    /// <summary>The fields that have no property of their own, by <see cref="QueryField.Parameter"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Parameters => _parameters;
 
     /// <summary>The JSON object of <c>where</c>; empty if there is none.</summary>
@@ -125,7 +125,7 @@ public sealed class QueryBody
                 return null;
             default:
                 return value.Text.Length > MaxParameterBytes
-                    ? $"'{field.Name}' has at most {MaxParameterBytes} bytes, as in a URL. Only 'where', 'patch' and 'update' may be longer."
+                    ? $"'{field.Name}' has at most {MaxParameterBytes} bytes, as in a URL. Only 'where', 'patch' and 'update' take more."
                     : ReadParameter(field, value);
         }
     }

@@ -29,18 +29,22 @@ internal static class MistakenPatches
             return null;
         }
 
-        // No name occurs twice, so an object with more fields has an ordinary one among these.
-        using var patch = JsonTree.ParseTop(json, UpdateOperators.Length + 1);
-        var names = patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
-        if (names.TrueForAll(UpdateOperators.Contains))
+        using var patch = ParseFirstFields(json);
+        var names = NamesOf(patch);
+        if (FindOperator(patch, names) is { } stored)
         {
-            // A null removes the field, which repairs a document that has stored an operator.
-            var stored = names.Find(name => patch[name]?.Kind != JsonValueKind.Null);
-            return stored is null ? null : HasNoOperators(stored);
+            return HasNoOperators(stored);
         }
 
         var isOperation = names.TrueForAll(OperationFields.Contains) && JsonPatch.IsOperation(patch.SliceOf(JsonTree.Root));
         return isOperation ? NeedsArray : null;
+    }
+
+    /// <summary>Whether an object has only update operators, supported or not.</summary>
+    public static bool IsUpdate(ReadOnlyMemory<byte> json)
+    {
+        using var patch = ParseFirstFields(json);
+        return FindOperator(patch, NamesOf(patch)) is not null;
     }
 
     /// <summary>
@@ -58,9 +62,16 @@ internal static class MistakenPatches
         return isOperation ? NeedsArray : null;
     }
 
+    /// <summary>No name occurs twice, so an object with more fields has an ordinary one among these.</summary>
+    private static JsonTree ParseFirstFields(ReadOnlyMemory<byte> json) => JsonTree.ParseTop(json, UpdateOperators.Length + 1);
+
+    private static List<string> NamesOf(JsonTree patch) => patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
+
+    /// <summary>Skips nulls: a null removes the field, which repairs a document that has stored an operator.</summary>
+    private static string? FindOperator(JsonTree patch, List<string> names) =>
+        names.TrueForAll(UpdateOperators.Contains) ? names.Find(name => patch[name]?.Kind != JsonValueKind.Null) : null;
+
     private static string HasNoOperators(string name) =>
-        $"A patch has no operators of MongoDB, and would store {name} as a field. "
-        + """Write the new values, nested as in the document, and null to remove one: {"customer": {"name": "Ann"}}. """
-        + "To add to a number or an array, use a JSON Patch: "
-        + """[{"op": "increment", "path": "/total", "value": 1}, {"op": "add", "path": "/tags/-", "value": "new"}].""";
+        $"An object in 'patch' is a merge patch, which would store {name} as a field. "
+        + """Send operators in 'update' instead: "update": {"$set": {"status": "paid"}}.""";
 }

@@ -7,71 +7,107 @@ using RestReplicas.Json;
 
 namespace RestReplicas.Api.Patches;
 
-/// <summary>Reads a merge patch or a JSON Patch that is the body of a request, or a field of it.</summary>
+/// <summary>Reads a merge patch, a JSON Patch or an update that is the body of a request, or a field of it.</summary>
 public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, DocumentOptions limits)
 {
     public const string MergePatchType = "application/merge-patch+json";
 
     public const string JsonPatchType = "application/json-patch+json";
 
-    /// <summary>The JSON levels that a JSON Patch adds around its values.</summary>
+    /// <summary>The JSON levels that a JSON Patch or an update adds around its values.</summary>
     private const int JsonLevelsOfPatch = 2;
 
     private static readonly string[] MediaTypes = [MergePatchType, JsonPatchType, RequestBodyReader.MediaType];
 
-    public async ValueTask<(Patch? Patch, byte[] Body, Problem? Problem)> Read(HttpRequest request)
+    /// <param name="where">The filters in the request's URL, if it has any.</param>
+    public async ValueTask<ReceivedPatch> Read(HttpRequest request, params IReadOnlyList<Filter> where)
     {
         var received = await bodies.ReadBytes(request, limits.MaxBytes, MediaTypes);
         var body = received.Bytes;
         if (received.Problem is { } problem)
         {
             var header = problem.Header ?? ("Accept-Patch", string.Join(", ", MediaTypes)); // RFC 5789 §3.1
-            return (null, body, problem with { Header = header });
+            return problem with { Header = header };
         }
 
-        var (patch, fault) = await work.Run(request.HttpContext, body.Length, () => Read(request, body));
-        return (patch, body, fault);
+        // Some serializers escape every accent, so many small merge patches seem to have a pattern.
+        var mayCompile = JsonFilter.MayHavePattern(body) && MayHaveOperator(body);
+        return await Parse(request, body.Length, mayCompile, heldBytes: body.Length, () => ReadBody(request, body, where));
     }
 
-    /// <summary>Reads the field <c>patch</c> of a query, with the limits of a patch that is a whole body.</summary>
-    public (Patch? Patch, Problem? Problem) Read(QueryBody query)
+    /// <summary>Reads the field <c>patch</c> or <c>update</c> of a query, with the limits of a patch that is a whole body.</summary>
+    /// <param name="where">All filters of the query.</param>
+    /// <param name="filterBytes">The memory that the query's filter in JSON takes.</param>
+    public ValueTask<ReceivedPatch> Read(HttpRequest request, QueryBody query, IReadOnlyList<Filter> where, long filterBytes)
     {
-        var field = QueryField.Patch;
-        var path = $"/{field.Name}";
-        if (query.Patch is not { } value)
+        var mayCompile = query.Update is { } update && JsonFilter.MayHavePattern(update.Text.Span);
+        return Parse(request, query.Length, mayCompile, heldBytes: query.Length + filterBytes, () => ReadField(query, where));
+    }
+
+    private static bool MayHaveOperator(ReadOnlySpan<byte> json) => json.IndexOf("\"$"u8) >= 0 || json.IndexOf(@"\u0024"u8) >= 0;
+
+    /// <summary>Parses a patch, and reserves the memory of its filters until the response is sent.</summary>
+    private async ValueTask<ReceivedPatch> Parse(HttpRequest request, int length, bool mayCompile, long heldBytes, Func<ReceivedPatch> read)
+    {
+        var received = mayCompile ? await work.Run(request.HttpContext, read) : await work.Run(request.HttpContext, length, read);
+        if (received.Patch is Patch.Update { Pulled: { } pulled } && bodies.Reserve(request, (int)(heldBytes + pulled.Bytes)) is { } full)
         {
-            return (null, Problems.InvalidRequest(field.Name, $"The body has no '{field.Name}'. {field.Rule}"));
+            return full;
         }
 
+        return received;
+    }
+
+    private ReceivedPatch ReadField(QueryBody query, IReadOnlyList<Filter> where)
+    {
+        if (query is { Patch: not null, Update: not null })
+        {
+            return Problems.InvalidRequest(QueryField.Update.Name, "The body has both 'patch' and 'update'. Send only one of them.");
+        }
+
+        if ((query.Patch ?? query.Update) is not { } value)
+        {
+            var fields = query.Route.Fields.Where(field => field == QueryField.Patch || field == QueryField.Update).ToList();
+            var names = Wording.Alternatives(fields.Select(field => $"'{field.Name}'"));
+            var rules = string.Join(' ', fields.Select(field => field.Rule));
+            return Problems.InvalidRequest(fields[0].Name, $"The body has no {names}. {rules}");
+        }
+
+        var name = query.Update is null ? QueryField.Patch.Name : QueryField.Update.Name;
+        var path = $"/{name}";
         if (value.Text.Length > limits.MaxBytes)
         {
-            return (null, Problems.TooLarge(limits.MaxBytes) with { Path = path });
+            return Problems.TooLarge(limits.MaxBytes) with { Path = path };
         }
 
         var maxDepth = limits.MaxDepth + JsonLevelsOfPatch;
-        var (patch, fault) = value.Depth > maxDepth
-            ? (null, new($"The patch has more than {maxDepth} levels; Documents:MaxDepth limits the documents in it.", value, path))
-            : Patch.Read(value.Text, path, limits);
-        if (patch is Patch.Merge merge && MistakenPatches.ExplainLikely(merge.Value) is { } advice)
+        if (value.Depth > maxDepth)
         {
-            return (null, Problems.InvalidPatch(new(advice, value, path)));
+            var tooDeep = $"The {name} has more than {maxDepth} levels; Documents:MaxDepth limits the documents in it.";
+            return Problems.InvalidPatch(new(tooDeep, value, path));
         }
 
-        return (patch, fault is null ? null : Problems.InvalidPatch(fault));
+        var received = query.Update is null ? ReadPatch(value.Text, path) : ReadUpdate(value.Text, path, where);
+        if (received.Patch is Patch.Merge merge && MistakenPatches.ExplainLikely(merge.Value) is { } advice)
+        {
+            return Problems.InvalidPatch(new(advice, value, path));
+        }
+
+        return received;
     }
 
-    private (Patch? Patch, Problem? Problem) Read(HttpRequest request, byte[] body)
+    private ReceivedPatch ReadBody(HttpRequest request, byte[] body, IReadOnlyList<Filter> where)
     {
         if (DocumentValidator.FindFault(body, limits.MaxDepth + JsonLevelsOfPatch, anyRoot: true) is { } malformed)
         {
-            return (null, Problems.InvalidPatch(malformed));
+            return Problems.InvalidPatch(malformed);
         }
 
         var isObject = JsonSlice.KindOf(body) == JsonValueKind.Object;
         var type = MediaTypeHeaderValue.Parse(request.ContentType).MediaType;
 
-        // Most HTTP libraries send every body as application/json. With that type, an object is a merge patch, and an
-        // array a JSON Patch, as in a batch.
+        // Most HTTP libraries send every body as application/json. With that type, an object is a merge patch or an
+        // update, and an array a JSON Patch, as in a batch.
         var isPlainJson = type.Equals(RequestBodyReader.MediaType, StringComparison.OrdinalIgnoreCase);
         var merges = isPlainJson ? isObject : type.Equals(MergePatchType, StringComparison.OrdinalIgnoreCase);
         if (merges != isObject)
@@ -79,15 +115,38 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             var detail = merges
                 ? "A merge patch must be a JSON object: any other value would replace the whole document (RFC 7396 §2)."
                 : "A JSON Patch is an array of operations (RFC 6902 §3).";
-            return (null, Problems.InvalidPatch(new(detail, 0, "")));
+            return Problems.InvalidPatch(new(detail, 0, ""));
         }
 
         if (isPlainJson && MistakenPatches.ExplainCertain(body) is { } advice)
         {
-            return (null, Problems.InvalidPatch(new($"{advice} To store these fields, send Content-Type: {MergePatchType}.", 0, "")));
+            return MistakenPatches.IsUpdate(body)
+                ? ReadUpdate(body, "", where)
+                : Problems.InvalidPatch(new($"{advice} To store these fields, send Content-Type: {MergePatchType}.", 0, ""));
         }
 
-        var (patch, fault) = Patch.Read(body, "", limits);
-        return (patch, fault is null ? null : Problems.InvalidPatch(fault));
+        return ReadPatch(body, "");
     }
+
+    private ReceivedPatch ReadPatch(ReadOnlyMemory<byte> json, string path)
+    {
+        var (patch, fault) = Patch.Read(json, path, limits);
+        return fault is null ? new ReceivedPatch(patch, json) : Problems.InvalidPatch(fault);
+    }
+
+    private ReceivedPatch ReadUpdate(ReadOnlyMemory<byte> json, string path, IReadOnlyList<Filter> where)
+    {
+        var (update, fault) = Patch.ReadUpdate(json, path, limits, where);
+        byte[] identity = [.. "update "u8, .. json.Span];
+        return fault is null ? new ReceivedPatch(update, identity) : Problems.InvalidPatch(fault);
+    }
+}
+
+/// <summary>The patch of a request, or why it is refused.</summary>
+/// <param name="Identity">
+/// What the fingerprint of an idempotency key covers: the patch's text. An update has a prefix, because a merge patch can have its text.
+/// </param>
+public readonly record struct ReceivedPatch(Patch? Patch, ReadOnlyMemory<byte> Identity, Problem? Problem = null)
+{
+    public static implicit operator ReceivedPatch(Problem problem) => new(Patch: null, Identity: default, problem);
 }

@@ -3,7 +3,7 @@ namespace RestReplicas.Documents.Patches.Updates;
 /// <summary>Finds what a request's filters ask of an array's elements, for <c>$</c>.</summary>
 internal static class ElementCondition
 {
-    /// <summary>Returns a filter whose paths begin at an element; null unless the array has one condition, which an element meets.</summary>
+    /// <summary>Returns a filter whose paths begin at an element; null unless the array has one condition that an element meets.</summary>
     public static Filter? Find(IReadOnlyList<Filter> where, IReadOnlyList<string> array)
     {
         var conditions = where.SelectMany(filter => filter.Conjuncts).Where(filter => Mentions(filter, array)).ToList();
