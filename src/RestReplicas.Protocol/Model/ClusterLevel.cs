@@ -62,6 +62,9 @@ public static class ClusterLevel
     /// <summary>An expiry hides only the versions since the document's id was last created.</summary>
     public const int Lives = 6;
 
+    /// <summary>A put can require that no document holds a value of a unique index.</summary>
+    public const int UniqueUpserts = 7;
+
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
-    public const int Newest = 6;
+    public const int Newest = 7;
 }

@@ -4,6 +4,7 @@ using RestReplicas.Api.Changes;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Http;
@@ -15,6 +16,7 @@ using RestReplicas.Api.Queries;
 using RestReplicas.Api.Retries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Documents.History;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
@@ -61,6 +63,7 @@ public static class ApiRegistration
             .AddSingleton<RestorePointFinder>()
             .AddSingleton<RestoreHandler>()
             .AddSingleton<BatchHandler>()
+            .AddSingleton<FirstMatchHandler>()
             .AddSingleton<BulkChangeHandler>();
 
         // The layer below, which the handlers call.
@@ -71,6 +74,7 @@ public static class ApiRegistration
             .AddSingleton<SchemaChecker>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
+            .AddSingleton<FirstMatchWriter>()
             .AddSingleton<ClusterClock>()
             .AddSingleton<RestorePointWaiter>()
             .AddSingleton<HistoryMonitor>()

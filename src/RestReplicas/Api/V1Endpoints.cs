@@ -4,6 +4,7 @@ using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Indexes;
@@ -28,6 +29,7 @@ public static class V1Endpoints
         ("/{collection}/_find", "POST"),
         ("/{collection}/_delete", "POST"),
         ("/{collection}/_patch", "POST"),
+        ("/{collection}/_update", "POST"),
         ("/{collection}/_restore", "POST"),
         ("/{collection}/_validate", "POST"),
     ];
@@ -70,6 +72,7 @@ public static class V1Endpoints
         var aggregations = services.GetRequiredService<AggregationHandler>();
         var writes = services.GetRequiredService<DocumentWriteHandler>();
         var collections = services.GetRequiredService<BulkChangeHandler>();
+        var firstMatches = services.GetRequiredService<FirstMatchHandler>();
 
         v1.MapMethods("/{collection}/_changes", Read, feed.Get).WithMetadata(ChangeDocs.OfCollection, KeyRequirement.Read);
         v1.MapMethods("/{collection}", Read, lists.List).WithMetadata(QueryDocs.List, KeyRequirement.Read);
@@ -83,6 +86,7 @@ public static class V1Endpoints
         v1.MapPost("/{collection}/_summary", aggregations.Post).WithMetadata(AggregationDocs.Post, KeyRequirement.Read, new OnlyReads());
         v1.MapPost("/{collection}/_delete", collections.DeleteWhere).WithMetadata(BulkChangeDocs.DeleteWhere, KeyRequirement.Write);
         v1.MapPost("/{collection}/_patch", collections.PatchWhere).WithMetadata(BulkChangeDocs.PatchWhere, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_update", firstMatches.Post).WithMetadata(FirstMatchDocs.Post, KeyRequirement.Write);
     }
 
     private static void MapSchemas(RouteGroupBuilder v1, IServiceProvider services)

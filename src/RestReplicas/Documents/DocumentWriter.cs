@@ -14,6 +14,9 @@ namespace RestReplicas.Documents;
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
 public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas, Scheduler scheduler, DocumentReader reader)
 {
+    /// <summary>A change that always holds, because no document can have its name.</summary>
+    internal static readonly Change.Check CheckOfNothing = new("_none", "_none", new Condition.Absent());
+
     private const int ChainedTries = 2;
     private static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(5);
 
@@ -21,7 +24,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     private readonly ConcurrentDictionary<KeyHash, bool> _queuedKeys = new();
 
     /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
-    private bool CanWrite => node.Status is { Leads: true, Damage: null };
+    internal bool CanWrite => node.Status is { Leads: true, Damage: null };
 
     /// <summary>
     /// Proposes changes as one command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. A write
@@ -72,8 +75,41 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     /// </summary>
     public async ValueTask<WriteResult> Patch(WriteAttempt attempt, PatchingWrite write, MemoryReserver reserve)
     {
+        var result = await PatchWithSameLocks(attempt, write, Reserve);
+        while (result is WriteResult.NeedsLocks)
+        {
+            write.ChangeLocks();
+            result = attempt.Deadline.IsOver ? new WriteResult.TooSlow() : await PatchWithSameLocks(attempt, write, Reserve);
+        }
+
+        return await PreferEarlierOutcome(attempt, result);
+
+        bool Reserve(int bytes) => reserve(bytes + write.FilterBytes);
+    }
+
+    /// <summary>
+    /// Replaces a refusal that depends on the present state, and that clients do not retry, by the outcome of an earlier request with the
+    /// same key. The entry that asks for that outcome is stale otherwise, so it stores none.
+    /// </summary>
+    internal async ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result)
+    {
+        var isFinal = result
+            is WriteResult.SearchStopped or WriteResult.Unclear or WriteResult.NotNow or WriteResult.OfChange or WriteResult.TooMuchWork;
+        if (!isFinal || attempt.Key is not { } key || !node.Knows(key))
+        {
+            return result;
+        }
+
+        var earlier = await Propose(attempt, [CheckOfNothing with { Condition = new Condition.Unchanged(default(Position)) }]);
+        return earlier is WriteResult.Applied { Outcome: Outcome.Stale } or WriteResult.AcksIncomplete { Outcome: Outcome.Stale }
+            ? result
+            : earlier;
+    }
+
+    private async ValueTask<WriteResult> PatchWithSameLocks(WriteAttempt attempt, PatchingWrite write, MemoryReserver reserve)
+    {
         var chains = new PatchChains(write.Patches);
-        for (var tries = 0; tries < ChainedTries; tries++)
+        for (var tries = 0; tries < ChainedTries && write.CanFollowQueued; tries++)
         {
             var result = CanWrite ? await PatchAfterQueued(attempt, write, chains, reserve) : new WriteResult.NotLeader();
             if (!ShouldRepeat(result, attempt))

@@ -32,6 +32,7 @@ internal static class ChangeCodec
         AtVersion = 3,
         SeenAbsent = 4,
         SeenAtVersion = 5,
+        Unclaimed = 6,
     }
 
     private enum RefusalTag : byte
@@ -170,6 +171,7 @@ internal static class ChangeCodec
             Condition.AtVersion => ConditionTag.AtVersion,
             Condition.Unchanged { Version: null } => ConditionTag.SeenAbsent,
             Condition.Unchanged => ConditionTag.SeenAtVersion,
+            Condition.Unclaimed => ConditionTag.Unclaimed,
             _ => throw new InvariantBrokenException("a condition is of a known kind"),
         }));
         switch (condition)
@@ -185,6 +187,10 @@ internal static class ChangeCodec
             case Condition.Unchanged { Version: { } seen }:
                 writer.Position(seen);
                 break;
+            case Condition.Unclaimed value:
+                writer.Long(value.Constraint);
+                writer.Blob(value.Key.Span);
+                break;
         }
     }
 
@@ -196,6 +202,7 @@ internal static class ChangeCodec
         ConditionTag.AtVersion => new Condition.AtVersion([.. Enumerable.Range(0, reader.Count()).Select(_ => reader.Position())]),
         ConditionTag.SeenAbsent => new Condition.Unchanged(null),
         ConditionTag.SeenAtVersion => new Condition.Unchanged(reader.Position()),
+        ConditionTag.Unclaimed => new Condition.Unclaimed(reader.Natural(), reader.Blob()),
         _ => throw new InvariantBrokenException("a condition is of a known kind"),
     };
 

@@ -35,6 +35,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
 
     private static int LevelOf(Change change) => change switch
     {
+        { Condition: Condition.Unclaimed } => ClusterLevel.UniqueUpserts,
         ConstraintChange.PutSchema schema => schema.Level,
         ConstraintChange.PutUniqueIndex unique => unique.Level,
         Change.Put { UndoesExpiry: true } => ClusterLevel.Lives,

@@ -19,12 +19,20 @@ public abstract record Condition
     /// <param name="Version">Null if there was no document.</param>
     public sealed record Unchanged(Position? Version) : Condition;
 
+    /// <summary>
+    /// Set by the leader for the new document of an upsert: the unique index is ready, and no document holds the value. It fails as
+    /// <see cref="Unchanged"/> does. <see cref="Holds"/> only tests that the id is free.
+    /// </summary>
+    /// <param name="Constraint">The number of the index.</param>
+    /// <param name="Key">The hash of the value.</param>
+    public sealed record Unclaimed(long Constraint, ReadOnlyMemory<byte> Key) : Condition;
+
     /// <param name="condition">The condition; null always holds.</param>
     /// <param name="version">The document's version; null if there is none.</param>
     public static bool Holds(Condition? condition, Position? version) => condition switch
     {
         null => true,
-        Absent => version is null,
+        Absent or Unclaimed => version is null,
         Present => version is not null,
         AtVersion at => version is { } current && at.Versions.Contains(current),
         Unchanged seen => version == seen.Version,

@@ -44,13 +44,12 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
         Paths.Text == other.Paths.Text && IgnoresCase == other.IgnoresCase && Where.IsSameAs(other.Where);
 
     /// <summary>Returns the keys of the values that a document holds, each once; null if they exceed <see cref="MaxValues"/>.</summary>
-    public List<UniqueKey>? KeysOf(ReadOnlySpan<byte> body)
-    {
-        if (!Where.Holds(new ListedDocument(id: "", version: default, updatedAt: 0, body)))
-        {
-            return [];
-        }
+    public List<UniqueKey>? KeysOf(ReadOnlySpan<byte> body) =>
+        Where.Holds(new ListedDocument(id: "", version: default, updatedAt: 0, body)) ? KeysWithoutFilter(body) : [];
 
+    /// <summary>Like <see cref="KeysOf"/>, also for a document that does not match the index's filter.</summary>
+    public List<UniqueKey>? KeysWithoutFilter(ReadOnlySpan<byte> body)
+    {
         var values = new List<byte[]?>[Paths.Count];
         for (var i = 0; i < values.Length; i++)
         {

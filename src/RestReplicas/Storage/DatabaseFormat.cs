@@ -215,6 +215,9 @@ internal static class DatabaseFormat
         CREATE TABLE index_shapes (number INTEGER PRIMARY KEY, shape INTEGER NOT NULL) STRICT;
         ALTER TABLE forgotten ADD COLUMN kept INTEGER NOT NULL DEFAULT 0;
         """,
+
+        // To the seventh level.
+        "SELECT 1;",
     ];
 
     private static int NewestVersion => FirstVersion + OfferedLevel.Value - ClusterLevel.First;

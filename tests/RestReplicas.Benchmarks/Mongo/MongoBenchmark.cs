@@ -52,7 +52,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         var method = string.Create(
             CultureInfo.InvariantCulture,
             $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
-            + $"of {plan.Milliseconds} ms, or of one call for whole answers.");
+            + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
         var text = $"{method} {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
         var file = Path.Combine(plan.Folder, "mongodb.md");
         await File.WriteAllTextAsync(file, text, cancelled);
@@ -64,7 +64,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
     private static IEnumerable<string> AddressesOf(Ours cluster) => cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
 
     /// <summary>Returns null if no row needs another build.</summary>
-    private Ours? CreateOtherBuild() => plan.OtherBuild is { } program && plan.Rows.Any(row => !row.IsWhole)
+    private Ours? CreateOtherBuild() => plan.OtherBuild is { } program && plan.Rows.Any(row => row.IsEveryday)
         ? new Ours(new Loopback(), LogFolder("other-build")) { Program = program }
         : null;
 
@@ -74,7 +74,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
     private async Task<List<MongoResult>> Follow(ChildProcess program, CancellationToken cancelled)
     {
         var sides = Enum.GetValues<MongoSide>().Length;
-        var roundMilliseconds = plan.Rows.Sum(row => row.IsWhole ? WholeRoundLimit.TotalMilliseconds : sides * plan.Milliseconds);
+        var roundMilliseconds = plan.Rows.Sum(row => row.IsEveryday ? sides * plan.Milliseconds : WholeRoundLimit.TotalMilliseconds);
         var limit = SpareTime + TimeSpan.FromMilliseconds((plan.Rounds + 1) * roundMilliseconds);
         var exit = program.WaitForExit(limit);
         var results = new List<MongoResult>();

@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>A row of the comparison with MongoDB.</summary>
 /// <param name="Word">Its name for <c>--only</c>.</param>
-/// <param name="Call">The name of its call in orders.mjs or whole-answers.mjs.</param>
+/// <param name="Call">The name of its call in orders.mjs, workers.mjs or whole-answers.mjs.</param>
 internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {
     /// <summary>Reads come before writes, so that no store is measured while it cleans up after a burst of them.</summary>
@@ -23,6 +23,8 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         new("put-1", "put", "put", Callers: 1),
         new("put-64", "put", "put", Callers: 64),
         new("counter", "one counter", "counter", Callers: 64),
+        new("claim", "claim 5,000 jobs", "claim", Callers: 64) { Group = "workers" },
+        new("upsert", "upsert 100 counters by a unique name", "upsert", Callers: 64) { Group = "workers" },
         Whole("count-paid", "count two thirds of the orders by an index"),
         Whole("count-open", "count 2 % of the orders by an index"),
         Whole("largest", "the ten largest, without an index"),
@@ -34,11 +36,11 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         Whole("bulk-delete", "delete the newest 10 % by an index"),
     ];
 
-    /// <summary>Whether the row needs much of a large collection. These rows come last, and have one call in each round.</summary>
-    public bool IsWhole { get; private init; }
-
     /// <summary>The name for <c>--only</c> that selects all rows of this kind.</summary>
-    public string Group => IsWhole ? "whole" : "everyday";
+    public string Group { get; private init; } = "everyday";
 
-    private static MongoRow Whole(string word, string name) => new(word, name, word, Callers: 1) { IsWhole = true };
+    /// <summary>Whether a round takes a fixed time. In the other rows, it has a fixed amount of work.</summary>
+    public bool IsEveryday => Group == "everyday";
+
+    private static MongoRow Whole(string word, string name) => new(word, name, word, Callers: 1) { Group = "whole" };
 }

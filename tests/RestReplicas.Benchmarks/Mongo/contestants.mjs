@@ -1,9 +1,11 @@
 // The same shop on RestReplicas and on MongoDB, each written as its documentation recommends.
 import { MongoClient } from 'mongodb';
 import { mongoArchive, ourArchive } from './archives.mjs';
+import { mongoWorkshop, ourWorkshop } from './workers.mjs';
 
 /** @import { ReplicaStore } from 'restreplicas' */
 /** @import { Archive } from './archives.mjs' */
+/** @import { Workshop } from './workers.mjs' */
 /** @typedef {{ customer: string, name: string, status: string, total: number, at: string, note: string }} Order */
 /** @typedef {Order & { lines: { sku: string, count: number, cents: number }[] }} OrderWithLines */
 /** @typedef {[id: string, order: Order]} Entry */
@@ -28,6 +30,7 @@ import { mongoArchive, ourArchive } from './archives.mjs';
  * @property {() => Promise<unknown>} count Returns the counter's new value.
  * @property {() => Promise<{ count: number }[]>} sumByStatus
  * @property {Archive} archive
+ * @property {Workshop} workshop
  * @property {() => Promise<void>} close
  */
 
@@ -85,6 +88,7 @@ export function ourShop(store) {
     count: async () => (await counters.increment('orders', { n: 1 })).value?.n,
     sumByStatus: async () => (await orders.summarize({}, { group: 'status', sum: 'total' })).items,
     archive: ourArchive(store),
+    workshop: ourWorkshop(store),
     close: async () => {},
   };
 }
@@ -146,6 +150,7 @@ export async function mongoShop(url) {
     },
     sumByStatus: () => /** @type {Promise<{ count: number }[]>} */ (orders.aggregate(totals).toArray()),
     archive: mongoArchive(client.db('shop')),
+    workshop: mongoWorkshop(client.db('shop')),
     close: () => client.close(),
   };
 }

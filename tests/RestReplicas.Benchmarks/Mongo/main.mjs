@@ -4,9 +4,10 @@ import { ReplicaStore as NodeStore } from 'restreplicas/node';
 import { initiateReplicaSet, mongoShop, ourShop } from './contestants.mjs';
 import { callsFor, compareAnswers, idOf, orderOf, orderWithLinesOf } from './orders.mjs';
 import { prepareArchives } from './whole-answers.mjs';
+import { workerRounds } from './workers.mjs';
 
 /** @import { Shop } from './contestants.mjs' */
-/** @typedef {{ word: string, call: string, callers: number, isWhole: boolean }} Row */
+/** @typedef {{ word: string, call: string, callers: number, group: string }} Row */
 
 /**
  * @typedef {object} Plan
@@ -35,8 +36,9 @@ const sides = [mongo, ours, fetching, ...otherBuilds];
 /** One side for each cluster. */
 const stores = [ours, mongo, ...otherBuilds];
 try {
-  await measureEverydayRows(plan.rows.filter(row => !row.isWhole));
-  await measureWholeAnswers(plan.rows.filter(row => row.isWhole));
+  await measureEverydayRows(plan.rows.filter(row => row.group === 'everyday'));
+  await measureWorkers(plan.rows.filter(row => row.group === 'workers'));
+  await measureWholeAnswers(plan.rows.filter(row => row.group === 'whole'));
 } finally {
   await mongo.close();
 }
@@ -60,7 +62,17 @@ async function measureEverydayRows(rows) {
   const calls = callsFor(plan.documents);
   for (const { word, call, callers } of rows) {
     await compareAnswers(sides, plan.documents, call);
-    const rounds = call === 'load' ? [loading] : await takeTurns(calls[call], callers);
+    const measureShop = (/** @type {Shop} */ shop) => measure(() => calls[call](shop), callers);
+    const rounds = call === 'load' ? [loading] : await takeTurns(sides, measureShop);
+    console.log(JSON.stringify({ word, rounds }));
+  }
+}
+
+/** @param {Row[]} rows */
+async function measureWorkers(rows) {
+  for (const { word, call, callers } of rows) {
+    await Promise.all([mongo, ours].map(shop => shop.workshop.createIndexes()));
+    const rounds = await takeTurns([mongo, ours], shop => workerRounds[call](shop.workshop, callers));
     console.log(JSON.stringify({ word, rounds }));
   }
 }
@@ -113,16 +125,16 @@ function numbersOf(batch) {
 
 /**
  * Returns the calls a second, by round and side. Another side begins each round, and the first round is not counted.
- * @param {(shop: Shop) => Promise<void>} call
- * @param {number} callers
+ * @param {Shop[]} shops
+ * @param {(shop: Shop) => Promise<number>} measureShop
  */
-async function takeTurns(call, callers) {
+async function takeTurns(shops, measureShop) {
   const rounds = [];
   for (let round = 0; round <= plan.rounds; round++) {
-    const rates = sides.map(() => 0);
-    for (let turn = 0; turn < sides.length; turn++) {
-      const side = (round + turn) % sides.length;
-      rates[side] = await measure(() => call(sides[side]), callers);
+    const rates = shops.map(() => 0);
+    for (let turn = 0; turn < shops.length; turn++) {
+      const side = (round + turn) % shops.length;
+      rates[side] = await measureShop(shops[side]);
     }
 
     rounds.push(rates);

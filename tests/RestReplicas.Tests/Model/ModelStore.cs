@@ -23,6 +23,9 @@ internal sealed record IntendedChange(Kind Kind, DocumentAt At, string? IfMatch,
 {
     /// <summary>What is put there again; null: a document of that value.</summary>
     public Stored? Former { get; init; }
+
+    /// <summary>The result of an update, which keeps the document's expiry; null for other puts.</summary>
+    public SmallDocument? Updated { get; init; }
 }
 
 /// <param name="Number">Of the change that is refused, from 0.</param>
@@ -328,7 +331,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
 
     private static SmallDocument? Leaves(IntendedChange change, Stored? before) => change.Kind switch
     {
-        Kind.Put or Kind.Post => change.Former?.Document ?? SmallDocument.Of(change.Value),
+        Kind.Put or Kind.Post => change.Updated ?? change.Former?.Document ?? SmallDocument.Of(change.Value),
         Kind.Merge or Kind.Operations => before!.Document.Patched(change.Kind, change.Value),
         _ => null,
     };
@@ -336,6 +339,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     /// <summary>A put without a time keeps the document, and a patch leaves the time as it is.</summary>
     private Expiry? ExpiryOf(IntendedChange change, string position, Stored? before) => change.Expires switch
     {
+        null when change.Updated is not null => before?.Expiry,
         null => change.Kind is Kind.Merge or Kind.Operations ? before!.Expiry : change.Former?.Expiry,
         [.. var number, 'h'] => TimeSpan.FromHours(int.Parse(number, CultureInfo.InvariantCulture)) is var life ? new(Clock() + life, position, life) : null,
         "1d" => new(Clock() + TimeSpan.FromDays(1), position, TimeSpan.FromDays(1)),

@@ -60,6 +60,21 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
         _ => N == 1 ? With("g", "7.0") : null,
     };
 
+    /// <summary>Each of these updates gives a new document an n.</summary>
+    public static string UpdateText(int value) => (value % 3) switch
+    {
+        0 => $$$"""{"$inc":{"n":{{{Amount(value)}}}},"$unset":{"g":""}}""",
+        1 => $$$"""{"$set":{"g":1,"n":{{{Number(value)}}}}}""",
+        _ => $$$"""{"$addToSet":{"k":{{{value % 7}}}},"$setOnInsert":{"n":2}}""",
+    };
+
+    public SmallDocument Updated(int value) => (value % 3) switch
+    {
+        0 => new([.. Plus("n", Amount(value)).Members.Where(member => member.Name != "g")]),
+        1 => With("g", "1").With("n", Number(value)),
+        _ => WithElement("k", $"{value % 7}").With("n", Raw("n") ?? "2"),
+    };
+
     /// <summary>What a list shows of it.</summary>
     public SmallDocument Only(string fields) => fields.Length == 0 ? this : new([.. Members.Where(member => fields.Split(',').Contains(member.Name))]);
 
@@ -80,6 +95,12 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
     private SmallDocument With(string name, string raw) => Members.Any(member => member.Name == name)
         ? new([.. Members.Select(member => member.Name == name ? (name, raw) : member)])
         : new([.. Members, (name, raw)]);
+
+    private SmallDocument WithElement(string name, string element)
+    {
+        var elements = Raw(name)?.Trim('[', ']').Split(',') ?? [];
+        return elements.Contains(element) ? this : With(name, $"[{string.Join(',', elements.Append(element))}]");
+    }
 
     private SmallDocument Plus(string name, string amount)
     {

@@ -119,7 +119,37 @@ internal static class StepGenerator
     {
         var random = new Random(seed);
         var drawn = Enumerable.Range(0, steps).SelectMany(_ => WithWhatFollows(random, Draw(random)));
-        return [.. Opening, .. Conflicts, .. ArrayAndFilterConflicts(random), .. ReusedIds(random), .. Exchanges(random), .. drawn];
+        var ofUpdates = new Random(seed + 1_000_000);
+        return
+        [
+            .. Opening, .. Conflicts, .. ArrayAndFilterConflicts(random), .. ReusedIds(random), .. Exchanges(random), .. Upserts(ofUpdates),
+            .. drawn.SelectMany(step => ofUpdates.Next(8) == 0 ? [step, DrawUpdate(ofUpdates)] : (Step[])[step]),
+        ];
+    }
+
+    /// <summary>Upserts by a unique value meet holders that have expired, were emptied, and are brought back by an undo.</summary>
+    private static IEnumerable<Step> Upserts(Random random)
+    {
+        var empty = new EmptyStep("a", KeepsIndexes: true, HasKey: false);
+        Step[] between = [new UniqueStep("a", UniqueConstraint.OfMany, IsBesideWrites: false), new TimeStep(7), empty, Undo("a")];
+        return between.SelectMany(step => Enumerable.Range(0, 8).Select(_ => DrawUpdate(random) with { Collection = "a" }).Prepend(step))
+            .Prepend(empty);
+    }
+
+    private static UpdateStep DrawUpdate(Random random)
+    {
+        var collection = One(random, Collections);
+        var value = random.Next(Values);
+        var hasKey = random.Next(2) == 0;
+        var expires = random.Next(4) == 0;
+        var isBatch = random.Next(3) == 0;
+        var wheres = Filters.Where(JsonQuery.IsIn).Select(filter => filter.Split('&')[0][JsonQuery.Where.Length..]).ToList();
+        return random.Next(4) switch
+        {
+            0 => new FirstMatchStep(collection, One(random, wheres), One(random, Sorts), value, hasKey, expires),
+            1 => new UpsertStep(collection, One(random, Ids), One<int?>(random, [null, 1]), isBatch, value, hasKey, expires),
+            _ => new UpsertStep(collection, Id: null, random.Next(1, 4), isBatch, value, hasKey, expires),
+        };
     }
 
     /// <summary>Steps that are drawn one by one seldom meet what another has left: work for the background, the same document, an index.</summary>

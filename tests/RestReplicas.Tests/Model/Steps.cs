@@ -49,6 +49,17 @@ internal sealed record DropStep(int Which, bool IsBesideWrites) : ConstraintStep
 /// <param name="Limit">0: none.</param>
 internal sealed record BulkChangeStep(string Collection, string Filter, Kind? Patch, int Value, int Limit, bool HasKey) : Step;
 
+/// <summary>Updates one document, by <c>_update</c> or in a batch, and repeats the request if it has a key.</summary>
+/// <param name="Value">Selects the update.</param>
+internal abstract record UpdateStep(string Collection, int Value, bool HasKey, bool Expires) : Step;
+
+internal sealed record FirstMatchStep(string Collection, string Where, string Sort, int Value, bool HasKey, bool Expires)
+    : UpdateStep(Collection, Value, HasKey, Expires);
+
+/// <param name="Id">Null if the document is named by its <c>u</c>. Otherwise that is a further condition.</param>
+internal sealed record UpsertStep(string Collection, string? Id, int? U, bool IsBatch, int Value, bool HasKey, bool Expires)
+    : UpdateStep(Collection, Value, HasKey, Expires);
+
 /// <summary>Deletes a whole collection.</summary>
 internal sealed record EmptyStep(string Collection, bool KeepsIndexes, bool HasKey) : Step;
 

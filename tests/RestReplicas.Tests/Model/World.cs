@@ -20,6 +20,7 @@ internal sealed class World : IAsyncDisposable
     private readonly MalformedRequestSteps _refusals;
     private readonly ExportImportSteps _moving;
     private readonly ConstraintSteps _ruling;
+    private readonly UpdateSteps _updating;
     private (byte[] File, string Through, ModelStore Model)? _backup;
 
     private readonly EventStreamClient _open;
@@ -30,6 +31,7 @@ internal sealed class World : IAsyncDisposable
         (_writing, _reading, _following, _moving) = (new(this), new(this), new(this, _open, start), new(this));
         (_paging, _selecting, _past, _refusals) = (new(this, _reading), new(this, _following), new(this, _reading, _following), new(this));
         _ruling = new(this, _writing);
+        _updating = new(this);
     }
 
     public WorldNodes Nodes { get; }
@@ -93,6 +95,8 @@ internal sealed class World : IAsyncDisposable
     private Task Do(Step step) => step switch
     {
         WriteStep write => _writing.Do(write),
+        FirstMatchStep update => _updating.Do(update),
+        UpsertStep upsert => _updating.Do(upsert),
         BurstStep burst => Do(burst),
         OutcomeStep outcome => _writing.Do(outcome),
         ReadStep read => _reading.Do(read),

@@ -17,6 +17,7 @@ public static class BatchDocs
         "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, "
         + "which changes nothing. 'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. "
         + "A field of an operation that is null counts as missing, but 'ifMatch' may be null only beside 'ifNoneMatch'. "
+        + "A patch may have an 'update' in place of 'patch', with 'where' and 'upsert'. "
         + "Each document may occur only once. If one operation fails, nothing is changed. "
         + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
@@ -77,6 +78,7 @@ public static class BatchDocs
                 Target = "/loans",
             },
             Problems.PatchFailed(Seen, new(PatchErrorKind.TooLarge, 0, "")) with { Operation = 2, Path = "/operations/2", Target = "" },
+            Problems.Refused("The unique index 'isbn' is still checking the stored documents."),
             Problems.Contended(SharedDocs.Sample),
         ],
     };
@@ -93,6 +95,9 @@ public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 /// <param name="IfMatch">The version that the document must have, or * for any.</param>
 /// <param name="IfNoneMatch">For put and check: *, if the document must not exist.</param>
 /// <param name="Expires">For put, post and patch: when the document expires, like the parameter of PUT.</param>
+/// <param name="Update">For patch, in place of 'patch': operators such as $set and $inc.</param>
+/// <param name="Where">For an update: a filter that the document must match. For an upsert, it can name the document.</param>
+/// <param name="Upsert">For an update: creates a missing document.</param>
 public sealed record BatchToRunOperation(
     string Op,
     string Collection,
@@ -101,4 +106,7 @@ public sealed record BatchToRunOperation(
     JsonElement? Patch = null,
     string? IfMatch = null,
     string? IfNoneMatch = null,
-    string? Expires = null);
+    string? Expires = null,
+    object? Update = null,
+    object? Where = null,
+    bool? Upsert = null);

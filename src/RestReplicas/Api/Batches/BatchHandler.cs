@@ -2,6 +2,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
@@ -34,7 +35,9 @@ public sealed class BatchHandler(
                 : bodyProblem;
         }
 
-        var (operations, malformed) = await work.Run(context, body.Length, new BatchRequestReader(body, limits).Read);
+        var read = new BatchRequestReader(body, limits).Read;
+        var (operations, malformed) = await (
+            PatchBodyReader.MayCompile(body) ? work.Run(context, read) : work.Run(context, body.Length, read));
         if ((malformed is null ? CheckKey(context, operations) : Problems.InvalidBatch(malformed)) is { } refusal)
         {
             return refusal;
@@ -49,6 +52,11 @@ public sealed class BatchHandler(
         // Step 1 of "The life of a write" (PROTOCOL.md): the request is valid. Patches become changes when the batch is
         // proposed.
         var write = new BatchWriteRequest(new Batch(operations, max, patcher), conditions);
+        if (write.Batch.FilterBytes > 0 && bodies.Reserve(context.Request, body.Length + write.Batch.FilterBytes) is { } full)
+        {
+            return full;
+        }
+
         var isReadOnly = ApiKey.Of(context) is { } key && !key.Has(KeyScopes.Write);
         return isReadOnly ? await Check(context, write) : await coordinator.Execute(context, write);
     }
@@ -74,7 +82,9 @@ public sealed class BatchHandler(
         for (var i = 0; key is not null && i < operations.Count; i++)
         {
             var scopes = operations[i].Change is Change.Check ? KeyScopes.Read | KeyScopes.Write : KeyScopes.Write;
-            if (key.Check(scopes, operations[i].Change.Collection) is { } problem)
+            var collection = operations[i].Change.Collection;
+            var ofFilter = operations[i].Patch?.Where is null ? null : key.Check(KeyScopes.Read, collection); // a match reveals content
+            if ((key.Check(scopes, collection) ?? ofFilter) is { } problem)
             {
                 context.RequestServices.GetRequiredService<AccessLog>().Refused(key.Name!);
                 return problem with { Operation = i, Path = $"/operations/{i}" };

@@ -1,9 +1,7 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Locks;
-using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 
 namespace RestReplicas.Api.Batches;
@@ -13,7 +11,7 @@ namespace RestReplicas.Api.Batches;
 /// Documents are stored byte for byte. Unknown members are errors, because a misspelt condition must not become an
 /// unconditional write. Generated clients write <c>"op":"Put"</c>, and null for each member that a program has not set.
 /// </summary>
-public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOptions limits)
+public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOptions limits)
 {
     private const string Example = """{"operations": [{"op": "put", "collection": "books", "id": "edda", "document": {}}]}""";
 
@@ -28,7 +26,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
     {
         ["put"] = ["op", "collection", "id", "document", "ifMatch", "ifNoneMatch", "expires"],
         ["post"] = ["op", "collection", "document", "expires"],
-        ["patch"] = ["op", "collection", "id", "patch", "ifMatch", "expires"],
+        ["patch"] = ["op", "collection", "id", "patch", "update", "where", "upsert", "ifMatch", "expires"],
         ["delete"] = ["op", "collection", "id", "ifMatch"],
         ["check"] = ["op", "collection", "id", "ifMatch", "ifNoneMatch"],
     };
@@ -92,7 +90,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
                 return false;
             }
 
-            if (!named.Add(operation!.Name))
+            if (operation!.Patch?.IsByValue != true && !named.Add(operation.Name))
             {
                 return Refuse<bool>(
                     "The batch names this document twice. "
@@ -131,7 +129,8 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         // The id of a post is generated once, so that every retry of the command uses the same id.
         var collection = operation.FindString("collection") ?? "";
         var id = op == "post" ? Guid.CreateVersion7().ToString() : operation.FindString("id") ?? "";
-        if ((NameRules.CheckCollection(collection) ?? NameRules.CheckId(id)) is { } nameProblem)
+        var isNamedByFilter = Optional(operation, "id") is null && Optional(operation, "where") is not null;
+        if ((NameRules.CheckCollection(collection) ?? (isNamedByFilter ? null : NameRules.CheckId(id))) is { } nameProblem)
         {
             return Refuse<BatchOperation>(
                 nameProblem.Detail, operation[nameProblem.Parameter!] ?? Whole(operation), $"{at}/{nameProblem.Parameter}");
@@ -148,7 +147,7 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         var expiry = ReadExpiry(operation, at);
         return op switch
         {
-            "patch" => new(new Change.Put(collection, id, condition, default, expiry), ReadPatch(operation, at)),
+            "patch" => ReadPatchOrUpdate(new Change.Put(collection, id, condition, default, expiry), operation, at),
             "delete" => new(new Change.Delete(collection, id, condition)),
             "check" => new(new Change.Check(collection, id, condition ?? Refuse<Condition>(CheckNeedsCondition, Whole(operation), at)!)),
             _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), expiry)),
@@ -184,26 +183,6 @@ public sealed class BatchRequestReader(ReadOnlyMemory<byte> body, DocumentOption
         }
 
         return null;
-    }
-
-    private Patch? ReadPatch(JsonTree operation, string at)
-    {
-        if (operation["patch"] is not { Kind: JsonValueKind.Object or JsonValueKind.Array } value)
-        {
-            return Refuse<Patch>(
-                "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902).",
-                operation["patch"] ?? Whole(operation),
-                $"{at}/patch");
-        }
-
-        if (MistakenPatches.ExplainCertain(value.Text) is { } advice)
-        {
-            return Refuse<Patch>($"{advice} To store these fields, use a JSON Patch with an 'add' for each.", value, $"{at}/patch");
-        }
-
-        var (patch, fault) = Patch.Read(value.Text, $"{at}/patch", limits);
-        _error ??= fault;
-        return patch;
     }
 
     private ReadOnlyMemory<byte> ReadDocument(JsonTree operation, string at)

@@ -34,7 +34,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
     public override Problem Refuse(Problem problem, int change)
     {
         var refused = Batch.Operations[change];
-        var within = problem.Operation is { } operation && refused.Patch is Patch.Operations ? $"/patch/{operation}" : "";
+        var within = problem.Operation is { } operation && refused.Patch?.Patch is Patch.Operations ? $"/patch/{operation}" : "";
         return problem with { Detail = Explain(refused, problem), Operation = change, Path = $"/operations/{change}{within}" };
     }
 
@@ -52,6 +52,11 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
             return $"There is no document {collection}/{id}, so the batch was not applied. {AdviceIfMissing(refused)}";
         }
 
+        if (refused.Patch?.Where is not null && Condition.Holds(refused.Change.Condition, version))
+        {
+            return "The operation's document does not match all conditions of 'where', so the batch was not applied.";
+        }
+
         return refused.Change.Condition is Condition.Absent
             ? $"There is already a document {collection}/{id}, so the batch was not applied."
             : $"The document {collection}/{id} has changed, so the batch was not applied. It is at version {version}: "
@@ -62,6 +67,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
     {
         { Change: Change.Delete } => "There is nothing to delete: send the batch without this operation.",
         { Change: Change.Check } => "The check requires that document.",
+        { Patch.Patch: Patch.Update, Change.Condition: null } => "To create the document, add \"upsert\": true.",
         { Patch: not null } => "Create the document with a 'put', or send the batch without this patch.",
         _ => "To create the document, leave 'ifMatch' out.",
     };
@@ -75,7 +81,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
             return new(StatusCodes.Status202Accepted, collection, id, version);
         }
 
-        var document = Conditions.WantsDocument ? Batch.WrittenDocument(number, result.At, result.Replayed) : null;
+        var document = Conditions.WantsDocument ? Batch.WrittenDocument(number, done.Ids[number], result.At, result.Replayed) : null;
         return new(
             WriteResponse.StatusOf(done.Results[number]),
             collection,

@@ -96,6 +96,21 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.Unclear(var filter, var why):
                 return Problems.InvalidRequest(filter, why);
 
+            case WriteResult.OfChange(var number, var refusal):
+                return write.Refuse((Problem)Of(write, refusal), number);
+
+            case WriteResult.NoMatch:
+                return Problems.NoMatch();
+
+            case WriteResult.SearchStopped(var stop):
+                return Problems.SearchStopped(stop);
+
+            case WriteResult.CannotCreate(var error):
+                return Problems.CannotCreate(error);
+
+            case WriteResult.NotNow(var why):
+                return Problems.Refused(why);
+
             case WriteResult.StorageFull:
                 return Problems.StorageFull();
 
@@ -128,20 +143,9 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         }
     }
 
-    public static Problem NeedsLevel(int level)
-    {
-        if (level > OfferedLevel.Value)
-        {
-            return Problems.Refused(
-                $"This needs cluster level {level}, which this release does not offer yet. Until a later release does, "
-                + "leave out what needs it: in an index, a path with [folded] or with names after [], and filter; in a schema, "
-                + "the properties of emoji modifiers, and short names of emoji properties.");
-        }
-
-        return Problems.Refused(
-            "Nodes of an earlier release do not support this. "
-            + $"When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
-    }
+    public static Problem NeedsLevel(int level) => Problems.Refused(
+        "Nodes of an earlier release do not support this. "
+        + $"When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
 
     /// <summary>Converts an outcome to its response, which is the same for the first request, a retry, and <c>/v1/_positions</c>.</summary>
     public static WriteResponse Of(Position at, Outcome outcome) => outcome switch
@@ -222,9 +226,8 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             return write.Answer(answer);
         }
 
-        Problem refusal = answer.Change is { } change ? write.Refuse(problem, change) : problem;
-        refusal = refusal with { Replayed = answer.Replayed };
-        return refusal;
+        var refusal = problem with { Replayed = answer.Replayed };
+        return answer.Change is { } change ? write.Refuse(refusal, change) : refusal;
     }
 }
 

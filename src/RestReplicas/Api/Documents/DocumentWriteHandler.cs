@@ -48,7 +48,8 @@ public sealed class DocumentWriteHandler(
         }
 
         var put = new Change.Put(collection, id, conditions.Condition, Body: default, conditions.Expiry);
-        return await coordinator.Execute(context, new PatchWriteRequest(new DocumentPatch(put, patch!, patcher), conditions));
+        var write = new DocumentPatch(new TargetedPatch(put, patch!), patcher);
+        return await coordinator.Execute(context, new PatchWriteRequest(write, conditions));
     }
 
     public async Task<IResult> Delete(string collection, string id, HttpContext context)

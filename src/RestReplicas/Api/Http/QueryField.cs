@@ -27,6 +27,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         Update = new("update", QueryFieldType.Update, """{"$set": {"status": "paid"}}"""),
         Schema = new("schema", QueryFieldType.Schema, """{"required": ["title"]}"""),
         Expires = new("expires", QueryFieldType.Text, "\"12h\""),
+        Upsert = new("upsert", QueryFieldType.Flag, "true"),
         Preview = new("preview", QueryFieldType.Flag, "true"),
         All = new("all", QueryFieldType.Flag, "true");
 

@@ -20,6 +20,8 @@ internal static class QueryFieldAdvice
             ("count", QueryField.Where, "To count, use _summary, or _find with the header Prefer: count=exact."),
             ("group sum min max avg", QueryField.Where, "Groups and totals are at _summary."),
             ("patch set $set $inc", QueryField.Update, """The changes belong in 'update': {"update": {"$set": {"status": "paid"}}}."""),
+            ("upsert", QueryField.Update, "An upsert is for one document: send it to _update."),
+            ("returnDocument new", QueryField.Upsert, "The response always has the document after the update."),
             ("preview dryRun", QueryField.All, "To see the documents first, send the same 'where' to _find; _restore has 'preview'."),
         }
         .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, (row.Needed, row.Advice))))

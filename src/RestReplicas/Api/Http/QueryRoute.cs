@@ -34,6 +34,9 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
     public static readonly QueryRoute Patch = new(
         "_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update], OfWrites);
 
+    public static readonly QueryRoute Update = new(
+        "_update", [QueryField.Where, QueryField.Sort, QueryField.Update, QueryField.Upsert, QueryField.Expires], OfWrites);
+
     public static readonly QueryRoute Restore = new(
         "_restore", [.. Selecting, QueryField.At, QueryField.Until, QueryField.Preview, .. Changing], OfWrites)
     {

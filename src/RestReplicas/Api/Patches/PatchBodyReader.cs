@@ -30,9 +30,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return problem with { Header = header };
         }
 
-        // Some serializers escape every accent, so many small merge patches seem to have a pattern.
-        var mayCompile = JsonFilter.MayHavePattern(body) && MayHaveOperator(body);
-        return await Parse(request, body.Length, mayCompile, heldBytes: body.Length, () => ReadBody(request, body, where));
+        return await Parse(request, body.Length, MayCompile(body), heldBytes: body.Length, () => ReadBody(request, body, where));
     }
 
     /// <summary>Reads the field <c>patch</c> or <c>update</c> of a query, with the limits of a patch that is a whole body.</summary>
@@ -43,6 +41,9 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
         var mayCompile = query.Update is { } update && JsonFilter.MayHavePattern(update.Text.Span);
         return Parse(request, query.Length, mayCompile, heldBytes: query.Length + filterBytes, () => ReadField(query, where));
     }
+
+    /// <summary>Whether parsing may compile a pattern. Some serializers escape every accent, which alone is no sign of one.</summary>
+    internal static bool MayCompile(ReadOnlySpan<byte> body) => JsonFilter.MayHavePattern(body) && MayHaveOperator(body);
 
     private static bool MayHaveOperator(ReadOnlySpan<byte> json) => json.IndexOf("\"$"u8) >= 0 || json.IndexOf(@"\u0024"u8) >= 0;
 

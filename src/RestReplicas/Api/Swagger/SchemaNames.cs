@@ -6,6 +6,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.Health;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Indexes;
@@ -58,6 +59,8 @@ internal static class SchemaNames
         [typeof(PositionBody)] = "Position",
         [typeof(ProblemBody)] = "Problem",
         [typeof(RestoreQuery)] = "RestoreQuery",
+        [typeof(UpdateQuery)] = "UpdateQuery",
+        [typeof(UpdatedBody)] = "Updated",
         [typeof(RolledBackBody)] = "RolledBack",
         [typeof(RolledBackItem)] = "RolledBackItem",
         [typeof(BulkChangeBody)] = "Selection",

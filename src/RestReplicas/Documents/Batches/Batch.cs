@@ -8,7 +8,8 @@ namespace RestReplicas.Documents.Batches;
 
 /// <summary>Changes of several documents that are applied together, or not at all.</summary>
 /// <param name="maxBytes">The maximum total size of all documents that the batch stores.</param>
-public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxBytes, DocumentPatcher patcher) : PatchingWrite(patcher)
+public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxBytes, DocumentPatcher patcher)
+    : PatchingWrite([.. operations.Select(operation => operation.Patch).OfType<TargetedPatch>()], patcher)
 {
     private List<Change> _computed = [];
 
@@ -19,22 +20,10 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     /// <summary>The changes as the client sent them. They are complete unless the batch has patches.</summary>
     public IReadOnlyList<Change> Changes => [.. operations.Select(operation => operation.Change)];
 
-    public override IReadOnlyList<DocumentName> Locks =>
-    [
-        .. operations
-            .Where(operation => operation.Patch is not null)
-            .Select(operation => operation.Name)
-            .OrderBy(name => name.Collection, StringComparer.Ordinal)
-            .ThenBy(name => name.Id, StringComparer.Ordinal),
-    ];
-
-    internal override IReadOnlyList<Change.Put> Patches =>
-        [.. operations.Where(operation => operation.Patch is not null).Select(operation => (Change.Put)operation.Change)];
-
     /// <summary>Returns the document that an operation wrote; null if there is none, or it was patched too long ago.</summary>
     /// <param name="at">The position of the batch.</param>
     /// <param name="isReplayed">Whether an earlier request wrote the batch.</param>
-    public ReadOnlyMemory<byte>? WrittenDocument(int number, Position at, bool isReplayed)
+    public ReadOnlyMemory<byte>? WrittenDocument(int number, string id, Position at, bool isReplayed)
     {
         var operation = operations[number];
         if (operation.Patch is null)
@@ -42,7 +31,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
             return (operation.Change as Change.Put)?.Body;
         }
 
-        return isReplayed ? ReadReplayed(operation.Name, at) : (_computed[number] as Change.Put)?.Body;
+        return isReplayed ? ReadWritten(operation.Name with { Id = id }, at)?.Body.AsMemory() : (_computed[number] as Change.Put)?.Body;
     }
 
     /// <summary>Evaluates a batch that has only checks in the state of this node, without a log entry.</summary>
@@ -63,41 +52,73 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     }
 
     /// <summary>Stops at the first refused change: the batch then fails as a whole, so later changes have no effect.</summary>
-    private protected override IReadOnlyList<Change> Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
+    private protected override Computation Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
     {
         var changes = new List<Change>(operations.Count);
         var bytes = operations.Sum(operation => operation.Change is Change.Put put ? put.Body.Length : 0L);
-        foreach (var operation in operations)
+        var needsLocks = false;
+        foreach (var (number, operation) in operations.Index())
         {
-            var change = operation.Patch is { } patch
-                ? Patcher.Apply((Change.Put)operation.Change, patch, bases, work)
-                : operation.Change;
-            if (operation.Patch is not null && change is Change.Put patched)
+            var (computed, result) = operation.Patch is { } patch ? Patcher.Apply(patch, bases, work) : Computation.Of([operation.Change]);
+            if (result is WriteResult.NeedsLocks)
             {
-                bytes += patched.Body.Length;
-                if (bytes > maxBytes)
-                {
-                    var tooLarge = new Refusal.PatchFailed(new PatchError(PatchErrorKind.TooLarge, Operation: 0, Target: ""));
-                    change = new Change.Check(patched.Collection, patched.Id, patched.Condition!, tooLarge);
-                }
+                needsLocks = true;
+                continue;
             }
 
-            changes.Add(change);
-            if (change is Change.Check { Refusal: not null })
+            if (operation.Patch is not null && computed is [Change.Put patched])
+            {
+                bytes += patched.Body.Length;
+                (computed, result) = bytes > maxBytes ? RefuseSize(patched) : Computation.Of(computed);
+            }
+
+            if (result is not null)
+            {
+                return Computation.Of(new WriteResult.OfChange(number, result));
+            }
+
+            changes.AddRange(computed);
+            if (computed is [Change.Check { Refusal: not null }])
             {
                 break;
             }
         }
 
         _computed = changes;
-        return changes;
+        return needsLocks ? Computation.Of(FindRepeatedTarget() ?? (WriteResult)new WriteResult.NeedsLocks()) : Computation.Of(changes);
+    }
+
+    private static Computation RefuseSize(Change.Put patched)
+    {
+        var tooLarge = new PatchError(PatchErrorKind.TooLarge, Operation: 0, Target: "");
+        return patched.Condition is Condition.Unchanged { Version: not null }
+            ? Computation.Of([new Change.Check(patched.Collection, patched.Id, patched.Condition, new Refusal.PatchFailed(tooLarge))])
+            : Computation.Of(new WriteResult.CannotCreate(tooLarge));
+    }
+
+    /// <summary>Finds two operations on one document, which only shows when the unique values of upserts are looked up.</summary>
+    private WriteResult.OfChange? FindRepeatedTarget()
+    {
+        var numbers = new Dictionary<DocumentName, int>();
+        foreach (var (number, operation) in operations.Index().Where(each => each.Item.Name.Id != TargetedPatch.UnknownId))
+        {
+            if (!numbers.TryAdd(operation.Name, number))
+            {
+                var why = $"The operations {numbers[operation.Name]} and {number} are for the same document, so nothing was changed. "
+                    + "Combine them, or send them in separate requests.";
+                return new(number, new WriteResult.Unclear("where", why));
+            }
+        }
+
+        return null;
     }
 }
 
 /// <summary>A valid operation of a batch.</summary>
 /// <param name="Change">A put (also for a post, with a generated id), a delete or a check. For a patch, a put without a body.</param>
 /// <param name="Patch">Makes the body from the stored document; null if the change is complete.</param>
-public sealed record BatchOperation(Change Change, Patch? Patch = null)
+public sealed record BatchOperation(Change Change, TargetedPatch? Patch = null)
 {
-    public DocumentName Name => new(Change.Collection, Change.Id);
+    /// <summary>The document; for an upsert by a unique value, as far as it is known.</summary>
+    public DocumentName Name => new(Change.Collection, Patch?.NextId ?? Change.Id);
 }

@@ -4,24 +4,20 @@ using RestReplicas.Json;
 namespace RestReplicas.Documents.Patches;
 
 /// <summary>A patch of one document.</summary>
-/// <param name="put">The change without its body, which the patch computes.</param>
-public sealed class DocumentPatch(Change.Put put, Patch patch, DocumentPatcher patcher) : PatchingWrite(patcher)
+public sealed class DocumentPatch(TargetedPatch patch, DocumentPatcher patcher) : PatchingWrite([patch], patcher)
 {
-    private Change? _computed;
+    private Change.Put? _computed;
 
-    public DocumentName Name => new(put.Collection, put.Id);
-
-    public override IReadOnlyList<DocumentName> Locks => [Name];
-
-    internal override IReadOnlyList<Change.Put> Patches => [put];
+    public DocumentName Name => DocumentName.Of(patch.Target);
 
     /// <summary>Returns the document that was written at a position; null if an earlier request wrote it too long ago.</summary>
     public ReadOnlyMemory<byte>? WrittenDocument(Position at, bool isReplayed) =>
-        isReplayed ? ReadReplayed(Name, at) : (_computed as Change.Put)?.Body;
+        isReplayed ? ReadWritten(Name, at)?.Body.AsMemory() : _computed?.Body;
 
-    private protected override IReadOnlyList<Change> Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
+    private protected override Computation Compute(IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
     {
-        _computed = Patcher.Apply(put, patch, bases, work);
-        return [_computed];
+        var computed = Patcher.Apply(patch, bases, work);
+        _computed = computed.Changes is [Change.Put put] ? put : null;
+        return computed;
     }
 }

@@ -1,69 +1,77 @@
 using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Json;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.Patches;
 
 /// <summary>Applies patches to stored documents.</summary>
 public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, DocumentOptions limits)
 {
-    /// <summary>
-    /// Applies the patch to the committed document. Returns a put that requires the same version, or a check that refuses
-    /// the write while the document has that version.
-    /// </summary>
-    /// <param name="put">The change, without its body. If it has no expiry, the document keeps its own.</param>
-    /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
-    public Change Apply(Change.Put put, Patch patch, WorkBudget work)
-    {
-        if (reader.Get(put.Collection, put.Id).Document is not { } document)
-        {
-            return Refuse(put, seen: null, put.Condition is null ? new Refusal.NotFound() : new Refusal.PreconditionFailed());
-        }
-
-        if (put.Condition is Condition.AtVersion at && !at.Versions.Contains(document.Version))
-        {
-            return Refuse(put, document.Version, new Refusal.PreconditionFailed());
-        }
-
-        return Apply(put with { Expiry = put.Expiry ?? Expiry.At(document.ExpiresAt) }, patch, document.Body, document.Version, work);
-    }
-
-    /// <summary>
-    /// Applies the patch to the document of its queued put, or else to the committed one. For a queued put, the node sets the version that
-    /// the result requires (<see cref="Replication.Pending.PendingWrite.Basis"/>).
-    /// </summary>
-    /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
-    internal Change Apply(Change.Put put, Patch patch, IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work) =>
-        bases.GetValueOrDefault(DocumentName.Of(put))?.Put is { } queued
-            ? Apply(put with { Expiry = put.Expiry ?? queued.Expiry }, patch, queued.Body, version: default, work)
-            : Apply(put, patch, work);
-
     /// <summary>Returns the document at that version, or null if it has changed since.</summary>
-    public ReadOnlyMemory<byte>? Read(DocumentName name, Position version) =>
-        reader.Get(name.Collection, name.Id).Document is { } document && document.Version == version
-            ? document.Body
-            : default(ReadOnlyMemory<byte>?);
+    public StoredDocument? Read(DocumentName name, Position version) =>
+        reader.Get(name.Collection, name.Id).Document is { } document && document.Version == version ? document : null;
 
     /// <summary>Returns the documents that an entry wrote, as far as the log still has them, and they were not forgotten.</summary>
-    public IReadOnlyDictionary<DocumentName, ReadOnlyMemory<byte>?> ReadLogged(Position at)
+    public Dictionary<DocumentName, StoredDocument> ReadLogged(Position at)
     {
         try
         {
             // A term begins with an entry of its leader, so the entry before a command has the same term.
             var page = reader.ReadChanges(since: at with { Index = at.Index - 1 }, most: 1, maxBytes: 1);
-            var changes = page is ChangeLogPage.Held { Changes: [var entry] } && entry.At == at ? entry.Changes : [];
-            return changes.Where(change => !change.Body.IsEmpty)
-                .ToDictionary(change => new DocumentName(change.Collection, change.Id), change => (ReadOnlyMemory<byte>?)change.Body);
+            if (page is not ChangeLogPage.Held { Changes: [var entry] } || entry.At != at)
+            {
+                return [];
+            }
+
+            return entry.Changes.Where(change => !change.Body.IsEmpty).ToDictionary(
+                change => new DocumentName(change.Collection, change.Id),
+                change => new StoredDocument(change.Id, at, entry.UpdatedAt, change.Body.ToArray())
+                {
+                    ExpiresAt = change.ExpiresAt,
+                    UpdatedBy = entry.Author,
+                });
         }
         catch (Exception e) when (e is DamagedEntryException or DamagedStateException)
         {
             // The write has succeeded, so its response is still sent, without the documents.
-            return new Dictionary<DocumentName, ReadOnlyMemory<byte>?>();
+            return [];
         }
+    }
+
+    /// <summary>
+    /// Applies the patch to the document of its queued put, or else to the committed one. The change is a put that requires the same
+    /// version, or a check that refuses the write while the document has that version. For a queued put, the node sets that version
+    /// (<see cref="PendingWrite.Basis"/>).
+    /// </summary>
+    /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
+    internal Computation Apply(TargetedPatch patch, IReadOnlyDictionary<DocumentName, QueuedPut> bases, WorkBudget work)
+    {
+        var basis = FindBasis(patch.Target, bases);
+        if (patch.Upsert is not { } upsert)
+        {
+            return Update(patch, basis, work);
+        }
+
+        var (created, refusal) = upsert.Create(limits, work);
+        if (refusal is not null)
+        {
+            return Computation.Of(refusal);
+        }
+
+        if (patch.IsByValue)
+        {
+            return UpsertByValue(patch, created!, basis, work);
+        }
+
+        return basis is null
+            ? Computation.Of([patch.Target with { Condition = new Condition.Unchanged(Version: null), Body = created }])
+            : Update(patch, basis, work);
     }
 
     /// <summary>
@@ -71,20 +79,86 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
     /// thousand times.
     /// </summary>
     /// <exception cref="WorkBudgetException">The patches take too much work.</exception>
-    internal async ValueTask<Computation> Compute(ClientId client, Deadline deadline, Func<WorkBudget, IReadOnlyList<Change>> compute) =>
-        Computation.Of(await scheduler.Writes.Run(client, deadline, WorkBudget.OfBytes(limits.MaxPatchWork), compute));
+    internal ValueTask<Computation> Compute(ClientId client, Deadline deadline, Func<WorkBudget, Computation> compute) =>
+        scheduler.Writes.Run(client, deadline, WorkBudget.OfBytes(limits.MaxPatchWork), compute);
 
-    private Change Apply(Change.Put put, Patch patch, ReadOnlyMemory<byte> document, Position version, WorkBudget work)
+    private static Computation Refuse(Change.Put put, Position? seen, Refusal refusal) =>
+        Computation.Of([new Change.Check(put.Collection, put.Id, new Condition.Unchanged(seen), refusal)]);
+
+    private static Computation RefuseMismatch(TargetedPatch patch, Basis? basis)
     {
-        var (body, fault) = patch.Apply(document, limits, work);
-        if (fault is not null)
+        var put = patch.Target;
+        if (patch.IsCandidate)
         {
-            return Refuse(put, version, new Refusal.PatchFailed(fault));
+            // The queued put may still fail, and leave a document that matches.
+            return basis is { IsQueued: true } ? patch.TryAgainAt(put.Id, waitsForQueued: true) : Computation.Of(new WriteResult.NoMatch());
         }
 
-        return new Change.Put(put.Collection, put.Id, new Condition.Unchanged(version), body, put.Expiry);
+        var isNotFound = basis is null && put.Condition is null;
+        return Refuse(put, basis?.Document.Version, isNotFound ? new Refusal.NotFound() : new Refusal.PreconditionFailed());
     }
 
-    private static Change.Check Refuse(Change.Put put, Position? seen, Refusal refusal) =>
-        new(put.Collection, put.Id, new Condition.Unchanged(seen), refusal);
+    private Basis? FindBasis(Change.Put target, IReadOnlyDictionary<DocumentName, QueuedPut> bases)
+    {
+        if (bases.GetValueOrDefault(DocumentName.Of(target))?.Put is { } queued)
+        {
+            return new(new StoredDocument(target.Id, Version: default, UpdatedAt: 0, queued.Body.ToArray()), queued.Expiry, IsQueued: true);
+        }
+
+        var stored = target.Id == TargetedPatch.UnknownId ? null : reader.Get(target.Collection, target.Id).Document;
+        return stored is null ? null : new(stored, Expiry.At(stored.ExpiresAt), IsQueued: false);
+    }
+
+    private Computation Update(TargetedPatch patch, Basis? basis, WorkBudget work)
+    {
+        var put = patch.Target;
+        if (basis is not { Document: var document }
+            || !Condition.Holds(put.Condition, document.Version)
+            || patch.Where?.Matches(document, reader, work) == false)
+        {
+            return RefuseMismatch(patch, basis);
+        }
+
+        var (body, fault) = patch.Patch.Apply(document.Body, limits, work);
+        if (fault is not null)
+        {
+            return Refuse(put, document.Version, new Refusal.PatchFailed(fault));
+        }
+
+        var unchanged = new Condition.Unchanged(document.Version);
+        return Computation.Of([new Change.Put(put.Collection, put.Id, unchanged, body, put.Expiry ?? basis.Expiry)]);
+    }
+
+    /// <summary>Updates the holder of the value under that document's lock, or creates a holder under the lock of the value.</summary>
+    private Computation UpsertByValue(TargetedPatch patch, byte[] created, Basis? basis, WorkBudget work)
+    {
+        var put = patch.Target;
+        var (value, refusal) = patch.Upsert!.FindValue(put.Collection, created, reader, work);
+        if (refusal is not null)
+        {
+            return Computation.Of(refusal);
+        }
+
+        work.Read(basis?.Document.Body.Length ?? 0);
+        if (basis is not null && value!.IsHeldBy(basis.Document.Body))
+        {
+            return Update(patch, basis, work);
+        }
+
+        if (reader.FindHolder(put.Collection, value!.Claim) is { } holder)
+        {
+            return patch.TryAgainAt(holder, waitsForQueued: holder == put.Id);
+        }
+
+        if (put.Id != value.LockId)
+        {
+            return patch.TryAgainAt(value.LockId, waitsForQueued: true);
+        }
+
+        var unclaimed = new Condition.Unclaimed(value.Claim.Constraint, value.Key.ToBytes());
+        return Computation.Of([put with { Id = patch.Upsert.NewId, Condition = unclaimed, Body = created }]);
+    }
+
+    /// <summary>The version from which a patch is computed. A queued one has only its id and its body.</summary>
+    private sealed record Basis(StoredDocument Document, Expiry? Expiry, bool IsQueued);
 }

@@ -20,7 +20,7 @@ public abstract record WriteResult
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
     public bool IsRefused =>
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or NoHistory or Lost or TooCostlyToCheck;
+            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotNow or CannotCreate or OfChange;
 
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
@@ -55,8 +55,26 @@ public abstract record WriteResult
     /// <param name="Most">The maximum size of an entry, in bytes (<see cref="Configuration.ReplicationOptions.MaxEntryBytes"/>).</param>
     public sealed record TooLarge(int Bytes, int Most) : WriteResult;
 
-    /// <summary>The filter selects more documents than its text suggests. Nothing was queued.</summary>
+    /// <summary>The request does not tell clearly which documents to change. Nothing was queued.</summary>
     public sealed record Unclear(string Filter, string Why) : WriteResult;
+
+    /// <summary>No document matches the filter of an update. Nothing was queued.</summary>
+    public sealed record NoMatch : WriteResult;
+
+    /// <summary>The search for the document to update had to stop. Nothing was queued.</summary>
+    public sealed record SearchStopped(QueryStop Stop) : WriteResult;
+
+    /// <summary>An upsert's update does not fit the document that its filter describes. Nothing was queued.</summary>
+    public sealed record CannotCreate(PatchError Error) : WriteResult;
+
+    /// <summary>The write is valid, but not possible yet. Nothing was queued.</summary>
+    public sealed record NotNow(string Why) : WriteResult;
+
+    /// <summary>One change of a batch was refused. Nothing was queued.</summary>
+    public sealed record OfChange(int Number, WriteResult Refusal) : WriteResult;
+
+    /// <summary>The write must begin again with other locks. Nothing was queued. No client gets this result.</summary>
+    public sealed record NeedsLocks : WriteResult;
 
     /// <summary>No majority of the voters answers and has free space. Nothing was written. Deletes are still accepted.</summary>
     public sealed record StorageFull : WriteResult;

@@ -62,6 +62,9 @@ internal sealed class HolderFinder(SqliteConnection connection, Func<HiddenDocum
         return row;
     }
 
+    /// <summary>Returns the id of the document that holds a value; null if there is none.</summary>
+    public string? HolderOf(string collection, Claim claim) => RowOf(claim)?.Id is { } id && IsVisible(collection, id) ? id : null;
+
     /// <summary>Returns the id of the other document that holds a value; null if the value is free for the claimant.</summary>
     public string? OtherHolder(Claimant claimant, Claim claim) =>
         RowOf(claim)?.Id is { } id && id != claimant.Id && IsVisible(claimant.Collection, id) ? id : null;

@@ -73,6 +73,14 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
         return null;
     }
 
+    /// <summary>Whether the unique index is ready, and no document holds the value.</summary>
+    public bool IsFree(Change change, Condition.Unclaimed value)
+    {
+        var index = constraints.Constraints[change.Collection].Indexes.FirstOrDefault(each => each.Row.Number == value.Constraint);
+        var claim = new Claim(value.Constraint, UniqueKey.Read(value.Key.Span));
+        return index?.Row.State == ConstraintState.Ready && NewFinder().HolderOf(change.Collection, claim) is null;
+    }
+
     /// <summary>Gives a document its values. No other document may hold them.</summary>
     /// <param name="holders">A finder that has read the claims before they were changed.</param>
     public void Take(Claimant claimant, HolderFinder holders)

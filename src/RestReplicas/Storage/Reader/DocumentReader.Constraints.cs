@@ -46,6 +46,10 @@ public sealed partial class DocumentReader
         return claimant.Claims.Select(each => holders.OtherHolder(claimant, each.Claim)).OfType<string>().Distinct().ToList();
     });
 
+    /// <inheritdoc cref="HolderFinder.HolderOf"/>
+    internal string? FindHolder(string collection, Claim claim) =>
+        Read((reader, _) => NewHolderFinder(reader.Connection).HolderOf(collection, claim));
+
     /// <summary>Whether a document has a value of the unique index with this number.</summary>
     internal bool HasClaims(long constraint) =>
         Read((reader, _) => ClaimRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);

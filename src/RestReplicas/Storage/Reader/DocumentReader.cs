@@ -22,6 +22,9 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <summary>The timestamp of the last entry that readers see. The states of all earlier restore points are final.</summary>
     public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
 
+    /// <summary>The cluster's level in the state that readers see.</summary>
+    public int Level => Use(reader => DatabaseFormat.LevelOf(reader.Connection));
+
     /// <inheritdoc cref="DataDirectory.LastErasure"/>
     public long LastErasure => directory.LastErasure;
 

@@ -268,11 +268,13 @@ internal sealed class StateMachine
     {
         if (!Condition.Holds(change.Condition, version))
         {
-            return change.Condition is Condition.Unchanged ? new Outcome.Stale(number) : new Outcome.PreconditionFailed(number, version);
+            var isOfLeader = change.Condition is Condition.Unchanged or Condition.Unclaimed;
+            return isOfLeader ? new Outcome.Stale(number) : new Outcome.PreconditionFailed(number, version);
         }
 
         return change switch
         {
+            { Condition: Condition.Unclaimed value } when !_claims.IsFree(change, value) => new Outcome.Stale(number),
             Change.Put put when put.Schema != Constraints[put.Collection].Schema => new Outcome.Stale(number),
             Change.Invalid invalid when invalid.Schema != Constraints[invalid.Collection].Schema => new Outcome.Stale(number),
             Change.Invalid invalid => new Outcome.SchemaViolation(number, invalid.Violations),

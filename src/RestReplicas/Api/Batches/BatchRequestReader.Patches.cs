@@ -1,0 +1,102 @@
+using RestReplicas.Api.Patches;
+using RestReplicas.Documents.Batches;
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+
+namespace RestReplicas.Api.Batches;
+
+// The operation "patch", which has a patch or an update.
+public sealed partial class BatchRequestReader
+{
+    private const string NeedsPatch =
+        "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902). "
+        + """Or send an 'update', such as {"$inc": {"total": 1}}.""";
+
+    /// <summary>All filters of a batch together may take about as much work and memory as the largest single filter.</summary>
+    private const long MaxFilterWork = 200_000_000;
+
+    private const long MaxFilterBytes = 16 << 20;
+
+    private long _filterWork;
+    private long _filterBytes;
+
+    private BatchOperation? ReadPatchOrUpdate(Change.Put put, JsonTree operation, string at)
+    {
+        var upsert = Optional(operation, "upsert");
+        if (upsert is { Kind: not (JsonValueKind.True or JsonValueKind.False) } other)
+        {
+            return Refuse<BatchOperation>("'upsert' is true or false.", other, $"{at}/upsert");
+        }
+
+        var isUpsert = upsert?.Kind == JsonValueKind.True;
+        var patch = Optional(operation, "update") switch
+        {
+            null when isUpsert || Optional(operation, "where") is not null =>
+                Refuse<TargetedPatch>("'where' and 'upsert' need an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
+            null => ReadPatch(put, operation, at),
+            { } update when Optional(operation, "patch") is not null =>
+                Refuse<TargetedPatch>("Send 'patch' or 'update', not both.", update, $"{at}/update"),
+            _ when isUpsert && put.Condition is not null =>
+                Refuse<TargetedPatch>("'ifMatch' requires that the document exists, so leave 'upsert' out.", upsert!.Value, $"{at}/upsert"),
+            { } update => ReadUpdate(put, update, Optional(operation, "where"), isUpsert, at),
+        };
+        return patch is null ? null : new BatchOperation(patch.Target, patch);
+    }
+
+    private TargetedPatch? ReadPatch(Change.Put put, JsonTree operation, string at)
+    {
+        if (operation["patch"] is not { Kind: JsonValueKind.Object or JsonValueKind.Array } value)
+        {
+            return Refuse<TargetedPatch>(NeedsPatch, operation["patch"] ?? Whole(operation), $"{at}/patch");
+        }
+
+        if (MistakenPatches.ExplainCertain(value.Text) is { } advice)
+        {
+            return Refuse<TargetedPatch>($"{advice} To store these fields, use a JSON Patch with an 'add' for each.", value, $"{at}/patch");
+        }
+
+        var (patch, fault) = Patch.Read(value.Text, $"{at}/patch", limits);
+        _error ??= fault;
+        return patch is null ? null : new TargetedPatch(put, patch);
+    }
+
+    private TargetedPatch? ReadUpdate(Change.Put put, JsonSlice update, JsonSlice? where, bool isUpsert, string at)
+    {
+        var filter = where is { } text ? ReadFilter(text, at) : null;
+        if (_error is not null)
+        {
+            return null;
+        }
+
+        (var parsed, _error) = Patch.ReadUpdate(update.Text, $"{at}/update", limits, filter?.Filter.Conjuncts ?? []);
+        if (parsed is null)
+        {
+            return null;
+        }
+
+        if (!TryCount(filter) || !TryCount(parsed.Pulled))
+        {
+            return Refuse<TargetedPatch>("The filters of this batch take too much work or memory. Split it here.", update, at);
+        }
+
+        (var patch, _error) = new UpdateFields(parsed, filter, where?.Text ?? default, isUpsert, at).Read(put, limits);
+        if (patch is { IsByValue: true, Upsert: null })
+        {
+            const string Advice = "A batch does not search, so this update needs an 'id'. POST _update changes the first match.";
+            return Refuse<TargetedPatch>(Advice, where!.Value, $"{at}/id");
+        }
+
+        return patch;
+    }
+
+    private bool TryCount(JsonFilter? filter)
+    {
+        _filterWork += filter?.Work ?? 0;
+        _filterBytes += filter?.Bytes ?? 0;
+        return _filterWork <= MaxFilterWork && _filterBytes <= MaxFilterBytes;
+    }
+
+    private JsonFilter? ReadFilter(JsonSlice where, string at) =>
+        JsonFilter.Parse(where.Text.Span, JsonFilterRules.OfQuery, out var error)
+        ?? Refuse<JsonFilter>(error!.Detail, where, $"{at}/where{error.Place}");
+}

@@ -1,0 +1,39 @@
+using RestReplicas.Api.Http;
+using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
+
+namespace RestReplicas.Api.Patches;
+
+/// <summary>The fields that <c>_update</c> and an update in a batch share.</summary>
+/// <param name="Where">The parsed <paramref name="WhereText"/>; null if there is no filter.</param>
+/// <param name="Path">The JSON Pointer to the object that has the fields.</param>
+internal sealed record UpdateFields(Patch.Update Update, JsonFilter? Where, ReadOnlyMemory<byte> WhereText, bool IsUpsert, string Path)
+{
+    /// <param name="put">The change without its body. If its id is unknown, it gets the id that the filter names.</param>
+    public (TargetedPatch? Patch, ValidationError? Fault) Read(Change.Put put, DocumentOptions limits)
+    {
+        var filter = Where is null ? null : new DocumentFilter(put.Collection, Where);
+        var hasSeed = IsUpsert && Where is not null;
+        var (seed, seedFault) = hasSeed ? UpsertSeed.Read(WhereText, $"{Path}/where", limits) : (UpsertSeed.Empty, null);
+        if ((seedFault ?? CheckId(put.Id, filter?.Id)) is { } wrong)
+        {
+            return (null, wrong);
+        }
+
+        var upsert = IsUpsert ? new Upsert(seed!, Update) : null;
+        return (new TargetedPatch(put with { Id = filter?.Id ?? put.Id }, Update) { Where = filter, Upsert = upsert }, null);
+    }
+
+    private ValidationError? CheckId(string given, string? named)
+    {
+        if (named is null)
+        {
+            return null;
+        }
+
+        var differs = given != TargetedPatch.UnknownId && given != named;
+        var detail = differs ? "'id' and the '.id' in 'where' differ. Send only one of them." : NameRules.CheckId(named)?.Detail;
+        return detail is null ? null : new(detail, new JsonSlice(WhereText, Depth: 0), $"{Path}/where");
+    }
+}

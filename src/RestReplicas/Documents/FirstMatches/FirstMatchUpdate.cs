@@ -1,0 +1,34 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Storage.Queries;
+
+namespace RestReplicas.Documents.FirstMatches;
+
+/// <summary>An update of the first document that a query finds, and what the attempts to write it have done so far.</summary>
+/// <param name="template">The update and its filter. The target is the id that the filter names, if it names one.</param>
+public sealed class FirstMatchUpdate(DocumentQuery query, TargetedPatch template, DocumentPatcher patcher)
+{
+    public DocumentQuery Query => query;
+
+    public TargetedPatch Template => template;
+
+    /// <summary>The write of the document that was tried last.</summary>
+    public DocumentPatch Write { get; private set; } = new(template, patcher);
+
+    /// <summary>The cost of all searches; null if there was none.</summary>
+    public QueryCost? Cost { get; private set; }
+
+    public TimeSpan SearchTime { get; private set; }
+
+    internal DocumentPatch Try(string id)
+    {
+        var patch = new TargetedPatch(template.Target with { Id = id }, template.Patch) { Where = template.Where, IsCandidate = true };
+        Write = new DocumentPatch(patch, patcher);
+        return Write;
+    }
+
+    internal void CountSearch(QueryCost cost, TimeSpan time)
+    {
+        Cost = Cost?.Add(cost) ?? cost;
+        SearchTime += time;
+    }
+}

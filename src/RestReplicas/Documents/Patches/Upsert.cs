@@ -1,0 +1,85 @@
+using RestReplicas.Json;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.Reader;
+
+namespace RestReplicas.Documents.Patches;
+
+/// <summary>
+/// The document that an upsert would create, and the unique value that names it. Both are checked even if the document exists, so that a
+/// wrong request fails in a program's first test, and not at its first new document.
+/// </summary>
+public sealed class Upsert(UpsertSeed seed, Patch.Update update)
+{
+    private const string Parameter = "upsert";
+
+    /// <summary>The id of a new document that is named by its value.</summary>
+    internal string NewId { get; } = Guid.CreateVersion7().ToString();
+
+    /// <summary>Returns the new document, or the refusal.</summary>
+    /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
+    internal (byte[]? Body, WriteResult? Refusal) Create(DocumentOptions limits, WorkBudget work)
+    {
+        var (body, fault) = update.Create(seed, limits, work);
+        return (body, fault is null ? null : new WriteResult.CannotCreate(fault));
+    }
+
+    /// <summary>Returns the value of the oldest unique index that the filter names and the new document has, or the refusal.</summary>
+    internal (UniqueValue? Value, WriteResult? Refusal) FindValue(string collection, byte[] created, DocumentReader reader, WorkBudget work)
+    {
+        var indexes = reader.Constraints[collection].Enforced;
+        work.Read((long)indexes.Length * (seed.Document.Length + created.Length));
+        var named = indexes.Select(NamedIn).OfType<UniqueValue>().ToList();
+        if (named is [])
+        {
+            var forCase = seed.IgnoresCase ? " With $ieq, the index needs ignoreCase." : "";
+            return Refuse(
+                "An upsert needs a 'where' with one '.id', or with a value other than null for each path of a unique index, so that it "
+                + $"never creates two documents. PUT /v1/{collection}/_indexes/NAME with \"unique\": true creates one.{forCase}");
+        }
+
+        if (named.Find(each => each.IsHeldBy(created)) is not { } value)
+        {
+            return Refuse(
+                $"The new document would not have the value that 'where' names in the unique index '{named[0].Index.Row.Name}', so each "
+                + "request would create another one. The update must keep that value, and the document must match the index's filter.");
+        }
+
+        return (value, FindObstacle(value.Index.Row, reader));
+    }
+
+    private static (UniqueValue?, WriteResult?) Refuse(string why) =>
+        (null, new WriteResult.Unclear(Parameter, $"{why} Nothing was changed."));
+
+    private static WriteResult.NotNow? FindObstacle(ConstraintRow index, DocumentReader reader)
+    {
+        if (reader.Level < ClusterLevel.UniqueUpserts)
+        {
+            return new(
+                $"Below cluster level {ClusterLevel.UniqueUpserts}, an upsert needs '.id' in 'where'. "
+                + "When all nodes are upgraded, POST /cluster/level raises the level.");
+        }
+
+        return index.State == ConstraintState.Ready
+            ? null
+            : new($"The unique index '{index.Name}' is still checking the stored documents. "
+                + $"Wait until GET /v1/{index.Collection}/_indexes/{index.Name} says that it is ready.");
+    }
+
+    private UniqueValue? NamedIn(UniqueIndex index)
+    {
+        var comparesAlike = index.Definition.IgnoresCase || !seed.IgnoresCase;
+        return comparesAlike && index.Definition.KeysWithoutFilter(seed.Document.Span) is [var key] ? new(index, key) : null;
+    }
+}
+
+/// <summary>A value of a unique index.</summary>
+internal sealed record UniqueValue(UniqueIndex Index, UniqueKey Key)
+{
+    public Claim Claim => new(Index.Row.Number, Key);
+
+    /// <summary>Upserts lock this id while no document holds the value. No document can have it.</summary>
+    public string LockId => $"{Index.Row.Number}/{Convert.ToHexString(Key.ToBytes())}";
+
+    public bool IsHeldBy(ReadOnlySpan<byte> body) => Index.Definition.KeysOf(body)?.Contains(Key) == true;
+}
