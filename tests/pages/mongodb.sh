@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 1800
 source tests/pages/lib.bash
-# JSON filters mean what they mean in MongoDB. Debian has no package of it, but conda-forge has.
+# JSON filters and updates mean what they mean in MongoDB. Debian has no package of it, but conda-forge has.
 
 if ! command -v mongod >/dev/null; then
     if ! command -v micromamba >/dev/null; then
@@ -16,6 +16,6 @@ if ! command -v mongod >/dev/null; then
     PATH=$PATH:/tmp/mongodb/bin
 fi
 
-step "20,000 generated filters select the same documents in MongoDB, in a node, and in the naive evaluator"
+step "20,000 generated filters and 20,000 updates give the same documents in MongoDB, in the service, and in the naive models"
 dotnet build tests/RestReplicas.Tests --configuration Release --nologo --verbosity quiet
 tests_pass command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.MongoDbTests' -explicit only

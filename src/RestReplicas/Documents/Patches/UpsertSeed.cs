@@ -10,6 +10,9 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
 {
     public static UpsertSeed Empty { get; } = new("{}"u8.ToArray(), IgnoresCase: false);
 
+    /// <summary>The limits of a filter bound the work for its seed.</summary>
+    private static WorkBudget Unlimited => new(long.MaxValue);
+
     /// <param name="where">A valid filter in JSON; empty if there is none.</param>
     /// <param name="path">JSON Pointer to the filter in the request body.</param>
     public static (UpsertSeed? Seed, ValidationError? Fault) Read(ReadOnlyMemory<byte> where, string path, DocumentOptions limits)
@@ -18,7 +21,7 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
         List<UpdateOperation> equalities = where.IsEmpty ? [] : [.. EqualitiesOf(EditableValue.Of(where))];
         foreach (var equality in equalities)
         {
-            if (tree.Add(equality) is { } other && !AreSame(equality, other))
+            if (tree.Add(equality) is { } other)
             {
                 return Refuse(
                     $"An upsert makes its document from the filter, whose values for '{other.Path.Text}' and '{equality.Path.Text}' "
@@ -26,8 +29,7 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
             }
         }
 
-        // The limits of a filter bound this work.
-        var (document, _) = new Patch.Update(tree, pulled: null).Create(Empty, limits, new WorkBudget(long.MaxValue));
+        var (document, _) = new Patch.Update(tree, pulled: null).Create(Empty, limits, Unlimited);
         return document is null
             ? Refuse("An upsert makes its document from the filter, whose values exceed Documents:MaxBytes or Documents:MaxDepth.")
             : (new(document, equalities.Exists(equality => equality.Operator == "$ieq")), null);
@@ -35,8 +37,8 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
         (UpsertSeed?, ValidationError?) Refuse(string detail) => (null, new(detail, new JsonSlice(where, Depth: 0), path));
     }
 
-    private static bool AreSame(UpdateOperation one, UpdateOperation other) =>
-        one.Path.Steps.SequenceEqual(other.Path.Steps) && one.Value.Text.Span.SequenceEqual(other.Value.Text.Span);
+    private static bool IsOneValue(EditableValue list) =>
+        list.Members.DistinctBy(element => PatchValues.KeyOf(element.Value, Unlimited), ValueKey.Comparer).Count() == 1;
 
     private static IEnumerable<UpdateOperation> EqualitiesOf(EditableValue filter) => filter.Members.SelectMany(member => member switch
     {
@@ -55,7 +57,7 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
     private static IEnumerable<EditableValue> ValuesOf(EditableMember test) => test switch
     {
         { Name: "$eq" or "$ieq" } => [test.Value],
-        { Name: "$in", Value.Members: [var only] } => [only.Value],
+        { Name: "$in" } when IsOneValue(test.Value) => [test.Value.Members[0].Value],
         { Name: "$all" } => test.Value.Members.Select(element => element.Value).Where(value => !HasOperators(value)),
         _ => [],
     };

@@ -7,6 +7,7 @@ internal static class Bson
     private const byte StringType = 2;
     private const byte ObjectType = 3;
     private const byte ArrayType = 4;
+    private const byte ObjectIdType = 7;
     private const byte BoolType = 8;
     private const byte NullType = 10;
     private const byte Int32Type = 16;
@@ -15,7 +16,6 @@ internal static class Bson
     /// <summary>Sorts the fields of all inner objects by name, because their order matters only to MongoDB.</summary>
     public static byte[] Encode(JsonElement command) => Encode(command.EnumerateObject().Select(field => (field.Name, field.Value)));
 
-    /// <summary>Returns an array as an object whose names are positions.</summary>
     public static JsonObject Decode(byte[] bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes));
@@ -59,7 +59,11 @@ internal static class Bson
             var name = ReadName(reader);
             result[name] = type switch
             {
-                ObjectType or ArrayType => ReadObject(reader),
+                ObjectType => ReadObject(reader),
+                ArrayType => new JsonArray([.. ReadObject(reader).Select(element => element.Value?.DeepClone())]),
+                ObjectIdType => Convert.ToHexString(reader.ReadBytes(12)),
+                NullType => null,
+                BoolType => reader.ReadBoolean(),
                 StringType => Encoding.UTF8.GetString(reader.ReadBytes(reader.ReadInt32())).TrimEnd('\0'),
                 DoubleType => reader.ReadDouble(),
                 Int32Type => reader.ReadInt32(),

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace RestReplicas.Tests.Api.Generated;
 
-/// <summary>A process of MongoDB with one collection, and as much of its wire protocol as inserts and finds need.</summary>
+/// <summary>A process of MongoDB with one collection, and as much of its wire protocol as these tests need.</summary>
 internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
 {
     private const int OpMsg = 2013;
@@ -43,7 +43,23 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
     public async Task<List<string>> Find(string filter)
     {
         var reply = await Run($$"""{"find":"things","filter":{{filter}},"projection":{"_id":1},"batchSize":10000,"$db":"test"}""");
-        return [.. reply["cursor"]!["firstBatch"]!.AsObject().Select(found => (string)found.Value!["_id"]!)];
+        return [.. reply["cursor"]!["firstBatch"]!.AsArray().Select(found => (string)found!["_id"]!)];
+    }
+
+    /// <summary>Updates a document that matches, or upserts if there is none. Returns the new document; null if MongoDB refuses.</summary>
+    public async Task<JsonObject?> Update(UpdateCase sample)
+    {
+        await Run("""{"delete":"things","deletes":[{"q":{},"limit":0}],"$db":"test"}""");
+        if (sample.Document is not null)
+        {
+            await Run($$"""{"insert":"things","documents":[{{sample.Document}}],"$db":"test"}""");
+        }
+
+        var reply = await Send($$"""
+            {"findAndModify":"things","query":{{sample.Where}},"update":{{sample.Update}},
+             "upsert":true,"new":true,"fields":{"_id":0},"$db":"test"}
+            """);
+        return reply["value"]?.AsObject();
     }
 
     public async ValueTask DisposeAsync()
@@ -54,6 +70,13 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
 
     private async Task<JsonObject> Run(string command)
     {
+        var reply = await Send(command);
+        Assert.True(reply["errmsg"] is null && reply["writeErrors"] is null, $"MongoDB answers {reply.ToJsonString()} to {command}");
+        return reply;
+    }
+
+    private async Task<JsonObject> Send(string command)
+    {
         byte[] message = [.. new byte[HeaderBytes], .. Bson.Encode(JsonElement.Parse(command))];
         BinaryPrimitives.WriteInt32LittleEndian(message, message.Length);
         BinaryPrimitives.WriteInt32LittleEndian(message.AsSpan(12), OpMsg);
@@ -63,8 +86,6 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
         await _client.GetStream().ReadExactlyAsync(header, Cancelled);
         var body = new byte[BinaryPrimitives.ReadInt32LittleEndian(header) - HeaderBytes];
         await _client.GetStream().ReadExactlyAsync(body, Cancelled);
-        var reply = Bson.Decode(body);
-        Assert.True(reply["errmsg"] is null && reply["writeErrors"] is null, $"MongoDB answers {reply.ToJsonString()} to {command}");
-        return reply;
+        return Bson.Decode(body);
     }
 }

@@ -1,6 +1,6 @@
 namespace RestReplicas.Tests.Api.Generated;
 
-/// <summary>Compares JSON filters with a real MongoDB. tests/pages/mongodb.sh installs it, and runs these tests.</summary>
+/// <summary>Compares JSON filters and updates with a real MongoDB. tests/pages/mongodb.sh installs it, and runs these tests.</summary>
 public sealed class MongoDbTests : FolderTest
 {
     private const int Seeds = 20;
@@ -27,6 +27,21 @@ public sealed class MongoDbTests : FolderTest
             await collection.Define(IndexesOf(seed).Definitions);
             return collection.Find;
         });
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Updates_and_upserts_give_the_same_documents_as_in_MongoDB()
+    {
+        var mongo = Own(await MongoDbServer.Start(Folder));
+        var differences = new Differences();
+        foreach (var sample in UpdateGenerator.Cases(Seeds, isPortable: true))
+        {
+            var expected = UpdateCase.Describe(await mongo.Update(sample));
+            differences.Compare($"{sample}", expected, UpdateCase.Describe(sample.ByService()));
+            differences.Compare($"The naive model: {sample}", expected, UpdateCase.Describe(sample.ByModel()));
+        }
+
+        differences.AssertNone();
     }
 
     private static IndexSet IndexesOf(int seed) => IndexSet.All[seed % IndexSet.All.Length];

@@ -17,8 +17,6 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("""{"op":"increment","path":"/n","value":1}""", "is an array")]
     [InlineData("""{"path":"/n","op":"remove"}""", "is an array")]
     [InlineData("""{"op":"move","from":"/n","path":"/m"}""", "is an array")]
-    [InlineData("""{"$inc":{"n":1}}""", "store $inc")]
-    [InlineData("""{"$set":{"m":1},"$unset":{"n":""}}""", "store $set")]
     public async Task Instructions_are_refused_as_plain_JSON_and_merged_as_a_merge_patch(string patch, string advice)
     {
         (await Node.Put(Url, Stored)).Is(201);
@@ -48,6 +46,21 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
         (await PatchAsJson(Url, patch)).Is(200);
 
         await AssertMerged(patch);
+    }
+
+    [Fact]
+    public async Task Operators_are_refused_in_the_field_patch_and_merged_as_a_merge_patch()
+    {
+        const string Update = """{"$inc":{"n":1}}""";
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await Node.Post($"/v1/{_collection}/_patch", $$"""{"all":true,"patch":{{Update}}}"""))
+            .IsProblem(400, "invalid-patch").AssertDetailContains("store $inc", "in 'update'");
+        (await Node.Batch($$"""{"op":"patch","collection":"{{_collection}}","id":"a","patch":{{Update}}}"""))
+            .IsProblem(400, "invalid-batch").AssertDetailContains("store $inc", "in 'update'");
+
+        (await Node.Merge(Url, Update)).Is(200);
+        await AssertMerged(Update);
     }
 
     [Fact]

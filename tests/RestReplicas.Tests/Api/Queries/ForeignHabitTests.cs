@@ -47,7 +47,7 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("_find", """{"where":{"total[gt]":1}}""", """{"total": {"$gt": 10}}""")]
     [InlineData("_find", """{"where":{"lines[0].sku":"tea"}}""", "lines.0.sku")]
     [InlineData("_summary", """{"fields":"count"}""", "takes only these fields")]
-    [InlineData("_patch", """{"update":{}}""", "named 'patch'")]
+    [InlineData("_patch", """{"$set":{}}""", "belong in 'update'")]
     [InlineData("_delete", """{"preview":true}""", "to _find")]
     public async Task A_field_of_another_API_is_refused_with_what_to_write(string route, string body, string advice)
     {

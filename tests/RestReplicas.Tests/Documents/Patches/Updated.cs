@@ -1,0 +1,27 @@
+using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches;
+using RestReplicas.Queries;
+using static RestReplicas.Tests.Documents.Patches.Patched;
+
+namespace RestReplicas.Tests.Documents.Patches;
+
+/// <summary>Updates as texts.</summary>
+internal static class Updated
+{
+    public static (Patch.Update? Update, ValidationError? Fault) Read(string update, string where = "{}") =>
+        Patch.ReadUpdate(Bytes(update), "", Limits, [JsonFilter.Parse(Bytes(where), JsonFilterRules.OfQuery, out _)!.Filter]);
+
+    /// <summary>Returns neither a result nor a fault if the request is not valid.</summary>
+    /// <param name="document">Null for an upsert that creates one.</param>
+    public static (string? Result, PatchError? Fault) Try(string? document, string update, string where = "{}")
+    {
+        var seed = document is null ? UpsertSeed.Read(Bytes(where), "", Limits).Seed : UpsertSeed.Empty;
+        if (seed is null || Read(update, where).Update is not { } valid)
+        {
+            return default;
+        }
+
+        var (body, fault) = document is null ? valid.Create(seed, Limits, Limitless) : valid.Apply(Bytes(document), Limits, Limitless);
+        return (body is null ? null : Encoding.UTF8.GetString(body), fault);
+    }
+}
