@@ -51,6 +51,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                 inputs.Add((file, records));
                 var encoding = file.Encoding is null ? "" : $"{file.Encoding}, ";
                 ProgressBar.Say($"{file.Name}: {encoding}{records.Description}");
+                if (options.Read.Id is null && IdSuggestion.OfMongoDb(records) is { } warning)
+                {
+                    ProgressBar.Say($"{file.Name}: {warning}");
+                }
             }
 
             var run = new ImportRun(options, inputs);

@@ -62,6 +62,22 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         }
     }
 
+    [Fact]
+    public async Task An_import_of_a_MongoDB_export_first_says_how_to_keep_its_ids()
+    {
+        const string Warning = "To keep their ids, import with --id _id.";
+        var file = Path.Combine(Folder, "users.json");
+        await File.WriteAllLinesAsync(file, ["""{"_id":{"$oid":"64b1"},"n":1}""", """{"_id":{"$oid":"64b2"},"n":2}"""], Cancelled);
+
+        var withNewIds = await Import(file, "mongo-new");
+        var withOwnIds = await Import(file, "mongo-own", "--id", "_id");
+
+        Assert.Equal((0, 0), (withNewIds.Code, withOwnIds.Code));
+        Assert.EndsWith(Warning, withNewIds.Output.Split('\n')[1], StringComparison.Ordinal);
+        Assert.DoesNotContain(Warning, withOwnIds.Output, StringComparison.Ordinal);
+        Assert.Equal("""{"_id":"64b2","n":2}""", await Http.GetStringAsync("/v1/mongo-own/64b2?consistency=linearizable", Cancelled));
+    }
+
     /// <summary>Its documents are removed, and named by the feed, only step by step.</summary>
     [Fact]
     public async Task An_export_omits_the_old_documents_of_a_collection_that_is_emptied_during_the_export()

@@ -81,6 +81,31 @@ public sealed class JsonTests
         }
     }
 
+    [Theory]
+    [InlineData("""{"$binary":{"base64":"ABEiM0RVZneImaq7zN3u/w==","subType":"04"}}""")]
+    [InlineData("""{ "$binary": { "base64": "ABEiM0RVZneImaq7zN3u\/w==", "subType": "3" } }""")]
+    [InlineData("""{"$binary":"ABEiM0RVZneImaq7zN3u/w==","$type":"04"}""")]
+    public void A_binary_UUID_of_MongoDB_is_the_same_string_as_an_id_and_as_a_reference(string binary)
+    {
+        const string Uuid = "00112233-4455-6677-8899-aabbccddeeff";
+        var record = Encoding.UTF8.GetBytes($$"""{"_id":{{binary}},"of":[{{binary}}]}""");
+
+        var document = Assert.IsType<InputEntry.Document>(Assert.Single(ImportReader.Entries("m.ndjson", record, new() { Id = "_id" })));
+
+        Assert.Equal(Uuid, document.Id);
+        Assert.Equal($$"""{"_id":"{{Uuid}}","of":["{{Uuid}}"]}""", Encoding.UTF8.GetString(document.Body.Span));
+    }
+
+    [Theory]
+    [InlineData("""{"a":{"$binary":{"base64":"ABEiM0RVZneImaq7zN3u/w==","subType":"00"}}}""")]
+    [InlineData("""{"a":{"$binary":{"base64":"ABEiMw==","subType":"04"}}}""")]
+    public void Other_binary_values_of_MongoDB_stay_as_they_are(string record)
+    {
+        var entry = Assert.Single(ImportReader.Entries("m.ndjson", Encoding.UTF8.GetBytes(record), new()));
+
+        Assert.Equal(record, Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(entry).Body.Span));
+    }
+
     /// <summary>.NET programs write the first and the last moment that they know for dates that are not set.</summary>
     [Theory]
     [InlineData("-62135596800000", "\"0001-01-01T00:00:00Z\"")]

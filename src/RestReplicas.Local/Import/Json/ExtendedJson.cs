@@ -6,6 +6,10 @@ namespace RestReplicas.Local.Import.Json;
 /// </summary>
 internal static partial class ExtendedJson
 {
+    private const string UuidBytes = """\s*"(?<bytes>(?:[A-Za-z0-9+]|\\?/){22}==)"\s*""";
+    private const string UuidType = """\s*"0?[34]"\s*""";
+    private const string UuidFields = $"""\s*"base64"\s*:{UuidBytes},\s*"subType"\s*:{UuidType}""";
+
     /// <param name="record">Valid JSON; returned as it is if it has no such values.</param>
     public static ReadOnlyMemory<byte> Simplify(ReadOnlyMemory<byte> record)
     {
@@ -16,6 +20,7 @@ internal static partial class ExtendedJson
 
         // Convert numbers first, because a date can contain one.
         var text = Number().Replace(Encoding.UTF8.GetString(record.Span), "$1");
+        text = BinaryUuid().Replace(text, ToUuid);
         return Encoding.UTF8.GetBytes(Text().Replace(Date().Replace(text, ToIso), "$1"));
     }
 
@@ -29,6 +34,17 @@ internal static partial class ExtendedJson
             ? $"\"{DateTime.UnixEpoch.AddMilliseconds(time):yyyy-MM-ddTHH:mm:ss.FFF}Z\""
             : date.Value;
     }
+
+    /// <summary>Keeps the order of the bytes. In subtype 3, that order depends on the driver, which the file does not name.</summary>
+    private static string ToUuid(Match binary)
+    {
+        var base64 = binary.Groups["bytes"].Value.Replace(@"\/", "/", StringComparison.Ordinal);
+        return $"\"{new Guid(Convert.FromBase64String(base64), bigEndian: true)}\"";
+    }
+
+    /// <summary>Matches both versions of Extended JSON.</summary>
+    [GeneratedRegex($$"""\{\s*"\$binary"\s*:(?:\s*\{{{UuidFields}}\}\s*|{{UuidBytes}},\s*"\$type"\s*:{{UuidType}})\}""")]
+    private static partial Regex BinaryUuid();
 
     [GeneratedRegex("""\{\s*"\$number(?:Long|Int|Double|Decimal)"\s*:\s*"(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)"\s*\}""")]
     private static partial Regex Number();
