@@ -95,6 +95,9 @@ public sealed class CompiledSchema
         return new ValidationResult.Invalid([.. errors.DefaultIfEmpty(Unexplained)]);
     }
 
+    /// <summary>Whether the schema names the field at a path.</summary>
+    public bool Declares(IReadOnlyList<string> names) => DeclaredFields.Contain(_root, names);
+
     private static string? HintOf(SchemaCompiler compiler)
     {
         List<string> hints = [.. compiler.PatternHints];

@@ -1,7 +1,8 @@
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Common;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Patches;
+using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
@@ -9,104 +10,127 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.BulkChanges;
 
-/// <summary>Refuses a change of many documents whose filters select more than the client seems to mean.</summary>
+/// <summary>
+/// Refuses a change of many documents whose filters select more than the client seems to mean. Above all, a condition that holds only
+/// because no stored value is of its kind needs <c>all</c>. An instance serves one request.
+/// </summary>
 /// <param name="meansAll">Whether the client has confirmed that the filters may select all documents.</param>
 /// <param name="patch">Null for other changes.</param>
-internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader, DocumentOptions limits)
+internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader)
 {
-    /// <summary>The most that a search reads. Most searches find nothing, so each change would otherwise pay a scan.</summary>
-    private const int SampledDocuments = 100_000;
+    private bool _hasAccepted;
 
-    private const long SampledBytes = 256L << 20;
+    /// <inheritdoc cref="BulkChange.CheckFilters"/>
+    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall() ?? FindExcludedValue(found);
 
-    /// <summary>The searches keep their turn, so that the verdict does not depend on other queries.</summary>
-    private static readonly TimeSpan SampleTime = TimeSpan.FromSeconds(1);
-
-    /// <param name="found">The documents of a step.</param>
-    /// <param name="isFirst">Whether nothing was changed yet.</param>
-    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found, bool isFirst)
+    /// <inheritdoc cref="BulkChange.JudgeFilters"/>
+    public async ValueTask<WriteResult.Unclear?> Judge(GuardSample sample)
     {
-        var deadline = Deadline.After(SampleTime);
-        var refusal = meansAll ? null : FindCatchall();
-        if (isFirst && !meansAll)
+        if (_hasAccepted)
         {
-            refusal ??= FindUnknownField(deadline);
+            return null;
         }
 
-        refusal ??= FindExcludedValue(found);
-        if (isFirst)
-        {
-            refusal ??= FindExcludedValueAhead(deadline);
-        }
-
+        var refusal = FindCatchall() ?? await FindUnfitCondition(sample) ?? await FindExcludedValueAhead(sample);
+        _hasAccepted = refusal is null;
         return refusal;
     }
 
-    /// <summary>For each condition that holds where its field is missing, returns the condition of having that field.</summary>
-    /// <param name="above">The names that lead to the array whose elements the filter is about.</param>
-    private static IEnumerable<Filter.Field> HoldingIfMissing(Filter filter, bool isNegated, IReadOnlyList<string> above) => filter switch
-    {
-        Filter.AllOf(var parts) => parts.SelectMany(part => HoldingIfMissing(part, isNegated, above)),
-        Filter.AnyOf(var parts) => parts.SelectMany(part => HoldingIfMissing(part, isNegated, above)),
-        Filter.Negation(var part) => HoldingIfMissing(part, !isNegated, above),
-        Filter.Field field when field.Path.Names.Count > 0 || field.Path == FieldPath.UpdatedBy =>
-            HoldingIfMissing(field, isNegated, above),
-        _ => [],
-    };
-
-    private static IEnumerable<Filter.Field> HoldingIfMissing(Filter.Field field, bool isNegated, IReadOnlyList<string> above)
-    {
-        var path = above is [] ? field.Path : FieldPath.Of([.. above, .. field.Path.Names]);
-        var passesMissing = field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
-        Filter.Field[] own = passesMissing == isNegated ? [] : [new(path, ValueTest.Exists) { CrossesArrays = field.CrossesArrays }];
-        return field.Test is ValueTest.AnyElement element ? own.Concat(HoldingIfMissing(element.Filter, isNegated, path.Names)) : own;
-    }
-
-    private WriteResult.Unclear? FindCatchall() => list.Where?.Catchall is var (place, detail)
+    private WriteResult.Unclear? FindCatchall() => !meansAll && list.Where?.Catchall is var (place, detail)
         ? new("where", $"{detail} It is at /where{place}. Nothing was changed. If you mean it, add \"all\": true.")
         : null;
 
-    /// <summary>Finds a condition that holds for every document only because none has its field, unless the patch adds it.</summary>
-    private WriteResult.Unclear? FindUnknownField(Deadline deadline)
+    private async ValueTask<WriteResult.Unclear?> FindUnfitCondition(GuardSample sample)
     {
-        var conditions =
-            from given in list.AllFilters
-            from having in HoldingIfMissing(given.Filter, isNegated: false, above: [])
-            where having.Path.Names is not [var name, ..] || patch?.Sets(name) != true
-            select (given.Parameter, Having: having);
-        foreach (var (parameter, having) in conditions.DistinctBy(condition => condition.Having))
+        foreach (var (parameter, condition) in meansAll ? [] : await sample.InTurn(ListConditions))
         {
-            if (FindOne([having], deadline) is { Items: [] } none)
+            if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } reason)
             {
-                var sample = DocumentSample.Read(reader, list.Query, none.Cost);
-                var confirmation = list.IsFromBody ? "\"all\": true" : "all=true";
-                var examined = Math.Max(none.Cost.Rows, sample.Count); // with an index, the search reads none
-                return new(
-                    parameter,
-                    $"{FieldHints.None(having.Path, examined)}{FieldHints.ForFilter(having.Path.Text, having, sample)} "
-                    + "The condition on it holds for all documents, so nothing was changed. "
-                    + $"If you mean that, add {confirmation}; other conditions still apply.");
+                var advice = $"If you mean that, {HowToConfirm(condition)}; other conditions still apply.";
+                return new(parameter, $"{reason}, so nothing was changed. {advice}");
             }
         }
 
         return null;
     }
 
+    private List<(string Parameter, GuardedCondition Condition)> ListConditions()
+    {
+        var namesIds = AllowedKeys.AreSingle(AllowedKeys.OfIds(Filter.All(list.Query.Filters), new WorkBudget(AllowedKeys.MaxWork)));
+        var conditions =
+            from given in list.AllFilters
+            from condition in GuardedCondition.In(given.Filter)
+            select (given.Parameter, Condition: condition);
+        return namesIds ? [] : [.. conditions.DistinctBy(each => each.Condition)];
+    }
+
+    private async ValueTask<string?> ExplainMissingField(GuardedCondition condition, GuardSample sample)
+    {
+        var having = condition.HavingField;
+        if (!condition.HoldsIfMissing || await sample.InTurn(() => IsExpected(having.Path)) || await sample.Find(having) is not null)
+        {
+            return null;
+        }
+
+        return await sample.InTurn(() =>
+        {
+            var spellings = DocumentSample.Read(reader, list.Query, sample.Cost);
+            var examined = Math.Max(sample.Cost.Rows, spellings.Count); // with an index, the search reads none
+            return $"{FieldHints.None(having.Path, examined)}{FieldHints.ForFilter(having.Path.Text, having, spellings)} "
+                + "The condition on it holds for all documents";
+        });
+    }
+
+    /// <summary>Whether the patch or the schema shows that a path is no typo.</summary>
+    private bool IsExpected(FieldPath path) => !path.IsMetadata
+        && (patch?.Sets(path.Names) == true || reader.CompileSchema(list.Query.Collection)?.Compiled.Declares(path.Names) == true);
+
+    private static async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
+    {
+        if (condition.HavingOtherKind is not { } havingOther)
+        {
+            return null;
+        }
+
+        if (sample.HasAllMatches && await sample.FindOnFirstPage(havingOther) is null)
+        {
+            return null; // no document is selected for its kind
+        }
+
+        if (await sample.Find(condition.HavingKind) is not null || await sample.Find(havingOther) is not { } other)
+        {
+            return null;
+        }
+
+        var stored = await sample.InTurn(() => condition.KindIn(other));
+        var format = stored == ValueKinds.Time ? " Write a time as 2026-12-22T18:27:00Z, or its beginning." : "";
+        return $"The condition on '{condition.Field.Path}' is about {KindClassifier.Describe(condition.Kinds, stored)}, but none of the "
+            + $"documents examined has one there: '{other.Id}' has {KindClassifier.Describe(stored, condition.Kinds)}.{format} "
+            + "The condition holds only because the kinds differ";
+    }
+
+    /// <summary>A URL takes <c>all</c> only beside a negation. Elsewhere, it is a filter on a field of that name.</summary>
+    private string HowToConfirm(GuardedCondition condition) => (list.IsFromBody, condition.IsNegated) switch
+    {
+        (true, _) => "add \"all\": true",
+        (_, true) => "add all=true",
+        _ => """POST the filters in a body to _delete, _patch or _restore, with "filters": "…" and "all": true""",
+    };
+
     private WriteResult.Unclear? FindExcludedValue(IReadOnlyList<StoredDocument> documents) =>
         ExcludedValues.Find(list.Filters, new DocumentSample(documents)) is var (given, hint)
             ? new(given.Name, $"{hint} This request has changed nothing.")
             : null;
 
-    /// <summary>Looks through the sample, so that a change is seldom stopped halfway.</summary>
-    private WriteResult.Unclear? FindExcludedValueAhead(Deadline deadline) =>
-        list.Filters.SelectMany(ExcludedValues.InArrays).ToList() is [_, ..] inArrays
-            ? FindExcludedValue(FindOne([.. list.Query.Filters, Filter.Any(inArrays)], deadline).Items)
-            : null;
-
-    private QueryResult.Page FindOne(IReadOnlyList<Filter> filters, Deadline deadline)
+    /// <summary>Looks beyond the first page, so that a change is seldom stopped halfway.</summary>
+    private async ValueTask<WriteResult.Unclear?> FindExcludedValueAhead(GuardSample sample)
     {
-        var one = new QueryLimits(1, limits.MaxScan ?? SampledDocuments, limits.MaxScanBytes ?? SampledBytes) { Time = deadline.Remaining };
-        var query = list.Query with { Filters = filters, After = null, Limits = one };
-        return (QueryResult.Page)reader.List(query, CancellationToken.None).Result;
+        var inArrays = list.Filters.SelectMany(ExcludedValues.InArrays).ToList();
+        if (sample.HasAllMatches || inArrays is [] || await sample.FindEarlyMatch(Filter.Any(inArrays)) is not { } found)
+        {
+            return null;
+        }
+
+        return await sample.InTurn(() => FindExcludedValue([found]));
     }
 }

@@ -71,9 +71,11 @@ public sealed class RestoreHandler(
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
         var past = list.Query with { IncludesExpired = until is not null };
+        var guard = new BulkChangeGuard(list, meansAll, patch: null, reader);
         var bulkChange = new BulkChange(past, new BulkRestore(at!, until, node, reader, restorePoints), maxDocuments)
         {
-            CheckFilters = new BulkChangeGuard(list, meansAll, patch: null, reader, limits).Check,
+            CheckFilters = guard.Check,
+            JudgeFilters = guard.Judge,
         };
         var answer = isPreview
             ? await Preview(list, bulkChange, conditions.Timeout, context)

@@ -10,9 +10,15 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
 {
     /// <summary>
     /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
-    /// with the documents of each step that has some, and with whether nothing was changed yet.
+    /// with the documents of each step that has some.
     /// </summary>
-    public Func<IReadOnlyList<StoredDocument>, bool, WriteResult.Unclear?> CheckFilters { get; init; } = (_, _) => null;
+    public Func<IReadOnlyList<StoredDocument>, WriteResult.Unclear?> CheckFilters { get; init; } = _ => null;
+
+    /// <summary>
+    /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before the first request changes a
+    /// document or returns a cursor. It is never called later, because a change may remove the values that the filters fitted.
+    /// </summary>
+    public Func<GuardSample, ValueTask<WriteResult.Unclear?>> JudgeFilters { get; init; } = _ => default;
 
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");

@@ -29,9 +29,9 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             while (true)
             {
                 var matches = await queries.RunOnce(client, bounds.Deadline, pause => FindMatches(bulkChange, bounds, builder, pause));
-                if (matches.Refusal is not null)
+                if ((await Judge(client, bulkChange, bounds, matches.Page) ?? matches.Refusal) is { } refusal)
                 {
-                    return (null, matches.Refusal);
+                    return (null, refusal);
                 }
 
                 if (await scheduler.Writes.Run(client, bounds.Deadline, () => builder.Add(matches.Page)))
@@ -98,6 +98,12 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         }
     }
 
+    /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
+    private ValueTask<WriteResult.Unclear?> Judge(ClientId client, BulkChange bulkChange, StepBounds bounds, QueryResult.Page page) =>
+        bounds.IsFirst && page is not { Items: [], Next: null }
+            ? bulkChange.JudgeFilters(new GuardSample(reader, queries, client, bulkChange.Query, page, bounds.Deadline))
+            : default;
+
     private Matches FindMatches(BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
     {
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
@@ -108,7 +114,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         };
         var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
         var page = bounds.Search.Read(reader, query);
-        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items, bounds.IsFirst) : null);
+        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items) : null);
     }
 }
 
@@ -122,7 +128,7 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
     /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
     public Position? SkipWrittenAfter { get; init; }
 
-    /// <summary>Whether nothing was changed yet, so that the filters are checked (<see cref="BulkChange.CheckFilters"/>).</summary>
+    /// <summary>Whether nothing was changed yet, so that the filters are judged (<see cref="BulkChange.JudgeFilters"/>).</summary>
     public bool IsFirst { get; init; }
 
     public MatchSearch Search { get; init; } = new();

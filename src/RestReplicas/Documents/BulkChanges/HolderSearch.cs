@@ -55,7 +55,7 @@ internal sealed class HolderSearch(
     private StepItem? Decide(string id) => !blocked.Contains(id) && Find(id) is { } document ? constraints.Decide(document) : null;
 
     private StoredDocument? Find(string id) =>
-        reader.FindMatch(bulkChange.Query, id) is { } document && bulkChange.CheckFilters([document], false) is null ? document : null;
+        reader.FindMatch(bulkChange.Query, id) is { } document && bulkChange.CheckFilters([document]) is null ? document : null;
 
     /// <summary>
     /// Remembers the first half of the chain that led to a failure, so that a long chain is not searched again from each of its

@@ -5,6 +5,8 @@ namespace RestReplicas.Schemas.Keywords;
 /// <summary><c>prefixItems</c> and <c>items</c>; in draft 7, <c>items</c> and <c>additionalItems</c>.</summary>
 internal sealed class ItemsKeyword(SchemaNode[] prefix, SchemaNode? rest) : Keyword(JsonTypes.Array)
 {
+    public IEnumerable<SchemaNode> Schemas => rest is null ? prefix : prefix.Append(rest);
+
     public override bool Check(Evaluation run, int value)
     {
         var fits = true;

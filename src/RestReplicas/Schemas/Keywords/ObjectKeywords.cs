@@ -55,6 +55,8 @@ internal sealed class RequiredKeyword(ByteTable<bool> names, string? cause) : Ke
 {
     private const int SearchCost = 30;
 
+    public ByteTable<bool> Names => names;
+
     public override bool Check(Evaluation run, int value)
     {
         var missing = names.Count;

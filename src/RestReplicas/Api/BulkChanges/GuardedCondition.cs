@@ -1,0 +1,89 @@
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Api.BulkChanges;
+
+/// <summary>A condition that can hold only because no stored value is of its kind.</summary>
+/// <param name="Field">
+/// The field, with its path from the root of the document. Only a comparison keeps its test, so that other conditions are equal if they
+/// need the same searches.
+/// </param>
+/// <param name="Kinds">The kinds of its values. One of them is enough.</param>
+internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bool IsNegated, bool HoldsIfMissing)
+{
+    /// <summary>The filter for documents that have the field.</summary>
+    public Filter.Field HavingField => Field with { Test = ValueTest.Exists, TriesElements = false };
+
+    /// <summary>The filter for documents that have a value of the condition's kind.</summary>
+    public Filter HavingKind => KindClassifier.Having(Field, Kinds);
+
+    /// <summary>The filter for documents with a value of another kind, for which the condition holds; null if there can be none.</summary>
+    public Filter? HavingOtherKind
+    {
+        get
+        {
+            // An array is judged by its elements, so an empty one fits every kind, as null does.
+            var others = ValueKinds.All & ~Kinds & ~ValueKinds.Array;
+            if (Field.Path.IsMetadata || Kinds == ValueKinds.None || others == ValueKinds.None)
+            {
+                return null;
+            }
+
+            if (IsNegated)
+            {
+                return KindClassifier.Having(Field, others);
+            }
+
+            // Less and greater compare within a type, and only strings have two kinds.
+            var comparesStrings = Field.Test is ValueTest.InRanges { IsComparison: true } && Kinds is ValueKinds.Time or ValueKinds.Text;
+            return comparesStrings ? Filter.All([Field, KindClassifier.Having(Field, others & ValueKinds.String)]) : null;
+        }
+    }
+
+    public static IEnumerable<GuardedCondition> In(Filter filter) =>
+        In(filter, isNegated: false, above: []).Where(condition => condition.HoldsIfMissing || condition.HavingOtherKind is not null);
+
+    /// <summary>Returns the kind of the value in a document that meets <see cref="HavingOtherKind"/>.</summary>
+    public ValueKinds KindIn(StoredDocument document)
+    {
+        ValueKinds[] kinds = [ValueKinds.Boolean, ValueKinds.Number, ValueKinds.Text, ValueKinds.Time, ValueKinds.Object];
+        return kinds.First(kind => FilterEvaluator.Holds([KindClassifier.Having(Field, kind)], document.ToListed()));
+    }
+
+    /// <param name="above">The names that lead to the array whose elements the filter is about.</param>
+    private static IEnumerable<GuardedCondition> In(Filter filter, bool isNegated, IReadOnlyList<string> above) => filter switch
+    {
+        Filter.AllOf(var parts) => parts.SelectMany(part => In(part, isNegated, above)),
+        Filter.AnyOf(var parts) when isNegated => InExclusions(parts, above),
+        Filter.AnyOf(var parts) => parts.SelectMany(part => In(part, isNegated, above)),
+        Filter.Negation(var part) => In(part, !isNegated, above),
+        Filter.Field { Test: ValueTest.AnyElement element } field =>
+            In(element.Filter, isNegated, [.. above, .. field.Path.Names]).Prepend(Of(field, isNegated, above)),
+        Filter.Field field => [Of(field, isNegated, above)],
+        _ => [],
+    };
+
+    /// <summary>The values that are excluded from one field are one condition, although <c>$nin</c> may take several tests.</summary>
+    private static IEnumerable<GuardedCondition> InExclusions(IReadOnlyList<Filter> parts, IReadOnlyList<string> above)
+    {
+        var byIsValue = parts.ToLookup(part => part is Filter.Field { Test: not ValueTest.AnyElement });
+        var ofValues =
+            from Filter.Field field in byIsValue[true]
+            group Of(field, isNegated: true, above) by field.Path into same
+            select same.First() with
+            {
+                Kinds = KindClassifier.Union(same.Select(condition => condition.Kinds)),
+                HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
+            };
+        return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above)));
+    }
+
+    private static GuardedCondition Of(Filter.Field field, bool isNegated, IReadOnlyList<string> above)
+    {
+        var fromRoot = above is [] ? field : field with { Path = FieldPath.Of([.. above, .. field.Path.Names]), TriesElements = true };
+        var canBeMissing = field.Path.Names.Count > 0 || field.Path == FieldPath.UpdatedBy;
+        var passesMissing = field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
+        var needsTest = !isNegated && field.Test is ValueTest.InRanges { IsComparison: true };
+        var judged = needsTest ? fromRoot : fromRoot with { Test = ValueTest.Exists };
+        return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated);
+    }
+}

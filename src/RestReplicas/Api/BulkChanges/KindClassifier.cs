@@ -1,0 +1,92 @@
+using RestReplicas.Json;
+
+namespace RestReplicas.Api.BulkChanges;
+
+/// <summary>Tells which kinds of values a condition is written for, and builds the filters that find stored values of a kind.</summary>
+internal static class KindClassifier
+{
+    private static readonly (ValueKinds Kind, ValueKey.Kind Key, string Name)[] Types =
+    [
+        (ValueKinds.Boolean, ValueKey.Kind.False, "a Boolean"),
+        (ValueKinds.Number, ValueKey.Kind.Number, "a number"),
+        (ValueKinds.String, ValueKey.Kind.String, "a string"),
+        (ValueKinds.Array, ValueKey.Kind.Array, "an array"),
+        (ValueKinds.Object, ValueKey.Kind.Object, "an object"),
+    ];
+
+    public static ValueKinds Of(ValueTest test) => test switch
+    {
+        ValueTest.InRanges ranges => Union(ranges.Ranges.Select(range => Of(range, ranges.IsComparison))),
+        ValueTest.OneOfContainers containers =>
+            Union(containers.Canonical.Select(value => value[0] == (byte)JsonTypes.Array ? ValueKinds.Array : ValueKinds.Object)),
+        ValueTest.Size or ValueTest.AnyElement => ValueKinds.Array,
+        _ => ValueKinds.String,
+    };
+
+    public static ValueKinds Union(IEnumerable<ValueKinds> kinds) => kinds.Aggregate(ValueKinds.None, (all, kind) => all | kind);
+
+    /// <summary>Returns the filter for documents that have one of the kinds in a field, or in an element of it.</summary>
+    public static Filter Having(Filter.Field field, ValueKinds kinds) =>
+        Filter.Any(Split(kinds).Select(kind => field with { Test = kind.Test, TriesElements = true }));
+
+    /// <param name="others">The kinds beside which these are named.</param>
+    public static string Describe(ValueKinds kinds, ValueKinds others)
+    {
+        var isPlainString = kinds.HasFlag(ValueKinds.Text) && !others.HasFlag(ValueKinds.Time);
+        return string.Join(" or ", Split(isPlainString ? kinds | ValueKinds.String : kinds).Select(kind => kind.Name));
+    }
+
+    private static IEnumerable<(ValueTest Test, string Name)> Split(ValueKinds kinds) =>
+        from type in Types
+        where (kinds & type.Kind) != ValueKinds.None
+        select (kinds & type.Kind) switch
+        {
+            ValueKinds.Time => (new IsString(ValueKinds.Time), "a time"),
+            ValueKinds.Text => (new IsString(ValueKinds.Text), "a string that is not a time"),
+            _ => ((ValueTest)new ValueTest.InRanges([KeyRange.OfType(type.Key)]), type.Name),
+        };
+
+    private static ValueKinds Of(KeyRange range, bool isComparison)
+    {
+        if (range.From[0] <= (byte)ValueKey.Kind.Null)
+        {
+            return ValueKinds.All;
+        }
+
+        var kind = Types.First(type => KeyRange.OfType(type.Key).Contains(range.From)).Kind;
+        if (kind != ValueKinds.String || !(range.IsPoint || isComparison))
+        {
+            return kind;
+        }
+
+        // One end of a comparison is the end of all strings. The other is the value, or the key that follows the value.
+        var bound = range.From.Length > 1 ? range.From : range.To;
+        return OfString(ValueKey.TextOf(bound).TrimEnd((byte)0));
+    }
+
+    /// <summary>The beginning of a time is a time. Without a month, it may as well be another string, such as a postal code.</summary>
+    private static ValueKinds OfString(ReadOnlySpan<byte> text)
+    {
+        const string Shape = "0000-00-00T00:00";
+        for (var i = 0; i < Math.Min(text.Length, Shape.Length); i++)
+        {
+            var fits = Shape[i] switch
+            {
+                '0' => char.IsAsciiDigit((char)text[i]),
+                'T' => "Tt "u8.Contains(text[i]),
+                var separator => text[i] == separator,
+            };
+            if (!fits)
+            {
+                return ValueKinds.Text;
+            }
+        }
+
+        return text.Length < "0000-00".Length ? ValueKinds.String : ValueKinds.Time;
+    }
+
+    private sealed record IsString(ValueKinds Kind) : ValueTest.TextSearch(Text: [])
+    {
+        public override bool Finds(ReadOnlySpan<byte> key) => OfString(ValueKey.TextOf(key)).HasFlag(Kind);
+    }
+}

@@ -1,0 +1,139 @@
+using RestReplicas.Tests.Api.History;
+using RestReplicas.Tests.Api.Queries;
+
+namespace RestReplicas.Tests.Api.BulkChanges;
+
+/// <summary>A condition that holds only because no stored value is of its kind needs <c>all</c>.</summary>
+public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>, IAsyncLifetime
+{
+    private const string Order = """
+        {"n":1,"owner":"64b1","zip":"12345","paid":true,"at":"2026-11-01T00:00:00Z","day":"1/12/2027","gone":null,"none":[],
+         "sizes":[1],"times":["2026-11-01 10:00"],"lines":[{"n":1}],"payment":{"status":"paid"}}
+        """;
+
+    private readonly string _c = $"orders{Guid.NewGuid():N}";
+
+    private WebNode Node => fixture.Node;
+
+    public async ValueTask InitializeAsync()
+    {
+        await Node.Until(status => status.View.Level >= ClusterLevel.UniqueFilters);
+        await Node.Fill(_c, 2, Order);
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [Theory]
+    [InlineData("""{"owner":{"$ne":{"$oid":"64b1"}}}""", "'owner' is about an object", "'d0000' has a string.")]
+    [InlineData("""{"n":{"$nin":["1"]}}""", "about a string,", "has a number")]
+    [InlineData("""{"at":{"$lt":"6/1/2020"}}""", "a string that is not a time", "Write a time as")]
+    [InlineData("""{"at":{"$lt":"Invalid Date"}}""", "has a time")]
+    [InlineData("""{"at":{"$gt":"1/6/2030"}}""", "has a time")]
+    [InlineData("""{"at":{"$lte":"2026-6-1"}}""", "has a time")]
+    [InlineData("""{"at":{"$not":{"$gte":1700000000}}}""", "about a number")]
+    [InlineData("""{"day":{"$lte":"2026-12"}}""", "about a time")]
+    [InlineData("""{"$nor":[{"paid":"true"},{"n":2}]}""", "has a Boolean")]
+    [InlineData("""{"payment":{"$ne":"paid"}}""", "has an object")]
+    [InlineData("""{"n":{"$not":{"$regex":"^1"}}}""", "has a number")]
+    [InlineData("""{"sizes":{"$ne":"1"}}""", "has a number")]
+    [InlineData("""{"lines":{"$elemMatch":{"n":{"$ne":"1"}}}}""", "'lines.n'")]
+    [InlineData("""{"times":{"$elemMatch":{"$lt":"undefined"}}}""", "has a time")]
+    [InlineData("""{"$or":[{".id":"d0000"},{"deletedAt":null}]}""", "has a field 'deletedAt'")]
+    [InlineData("""{".id":{"$prefix":"d"},"deletedAt":null}""", "has a field 'deletedAt'")]
+    public async Task A_condition_of_another_kind_needs_all_on_every_route(string where, params string[] facts)
+    {
+        IsRefused(await Send("_patch", where, ""","patch":{"x":1}"""), facts);
+        IsRefused(await Send("_delete", where), facts);
+        var deletion = (await Send("_delete", where, ""","all":true""")).Is(200);
+
+        var at = $",\"at\":\"{deletion["Replica-At"]}\"";
+        IsRefused(await Send("_restore", where, at), facts);
+        IsRefused(await Send("_restore", where, $"{at},\"preview\":true"), facts);
+        Assert.Equal("2", (await Send("_restore", where, $"{at},\"all\":true")).Is(200).Field("restored"));
+    }
+
+    [Theory]
+    [InlineData("""{"at":{"$lt":"2026-12"}}""")]
+    [InlineData("""{"at":{"$gt":"2026","$lte":"2026-11-01 10"}}""")]
+    [InlineData("""{"zip":{"$lt":"2026"}}""")]
+    [InlineData("""{"at":{"$ne":""}}""")]
+    [InlineData("""{"n":{"$nin":[null,"",[]]}}""")]
+    [InlineData("""{"n":{"$nin":[2,"2",{}]}}""")]
+    [InlineData("""{"gone":{"$ne":5},"none":{"$ne":"a"}}""")]
+    [InlineData("""{"sizes":{"$ne":[]},"lines.n":{"$ne":2}}""")]
+    [InlineData("""{"$or":[{"n":1},{"n":"1"},{"at":{"$gt":"never"}}]}""")]
+    [InlineData("""{".id":{"$in":["d0000","d0001"]},"deletedAt":null,"n":{"$ne":"1"}}""")]
+    public async Task A_condition_that_fits_or_names_ids_needs_no_confirmation(string where) =>
+        Assert.Equal("2", (await Send("_delete", where)).Is(200).Field("deleted"));
+
+    [Fact]
+    public async Task One_id_is_changed_by_a_field_that_no_document_has_yet()
+    {
+        Assert.Equal("1", (await Send("_delete", """{".id":"d0000","deletedAt":null}""")).Is(200).Field("deleted"));
+        Assert.Equal("1", (await Node.Send("DELETE", $"/v1/{_c}?.id=d0001&deletedAt[exists]=false")).Is(200).Field("deleted"));
+    }
+
+    [Fact]
+    public async Task A_stored_null_does_not_hide_a_mistake_but_one_value_of_the_kind_is_enough()
+    {
+        const string Where = """{"n":{"$ne":"1"}}""";
+        (await Node.Put($"/v1/{_c}/z", """{"n":null}""")).Is(201);
+        IsRefused(await Send("_delete", Where), "has a number");
+
+        (await Node.Put($"/v1/{_c}/z", """{"n":"1"}""")).Is(200);
+        Assert.Equal("2", (await Send("_delete", Where)).Is(200).Field("deleted"));
+    }
+
+    [Theory]
+    [InlineData("n[ne]=%221%22")]
+    [InlineData("paid[ne]=1")]
+    [InlineData("lines[].n[ne]=one")]
+    public async Task An_exclusion_of_another_kind_in_a_URL_is_confirmed_there(string filter)
+    {
+        IsRefused(await Node.Merge($"/v1/{_c}?{filter}", """{"x":1}"""), "add all=true");
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?{filter}"), "add all=true");
+        Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?{filter}&all=true")).Is(200).Field("deleted"));
+    }
+
+    [Fact]
+    public async Task A_comparison_of_another_kind_in_a_URL_is_confirmed_in_a_body()
+    {
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?at[lt]=6/1/2020"), "in a body");
+        Assert.Equal("2", (await Node.PostQuery($"{_c}/_delete", """{"filters":"at[lt]=6/1/2020","all":true}""")).Is(200).Field("deleted"));
+    }
+
+    [Fact]
+    public async Task A_patch_exempts_only_the_missing_field_that_it_sets()
+    {
+        const string Where = """{"payment.stauts":{"$ne":"paid"}}""";
+        IsRefused(await Send("_patch", Where, ""","patch":{"payment":{"status":"cancelled"}}"""), "'payment.status'");
+        IsRefused(await Send("_patch", """{"n":{"$ne":"1"}}""", ""","patch":{"n":0}"""), "has a number");
+        Assert.Equal("2", (await Send("_patch", Where, ""","patch":{"payment":{"stauts":"open"}}""")).Is(200).Field("patched"));
+    }
+
+    [Theory]
+    [InlineData("deletedAt", 200)]
+    [InlineData("payment.note", 200)]
+    [InlineData("lines.note", 200)]
+    [InlineData("lines.0.part.note", 200)]
+    [InlineData("needed", 200)]
+    [InlineData("note", 400)]
+    [InlineData("payment.deletedAt", 400)]
+    public async Task A_schema_exempts_the_missing_fields_that_it_declares(string path, int status)
+    {
+        const string Schema = """
+            {"properties":{"deletedAt":true,"payment":{"$ref":"#/$defs/part"},"lines":{"items":{"$ref":"#/$defs/part"}}},
+             "anyOf":[{"required":["n"]},{"required":["needed"]}],
+             "$defs":{"part":{"properties":{"note":{"type":"string"},"part":{"$ref":"#/$defs/part"}}}}}
+            """;
+        (await Node.Put($"/v1/{_c}/_schema", Schema)).Is(201);
+
+        (await Send("_delete", $$$"""{"{{{path}}}":{"$ne":"x"}}""")).Is(status);
+    }
+
+    private static void IsRefused(TestResponse response, params string[] facts) =>
+        response.IsProblem(400, "invalid-request").AssertDetailContains(facts);
+
+    private Task<TestResponse> Send(string route, string where, string more = "") =>
+        Node.PostQuery($"{_c}/{route}", $$"""{"where":{{where}}{{more}}}""");
+}
