@@ -159,9 +159,11 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
+        var guard = new BulkChangeGuard(list, meansAll, (operation as BulkPatch)?.Patch, reader);
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
-            CheckFilters = new BulkChangeGuard(list, meansAll, (operation as BulkPatch)?.Patch, reader, limits).Check,
+            CheckFilters = guard.Check,
+            JudgeFilters = guard.Judge,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
         var response = await coordinator.Execute(context, write);
