@@ -73,15 +73,6 @@ public abstract record Patch
         _ => false,
     };
 
-    /// <summary>Whether the patch gives documents a member of that name, or changes it.</summary>
-    public bool Sets(string member) => this switch
-    {
-        Merge merge => merge.Value[member] is { Kind: not JsonValueKind.Null },
-        Operations patch => patch.Made.Any(operation =>
-            operation is { Verb: not (PatchVerb.Remove or PatchVerb.Test), Path.Tokens: [var first, ..] } && first == member),
-        _ => false,
-    };
-
     /// <summary>Returns the new document, or the error.</summary>
     /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
     public (byte[]? Body, PatchError? Fault) Apply(ReadOnlyMemory<byte> document, DocumentOptions limits, WorkBudget work)
