@@ -82,11 +82,18 @@ internal static class KindClassifier
             }
         }
 
+        var isLessThanYear = !text.IsEmpty && text.Length < "0000".Length;
+        if (isLessThanYear)
+        {
+            return ValueKinds.Text;
+        }
+
         return text.Length < "0000-00".Length ? ValueKinds.String : ValueKinds.Time;
     }
 
+    /// <summary>Forms store an empty string for no value, so it shows no kind.</summary>
     private sealed record IsString(ValueKinds Kind) : ValueTest.TextSearch(Text: [])
     {
-        public override bool Finds(ReadOnlySpan<byte> key) => OfString(ValueKey.TextOf(key)).HasFlag(Kind);
+        public override bool Finds(ReadOnlySpan<byte> key) => ValueKey.TextOf(key) is [_, ..] text && OfString(text).HasFlag(Kind);
     }
 }

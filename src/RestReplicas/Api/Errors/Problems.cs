@@ -201,7 +201,7 @@ public static partial class Problems
             type,
             status,
             title,
-            $"{why} Nothing was changed. The {noun} was applied to version {current}: read that version, and send {another} that fits.")
+            $"{why} Nothing was changed. The {noun} was tried on version {current}: read that version, and send {another} that fits.")
         {
             Operation = error.Operation,
             Target = error.Target,

@@ -67,9 +67,21 @@ internal static class MistakenPatches
 
     private static List<string> NamesOf(JsonTree patch) => patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
 
-    /// <summary>Skips nulls: a null removes the field, which repairs a document that has stored an operator.</summary>
-    private static string? FindOperator(JsonTree patch, List<string> names) =>
-        names.TrueForAll(UpdateOperators.Contains) ? names.Find(name => patch[name]?.Kind != JsonValueKind.Null) : null;
+    /// <summary>
+    /// Skips nulls: a null removes the field, which repairs a document that has stored an operator. Beside an operator with an object,
+    /// other names with $ are misspelt operators.
+    /// </summary>
+    private static string? FindOperator(JsonTree patch, List<string> names)
+    {
+        if (names.TrueForAll(UpdateOperators.Contains))
+        {
+            return names.Find(name => patch[name]?.Kind != JsonValueKind.Null);
+        }
+
+        return names.TrueForAll(name => name.StartsWith('$'))
+            ? names.Find(name => UpdateOperators.Contains(name) && patch[name]?.Kind == JsonValueKind.Object)
+            : null;
+    }
 
     private static string HasNoOperators(string name) =>
         $"An object in 'patch' is a merge patch, which would store {name} as a field. "

@@ -16,7 +16,7 @@ internal sealed record UpdateFields(Patch.Update Update, JsonFilter? Where, Read
         var filter = Where is null ? null : new DocumentFilter(put.Collection, Where);
         var hasSeed = IsUpsert && Where is not null;
         var (seed, seedFault) = hasSeed ? UpsertSeed.Read(WhereText, $"{Path}/where", limits) : (UpsertSeed.Empty, null);
-        if ((seedFault ?? CheckId(put.Id, filter?.Id)) is { } wrong)
+        if ((seedFault ?? CheckId(put.Id, filter?.Id) ?? CheckUpsert(filter?.Id)) is { } wrong)
         {
             return (null, wrong);
         }
@@ -34,6 +34,17 @@ internal sealed record UpdateFields(Patch.Update Update, JsonFilter? Where, Read
 
         var differs = given != TargetedPatch.UnknownId && given != named;
         var detail = differs ? "'id' and the '.id' in 'where' differ. Send only one of them." : NameRules.CheckId(named)?.Detail;
-        return detail is null ? null : new(detail, new JsonSlice(WhereText, Depth: 0), $"{Path}/where");
+        return detail is null ? null : FaultInWhere(detail);
     }
+
+    /// <summary>A new document cannot meet these conditions, and one with a version would bring a deleted document back.</summary>
+    private ValidationError? CheckUpsert(string? named)
+    {
+        var paths = Where?.Filter.Leaves.OfType<Filter.Field>().Select(field => field.Path) ?? [];
+        return IsUpsert && paths.Any(path => path == FieldPath.Version || (path == FieldPath.Id && named is null))
+            ? FaultInWhere("An upsert takes no condition on '.version', and only one value for '.id'. Leave that or 'upsert' out.")
+            : null;
+    }
+
+    private ValidationError FaultInWhere(string detail) => new(detail, new JsonSlice(WhereText, Depth: 0), $"{Path}/where");
 }

@@ -1,20 +1,17 @@
-using RestReplicas.Common;
+using RestReplicas.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents.FirstMatches;
 
 /// <summary>Finds the first document that matches a filter, and updates it (PROTOCOL.md, Updates of a first match).</summary>
-public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentReader reader, QueryRunner runner)
+public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentReader reader, QueryRunner runner, DocumentOptions limits)
 {
     /// <summary>The most matches that a search returns. It asks for more each time that other requests have taken all of them.</summary>
     private const int MaxCandidates = 64;
-
-    private const int CandidateBytes = 1 << 20;
 
     private readonly ClaimedDocuments _claimed = new();
 
@@ -25,7 +22,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             return await writer.Patch(attempt, update.Write, reserve);
         }
 
-        var result = await Claim(attempt, update, reserve);
+        var result = await FindAndWrite(attempt, update, reserve);
         if (result is not WriteResult.NoMatch || attempt.Key is null)
         {
             return await writer.PreferEarlierOutcome(attempt, result);
@@ -36,7 +33,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         return await writer.Write(attempt, [none]);
     }
 
-    private async ValueTask<WriteResult> Claim(WriteAttempt attempt, FirstMatchUpdate update, MemoryReserver reserve)
+    private async ValueTask<WriteResult> FindAndWrite(WriteAttempt attempt, FirstMatchUpdate update, MemoryReserver reserve)
     {
         try
         {
@@ -45,6 +42,10 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         catch (NoTurnException)
         {
             return new WriteResult.TooSlow();
+        }
+        catch (WorkBudgetException)
+        {
+            return new WriteResult.TooMuchWork();
         }
         catch (CostlyDocumentException e)
         {
@@ -55,12 +56,6 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             node.ReportDamage(e.Message);
             return new WriteResult.NotLeader();
         }
-    }
-
-    private static Filter.Negation IsNotAmong(string[] ids)
-    {
-        var ranges = Array.ConvertAll(ids, id => KeyRange.Of(ValueKey.OfString(Encoding.UTF8.GetBytes(id))));
-        return new(new Filter.Field(FieldPath.Id, new ValueTest.InRanges(ranges)));
     }
 
     /// <summary>Says "no match" only of a state that has every write that was acknowledged before the request.</summary>
@@ -88,13 +83,11 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             return await writer.Patch(attempt, update.Try(id), reserve);
         }
 
+        var search = new FirstMatchSearch(update, _claimed, reader, limits, attempt.Deadline);
         for (var candidates = 1; writer.CanWrite; candidates = Math.Min(2 * candidates, MaxCandidates))
         {
             var found = await runner.Run(
-                attempt.Caller.Client,
-                attempt.Deadline,
-                pause => Search(update, candidates, attempt.Deadline, pause),
-                attempt.Caller.Revoked);
+                attempt.Caller.Client, attempt.Deadline, pause => search.Run(candidates, pause), attempt.Caller.Revoked);
             if ((found.End ?? await WriteFound(attempt, update, found, reserve)) is { } result)
             {
                 return result;
@@ -115,8 +108,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         var collection = update.Query.Collection;
         foreach (var id in found.Ids)
         {
-            var isOwn = id == found.Own || _claimed.TryClaim(collection, id);
-            if (!isOwn && !found.AreClaimed)
+            if (found.IsClaim && id != found.Ids[0] && !_claimed.TryClaim(collection, id))
             {
                 continue;
             }
@@ -130,7 +122,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             }
             finally
             {
-                if (isOwn)
+                if (found.IsClaim)
                 {
                     _claimed.Release(collection, id);
                 }
@@ -138,48 +130,5 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
 
         return null;
-    }
-
-    /// <summary>Prefers matches that nobody has claimed, and claims the first before the next search can begin on this thread.</summary>
-    private Found Search(FirstMatchUpdate update, int candidates, Deadline deadline, QueryPause pause)
-    {
-        var query = update.Query;
-        var skipped = _claimed.In(query.Collection);
-        var free = List(skipped is [] ? query.Filters : [IsNotAmong(skipped), .. query.Filters]);
-        if (free.End is WriteResult.NoMatch && skipped is not [])
-        {
-            return List(query.Filters) with { AreClaimed = true };
-        }
-
-        var own = free.Ids.Find(id => _claimed.TryClaim(query.Collection, id));
-        return free with { Ids = [.. free.Ids.SkipWhile(id => id != own)], Own = own };
-
-        Found List(IReadOnlyList<Filter> filters)
-        {
-            var time = deadline.RemainingOf(deadline.Limit * 0.9); // leaves time to write
-            var limits = query.Limits with { Documents = candidates, PageBytes = CandidateBytes, Time = time, WholeTime = time };
-            var started = Stopwatch.GetTimestamp();
-            var timed = query with { Filters = filters, Limits = limits with { Pause = pause } };
-            var result = reader.List(timed, CancellationToken.None).Result;
-            update.CountSearch(result.Cost, Stopwatch.GetElapsedTime(started));
-            return result switch
-            {
-                QueryResult.Page { Items: [_, ..] matches } => new([.. matches.Select(match => match.Id)], End: null),
-                { Stop: QueryStop.Time or QueryStop.ScanLimit } => new([], new WriteResult.SearchStopped(result.Stop.Value)),
-                { Stop: not null } => new([], new WriteResult.TooSlow()),
-                _ => new([], new WriteResult.NoMatch()),
-            };
-        }
-    }
-
-    /// <param name="Ids">The matches to try, in order.</param>
-    /// <param name="End">The result of the write if the search has found nothing; otherwise null.</param>
-    private sealed record Found(List<string> Ids, WriteResult? End)
-    {
-        /// <summary>The first of the ids, if the search has claimed it.</summary>
-        public string? Own { get; init; }
-
-        /// <summary>Whether other requests had claimed all matches, so that this one queues up behind them.</summary>
-        public bool AreClaimed { get; init; }
     }
 }

@@ -28,6 +28,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"n":{"$nin":["1"]}}""", "about a string,", "has a number")]
     [InlineData("""{"at":{"$lt":"6/1/2020"}}""", "a string that is not a time", "Write a time as")]
     [InlineData("""{"at":{"$lt":"Invalid Date"}}""", "has a time")]
+    [InlineData("""{"at":{"$lt":"30"}}""", "has a time")]
     [InlineData("""{"at":{"$gt":"1/6/2030"}}""", "has a time")]
     [InlineData("""{"at":{"$lte":"2026-6-1"}}""", "has a time")]
     [InlineData("""{"at":{"$not":{"$gte":1700000000}}}""", "about a number")]
@@ -71,6 +72,14 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     {
         Assert.Equal("1", (await Send("_delete", """{".id":"d0000","deletedAt":null}""")).Is(200).Field("deleted"));
         Assert.Equal("1", (await Node.Send("DELETE", $"/v1/{_c}?.id=d0001&deletedAt[exists]=false")).Is(200).Field("deleted"));
+    }
+
+    [Fact]
+    public async Task A_stored_empty_string_does_not_hide_a_wrong_time()
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"at":""}""")).Is(201);
+
+        IsRefused(await Send("_delete", """{"at":{"$lt":"6/1/2020"}}"""), "has a time");
     }
 
     [Fact]

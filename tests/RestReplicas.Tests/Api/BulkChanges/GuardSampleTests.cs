@@ -98,13 +98,13 @@ public sealed class GuardSampleTests : FolderTest
     [Fact]
     public async Task A_forwarded_change_is_not_judged_again_after_a_failover_between_its_steps()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, ("Writes:OnFollower", "Forward"));
         var leader = await cluster.Leader();
         await leader.Fill("c", 4000, """{"plan":1}""");
         (await leader.Put("/v1/c/a", """{"plan":"free"}""")).Is(201);
 
         var deleting = (await cluster.Follower()).PostQuery("c/_delete", NotPro);
-        await leader.Until(_ => leader.Reader.Get("c", "a").Document is null);
+        await leader.Until(_ => deleting.IsCompleted || leader.Reader.Get("c", "a").Document is null);
         await cluster.Kill(leader.Name);
 
         Assert.Equal("""{"deleted":4001,"next":null}""", (await deleting).Text);

@@ -77,6 +77,28 @@ public sealed class FirstMatchTests(WebNodeFixture fixture) : IClassFixture<WebN
         Assert.Equal(Enumerable.Range(0, 30), sold.Order());
     }
 
+    [Theory]
+    [InlineData("""{"where":{},"sort":"-n","update":{"$inc":{"n":1}}}""", "d0000=20 d0001=21 d0002=52")]
+    [InlineData("""{"where":{"n":{"$gt":0}},"update":{"$inc":{"n":-1}}}""", "d0000=0 d0001=11 d0002=22")]
+    public async Task Updates_that_leave_their_document_first_do_not_skip_it(string body, string expected)
+    {
+        await Node.FillWith(_jobs, 3, i => ConstraintRequests.N(20 + i));
+
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => Node.Update(_jobs, body)));
+
+        Assert.Equal(expected, await Node.Values(_jobs));
+    }
+
+    [Fact]
+    public async Task A_misspelt_operator_beside_a_known_one_is_not_stored()
+    {
+        await Node.PutN(_jobs, "a", 1);
+
+        var answer = await Node.Send("PATCH", $"/v1/{_jobs}/a", WebNode.Content("""{"$set":{"n":2},"$incr":{"m":1}}"""));
+
+        answer.IsProblem(400, "invalid-patch").AssertDetailContains("$incr");
+    }
+
     [Fact]
     public async Task A_claim_gets_the_job_whose_queued_claims_fail()
     {

@@ -97,6 +97,8 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
     [Theory]
     [InlineData("""{"other":"tea"}""", """{"$inc":{"n":1}}""", "unique index")]
+    [InlineData("""{".id":"a",".version":"1.5"}""", """{"$inc":{"n":1}}""", "'.version'")]
+    [InlineData("""{".id":{"$in":["a","b"]},"name":"tea"}""", """{"$inc":{"n":1}}""", "only one value")]
     [InlineData("""{"name":null}""", """{"$inc":{"n":1}}""", "other than null")]
     [InlineData("""{"name":{"$ieq":"tea"}}""", """{"$inc":{"n":1}}""", "ignoreCase")]
     [InlineData("""{"name":"tea"}""", """{"$set":{"name":"mate"}}""", "must keep")]
