@@ -45,7 +45,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
             plan.Milliseconds,
             plan.Rows,
         };
-        Console.WriteLine($"Loading {plan.Documents:N0} orders into each store");
+        Console.WriteLine($"Preparing the stores, with {plan.Documents:N0} orders for the rows that need them");
         await using var program = new ChildProcess(node, [Script, JsonSerializer.Serialize(argument, JsonSerializerOptions.Web)]);
         var results = await Follow(program, cancelled);
 

@@ -81,7 +81,7 @@ export function ourWorkshop(store) {
   return {
     async createIndexes() {
       await jobs.putIndex('next', ['state', 'priority']);
-      await store.collection('tallies').putIndex('name', 'name', { unique: true });
+      await store.collection('tallies').putIndex('name', { paths: ['name'], unique: true });
     },
     add: some => some.reduce((batch, job) => batch.add(jobs, crypto.randomUUID(), job), store.batch()).execute(),
     claim: async () => (await update('jobs', { where: WAITING, sort: '-priority', update: START })).number,

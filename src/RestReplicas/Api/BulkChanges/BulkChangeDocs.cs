@@ -82,7 +82,7 @@ public static class BulkChangeDocs
         Id = "deleteDocumentsWhere",
         Summary = "Delete the documents that match a query in JSON",
         Description = "The documents are deleted in steps, and each step is atomic. Indexes are kept. "
-            + "Without a filter, or with one that selects all documents because none has its field, the body needs `\"all\": true`.",
+            + "Without a filter, or with one that holds only because no stored value is of its kind, the body needs `\"all\": true`.",
         Parameters = [.. Serving, SharedDocs.BodyCoding, SharedDocs.Actor],
         Bodies = [SharedDocs.Query(typeof(DeleteQuery), $"{{{WhereOfChange}}}")],
         Problems = [.. Delete.Problems, .. SharedDocs.QueryProblems],
@@ -93,7 +93,7 @@ public static class BulkChangeDocs
         Id = "patchDocumentsWhere",
         Summary = "Patch the documents that match a query in JSON",
         Description = "The documents are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged. "
-            + "Without a filter, or with one that selects all documents because none has its field, the body needs `\"all\": true`.",
+            + "Without a filter, or with one that holds only because no stored value is of its kind, the body needs `\"all\": true`.",
         Parameters = DeleteWhere.Parameters,
         Bodies = [SharedDocs.Query(typeof(PatchQuery), $$"""{"patch":{"archived":true},{{WhereOfChange}}}""")],
         Headers = Delete.Headers,
