@@ -65,6 +65,9 @@ public static class ClusterLevel
     /// <summary>A put can require that no document holds a value of a unique index.</summary>
     public const int UniqueUpserts = 7;
 
+    /// <summary>The state has the hashes of revoked API keys.</summary>
+    public const int Revocations = 7;
+
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
     public const int Newest = 7;
 }

@@ -19,6 +19,7 @@ public static class AccessRegistration
         builder.Services.AddSingleton<KeyRing>();
         builder.Services.AddSingleton<AccessLog>();
         builder.Services.AddSingleton<KeysFile>();
+        builder.Services.AddSingleton<RevocationSources>();
         builder.Services.AddSingleton<KeyMiddleware>();
         builder.Services.AddCors();
         builder.Services.AddOptions<CorsOptions>().Configure<AccessOptions, AccessGate>(
@@ -68,9 +69,11 @@ public static class AccessRegistration
     /// </summary>
     public static WebApplication UseKeys(this WebApplication app)
     {
+        app.Services.GetRequiredService<RevocationSources>().Load();
         app.Services.GetRequiredService<KeysFile>().Load();
         if (app.Services.GetRequiredService<AccessOptions>().NeedsKey)
         {
+            app.Services.GetRequiredService<Node>().NeedsRevokedKeys = true;
             app.Use(app.Services.GetRequiredService<KeyMiddleware>().Serve);
         }
 

@@ -21,6 +21,7 @@ public static class ClusterEndpoints
         builder.Services.AddSingleton<ClusterEventsHandler>();
         builder.Services.AddSingleton<MembershipHandler>();
         builder.Services.AddSingleton<BackupHandler>();
+        builder.Services.AddSingleton<RevocationHandler>();
         builder.Services.AddSingleton<MetricsCollector>();
         return builder;
     }
@@ -39,6 +40,10 @@ public static class ClusterEndpoints
         cluster.MapDelete("/voters/{name}", RemoveVoter).WithMetadata(ClusterDocs.RemoveVoter, KeyRequirement.Admin, new NoParameters());
         cluster.MapPost("/level", (HttpContext context, MembershipHandler members) => members.RaiseLevel(context))
             .WithMetadata(ClusterDocs.Level, KeyRequirement.Admin, new NoParameters());
+        cluster.MapMethods("/revocations", Read, (HttpContext context, RevocationHandler revocations) => revocations.Get(context))
+            .WithMetadata(RevocationDocs.Get, KeyRequirement.Monitor, new NoParameters());
+        cluster.MapPost("/revocations", (HttpContext context, RevocationHandler revocations) => revocations.Post(context))
+            .WithMetadata(RevocationDocs.Post, KeyRequirement.Admin, new NoParameters());
         cluster.MapGet("/backup", (HttpContext context, BackupHandler backups) => backups.Answer(context))
             .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin, new NoParameters());
         cluster.MapMethods("/rolled-back", Read, RolledBackHandler.Get).WithMetadata(ClusterDocs.RolledBack, KeyRequirement.Admin);

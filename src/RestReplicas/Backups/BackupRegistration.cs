@@ -1,3 +1,4 @@
+using RestReplicas.Backups.Archiving;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Restore;
 using RestReplicas.Backups.Schedule;
@@ -12,6 +13,7 @@ public static class BackupRegistration
             .AddSingleton<BackupCreator>()
             .AddSingleton<ScheduledBackups>()
             .AddHostedService<BootstrapGuard>()
+            .AddHostedService<RevocationArchiver>()
             .AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
         return builder;
     }

@@ -79,6 +79,7 @@ internal static class RestoreOptions
         return new RestoreArguments(data, from, new NodeName(name), settings.ReadCluster(), backups)
         {
             Fallback = fallback,
+            ApiKeysFile = settings["Access:KeysFile"],
             Tls = settings.ReadTls(),
             Force = parsed.ValueOf<bool>(Force),
             IsDryRun = parsed.ValueOf<bool>(DryRun),

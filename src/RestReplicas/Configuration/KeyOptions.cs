@@ -39,6 +39,9 @@ public sealed record KeyOptions
     [RegularExpression($"^{Collection}(, ?{Collection})*$")]
     public string? Collections { get; init => field = Split(value).Length == 0 ? null : value; } = AllCollections;
 
+    /// <summary>Returns the different hashes of the entry in lower case, that of the present key first.</summary>
+    public IEnumerable<string> Hashes() => new[] { Hash, PreviousHash }.OfType<string>().Select(hash => hash.ToLowerInvariant()).Distinct();
+
     /// <summary>
     /// Finds the errors that validation attributes cannot express. An administrator's key must be for all collections, because a backup
     /// contains them.

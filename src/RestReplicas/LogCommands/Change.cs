@@ -52,6 +52,10 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     /// <summary>Removes all former versions of a document. The document itself stays.</summary>
     public sealed record Forget(string Collection, string Id) : Change(Collection, Id, null);
 
+    /// <summary>Adds an API key to the set of revoked keys. Its command has no changes of other kinds.</summary>
+    /// <param name="Id">The key's SHA-256, in lower-case hexadecimal.</param>
+    public sealed record RevokeKey(string Id) : Change("", Id, null);
+
     /// <summary>Changes nothing. The command fails if the condition does not match.</summary>
     /// <param name="Refusal">
     /// An error that the leader found in the version that the condition names: if the condition matches, the command

@@ -22,6 +22,7 @@ internal static class ChangeCodec
         PutSchema = 14,
         DeleteSchema = 15,
         PutUndoingExpiry = 16,
+        RevokeKey = 17,
     }
 
     private enum ConditionTag : byte
@@ -54,6 +55,7 @@ internal static class ChangeCodec
             Change.DeleteAll => ChangeTag.DeleteAll,
             Change.RemoveHidden => ChangeTag.RemoveHidden,
             Change.Delete => ChangeTag.Delete,
+            Change.RevokeKey => ChangeTag.RevokeKey,
             Change.Forget => ChangeTag.Forget,
             Change.Check => ChangeTag.Check,
             Change.PutIndex => ChangeTag.PutIndex,
@@ -153,6 +155,7 @@ internal static class ChangeCodec
             ChangeTag.DeleteAll => new Change.DeleteAll(collection, reader.Flag()),
             ChangeTag.RemoveHidden => new Change.RemoveHidden(collection, id, reader.Position()),
             ChangeTag.Delete => new Change.Delete(collection, id, condition),
+            ChangeTag.RevokeKey => new Change.RevokeKey(id),
             ChangeTag.Forget => new Change.Forget(collection, id),
             ChangeTag.Check when condition is not null => new Change.Check(collection, id, condition, ReadRefusal(reader)),
             ChangeTag.PutIndex => new Change.PutIndex(collection, id, reader.Text()),

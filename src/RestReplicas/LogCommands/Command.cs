@@ -11,6 +11,9 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     /// <summary>The length of an author is stored in one byte.</summary>
     public const int MaxAuthorBytes = byte.MaxValue;
 
+    /// <summary>The number of API keys that one command or one request revokes.</summary>
+    public const int MaxRevocations = 1000;
+
     /// <summary>
     /// The author of the changes, in UTF-8: the name of an API key, and perhaps <c>/</c> and a user. Empty if that is unknown.
     /// </summary>
@@ -33,9 +36,14 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
         }
     }
 
+    /// <summary>Returns the commands that revoke API keys, given their different hashes.</summary>
+    public static IEnumerable<Command> Revoking(IEnumerable<string> hashes) =>
+        hashes.Select(hash => new Change.RevokeKey(hash)).Chunk(MaxRevocations).Select(changes => new Command(Key: null, changes));
+
     private static int LevelOf(Change change) => change switch
     {
         { Condition: Condition.Unclaimed } => ClusterLevel.UniqueUpserts,
+        Change.RevokeKey => ClusterLevel.Revocations,
         ConstraintChange.PutSchema schema => schema.Level,
         ConstraintChange.PutUniqueIndex unique => unique.Level,
         Change.Put { UndoesExpiry: true } => ClusterLevel.Lives,

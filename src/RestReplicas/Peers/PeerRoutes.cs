@@ -11,6 +11,7 @@ internal static class PeerRoutes
     public const string Announce = "/peer/announce";
     public const string Status = "/peer/status";
     public const string Stream = "/peer/stream";
+    public const string Revocations = "/peer/revocations";
 
     private const string Snapshots = "/peer/snapshots/";
     private const string Entries = "/peer/entries/";

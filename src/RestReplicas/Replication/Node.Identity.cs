@@ -1,4 +1,5 @@
 using RestReplicas.Peers;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Replication;
 
@@ -21,8 +22,18 @@ public sealed partial class Node
     /// <summary>Whether a disk without a cluster waits for <see cref="HoldBootstrap"/> to release it. Set before the start.</summary>
     internal bool StartsWithBootstrapHeld { get; set; }
 
-    /// <summary>Whether this node's empty state may stand in place of lost documents, so that nobody must read it.</summary>
-    internal bool AwaitsData => StartsWithBootstrapHeld && Status.Applied.Index == 0;
+    /// <summary>Whether clients need API keys, so that the node must know the revoked ones. Set before the start.</summary>
+    internal bool NeedsRevokedKeys { get; set; }
+
+    /// <summary>
+    /// Whether nobody must read this node's state: an empty one may stand in place of lost documents, and an early one lacks revocations.
+    /// </summary>
+    internal bool AwaitsData => AwaitsDataIn(Status);
+
+    /// <inheritdoc cref="AwaitsData"/>
+    internal bool AwaitsDataIn(NodeStatus status) =>
+        (StartsWithBootstrapHeld && status.Applied.Index == 0)
+        || (NeedsRevokedKeys && _directory.RevokedKeys.MayBeIncomplete && status.View.Freshness is null);
 
     /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
     internal void HoldBootstrap(bool holds) => Post(() =>

@@ -175,6 +175,11 @@ public sealed partial class Node
             _directory.BelongsTo(cluster, votes);
         }
 
+        if (NeedsRevokedKeys && state.Applied.Index == 0)
+        {
+            _directory.RevokedKeys.MarkIncomplete();
+        }
+
         _applied = state.Applied;
         _digest = new StateDigest(state.Applied.Index, state.Digest!.Value);
         _tail = new LogTail(_options.TailBytes, state.Log.LastIndex);

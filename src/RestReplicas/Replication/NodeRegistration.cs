@@ -26,6 +26,7 @@ public static class NodeRegistration
             IndexDamaged = number => provider.GetRequiredService<Node>().ReportDamagedIndex(number),
             VersionDamaged = (collection, through) => provider.GetRequiredService<Node>().ReportDamagedVersion(collection, through),
         });
+        services.AddSingleton(provider => provider.GetRequiredService<DataDirectory>().RevokedKeys);
         services.AddSingleton<SnapshotCreator>();
         services.AddSingleton<SnapshotFetcher>();
         services.AddSingleton<NodeCredentials>();
@@ -35,6 +36,7 @@ public static class NodeRegistration
         services.AddHostedService(provider => provider.GetRequiredService<Node>());
         services.AddHostedService<HiddenDocumentRemover>();
         services.AddHostedService<ClaimKeeper>();
+        services.AddHostedService<RevocationKeeper>();
         return builder;
     }
 }

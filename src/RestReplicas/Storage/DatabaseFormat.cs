@@ -216,8 +216,8 @@ internal static class DatabaseFormat
         ALTER TABLE forgotten ADD COLUMN kept INTEGER NOT NULL DEFAULT 0;
         """,
 
-        // To the seventh level.
-        "SELECT 1;",
+        // To the seventh level: for ClusterLevel.Revocations.
+        "CREATE TABLE revocations (number INTEGER PRIMARY KEY, key TEXT NOT NULL, hash BLOB NOT NULL) STRICT;",
     ];
 
     private static int NewestVersion => FirstVersion + OfferedLevel.Value - ClusterLevel.First;

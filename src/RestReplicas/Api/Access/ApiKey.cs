@@ -21,6 +21,9 @@ public sealed class ApiKey : IDisposable
 
     public string Name { get; }
 
+    /// <summary>The key's SHA-256, in lower-case hexadecimal.</summary>
+    public string Hash { get; init; } = "";
+
     /// <summary>Cancelled when the key is revoked, or its scopes or collections change.</summary>
     public CancellationToken Revoked { get; }
 
@@ -32,6 +35,9 @@ public sealed class ApiKey : IDisposable
         Of(context)?.Has(KeyScopes.Read) == false ? problem with { Holder = null, Ids = null } : problem;
 
     public static Caller CallerOf(HttpContext context) => Of(context) is { } key ? new Caller(key.Name, key.Revoked) : default;
+
+    /// <summary>Ends a request that has waited for a state in which its key is revoked.</summary>
+    public static void ThrowIfRevoked(HttpContext context) => Of(context)?.Revoked.ThrowIfCancellationRequested();
 
     /// <summary>Whether the key is for all collections.</summary>
     public bool IncludesAll => _collections.Contains(KeyOptions.AllCollections);
@@ -51,12 +57,8 @@ public sealed class ApiKey : IDisposable
         return collection is null || Includes(collection) ? null : Problems.MissingCollection(Name, collection);
     }
 
-    /// <summary>Revokes the key.</summary>
-    public void Dispose()
-    {
-        _revocation.Cancel();
-        _revocation.Dispose();
-    }
+    /// <summary>Revokes the key immediately. Its feeds end on another thread.</summary>
+    public void Dispose() => _ = _revocation.CancelAsync().ContinueWith(_ => _revocation.Dispose(), TaskScheduler.Default);
 
     private static bool Matches(string pattern, string collection) =>
         pattern is [.. var prefix, '*'] ? collection.StartsWith(prefix, StringComparison.Ordinal) : pattern == collection;

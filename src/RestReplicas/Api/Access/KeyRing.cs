@@ -14,6 +14,8 @@ public sealed class KeyRing
 
     private const int MaxLength = 3 + KeyOptions.MaxNameLength + 1 + SecretLength;
 
+    private readonly Lock _changing = new();
+    private IReadOnlySet<string> _revoked = FrozenSet<string>.Empty;
     private FrozenDictionary<string, Entry> _entries = FrozenDictionary<string, Entry>.Empty;
 
     /// <summary>Returns null if the key is not valid. Hashes are compared in constant time.</summary>
@@ -31,57 +33,82 @@ public sealed class KeyRing
         return names.TryGetValue(key.AsSpan()[Prefix.Length..^(SecretLength + 1)], out var entry) ? entry.Find(hash) : null;
     }
 
-    /// <summary>Replaces all keys. Revokes the old ones, with their open feeds, unless their hash and permissions stay the same.</summary>
+    /// <summary>Returns a name's entry in the settings or the keys file, even if its keys are revoked; null if there is none.</summary>
+    public KeyOptions? EntryOf(string name) => Volatile.Read(ref _entries).GetValueOrDefault(name)?.Options;
+
+    /// <summary>Replaces all keys. Ends the old ones, with their open feeds, unless their hash and permissions stay the same.</summary>
     /// <returns>A sentence for each key that changed.</returns>
     public IReadOnlyList<string> Replace(IEnumerable<KeyValuePair<string, KeyOptions>> keys)
     {
-        var before = _entries;
-        var now = keys.ToFrozenDictionary(
-            key => key.Key, key => Entry.Of(key.Key, key.Value, before.GetValueOrDefault(key.Key)), StringComparer.Ordinal);
-        Volatile.Write(ref _entries, now);
-        foreach (var ended in before.Values.SelectMany(entry => entry.Keys).Except(now.Values.SelectMany(entry => entry.Keys)))
+        lock (_changing)
         {
-            _ = Task.Run(ended.Dispose); // on another thread, because this ends the key's feeds
-        }
+            var before = _entries;
+            var now = keys.ToFrozenDictionary(
+                key => key.Key, key => Entry.Of(key.Key, key.Value, before.GetValueOrDefault(key.Key), _revoked), StringComparer.Ordinal);
+            Volatile.Write(ref _entries, now);
+            foreach (var ended in before.Values.SelectMany(entry => entry.Keys).Except(now.Values.SelectMany(entry => entry.Keys)))
+            {
+                ended.Dispose();
+            }
 
-        var changed = now.Where(key => before.TryGetValue(key.Key, out var old) && old.Options != key.Value.Options);
-        return
-        [
-            .. before.Keys.Except(now.Keys).Select(name => $"The key '{name}' was revoked."),
-            .. now.Keys.Except(before.Keys).Select(name => $"The key '{name}' was added."),
-            .. changed.Select(key => $"The key '{key.Key}' was changed."),
-        ];
+            return Describe(before, now);
+        }
     }
 
-    /// <param name="First">The key of <see cref="KeyOptions.Hash"/>.</param>
-    /// <param name="Second">
-    /// The key of <see cref="KeyOptions.PreviousHash"/>. Without one, the second hash is empty, and matches no key.
-    /// </param>
-    private sealed record Entry(KeyOptions Options, byte[] FirstHash, ApiKey First, byte[] SecondHash, ApiKey Second)
+    /// <summary>Sets the hashes of the keys that are not valid, whatever the settings and the keys file say.</summary>
+    /// <returns>A sentence for each key that changed.</returns>
+    public IReadOnlyList<string> Revoke(IReadOnlySet<string> hashes)
     {
-        public IEnumerable<ApiKey> Keys => [First, Second];
-
-        public static Entry Of(string name, KeyOptions options, Entry? before)
+        lock (_changing)
         {
-            var first = Convert.FromHexString(options.Hash!);
-            var second = Convert.FromHexString(options.PreviousHash ?? "");
-            return new(options, first, KeyOf(first), second, KeyOf(second));
+            _revoked = hashes;
+            return Replace(_entries.Select(entry => KeyValuePair.Create(entry.Key, entry.Value.Options)));
+        }
+    }
 
-            ApiKey KeyOf(byte[] hash)
+    private static List<string> Describe(FrozenDictionary<string, Entry> before, FrozenDictionary<string, Entry> now)
+    {
+        var changed = Valid(now).Intersect(Valid(before)).Where(name => !before[name].Keys.SequenceEqual(now[name].Keys));
+        return
+        [
+            .. Valid(before).Except(Valid(now)).Select(name => $"The key '{name}' was revoked."),
+            .. Valid(now).Except(Valid(before)).Select(name => $"The key '{name}' was added."),
+            .. changed.Select(name => $"The key '{name}' was changed."),
+        ];
+
+        static IEnumerable<string> Valid(FrozenDictionary<string, Entry> entries) =>
+            entries.Where(entry => entry.Value.Keys.Any()).Select(entry => entry.Key);
+    }
+
+    /// <param name="Valid">The name's present and previous key, unless they are revoked.</param>
+    private sealed record Entry(KeyOptions Options, (byte[] Hash, ApiKey Key)[] Valid)
+    {
+        public IEnumerable<ApiKey> Keys => Valid.Select(valid => valid.Key);
+
+        public static Entry Of(string name, KeyOptions options, Entry? before, IReadOnlySet<string> revoked)
+        {
+            var hashes = options.Hashes().Where(hash => !revoked.Contains(hash));
+            return new(options, [.. hashes.Select(hash => (Convert.FromHexString(hash), KeyOf(hash)))]);
+
+            ApiKey KeyOf(string hash)
             {
                 var hasSameRights = before?.Options is { } old && old.Scopes == options.Scopes && old.Collections == options.Collections;
-                return hasSameRights && before!.Find(hash) is { } same ? same : new ApiKey(name, options);
+                var same = hasSameRights ? before!.Keys.FirstOrDefault(key => key.Hash == hash) : null;
+                return same ?? new ApiKey(name, options) { Hash = hash };
             }
         }
 
         public ApiKey? Find(ReadOnlySpan<byte> hash)
         {
-            if (CryptographicOperations.FixedTimeEquals(hash, FirstHash))
+            foreach (var valid in Valid)
             {
-                return First;
+                if (CryptographicOperations.FixedTimeEquals(hash, valid.Hash))
+                {
+                    return valid.Key;
+                }
             }
 
-            return CryptographicOperations.FixedTimeEquals(hash, SecondHash) ? Second : null;
+            return null;
         }
     }
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
@@ -78,6 +79,7 @@ public sealed class ChangeFeedHandler(
         {
             if (from is { } position && await WaitUntilReached(position, events, cancelled))
             {
+                ApiKey.ThrowIfRevoked(context);
                 var stream = new ChangeStream(request, position, node, tail, options, events, log);
                 await stream.Send(scheduler, admission.ClientOf(context), cancelled);
             }
@@ -113,7 +115,8 @@ public sealed class ChangeFeedHandler(
         while (!IsDecided(node.Status));
         return tail.Holds(position);
 
-        bool IsDecided(NodeStatus status) => position.Index <= status.Applied.Index || position.Term < status.Applied.Term;
+        bool IsDecided(NodeStatus status) =>
+            !node.AwaitsDataIn(status) && (position.Index <= status.Applied.Index || position.Term < status.Applied.Term);
     }
 
     /// <summary>Polls until there is an event, the wait time is over, or the node stops.</summary>

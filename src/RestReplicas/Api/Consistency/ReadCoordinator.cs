@@ -1,3 +1,4 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.LeaderRouting;
@@ -76,6 +77,7 @@ public sealed class ReadCoordinator(
                 return elsewhere;
             }
 
+            ApiKey.ThrowIfRevoked(context);
             if (attempts.AreOver)
             {
                 return here;

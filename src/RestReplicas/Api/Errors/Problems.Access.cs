@@ -49,4 +49,9 @@ public static partial class Problems
             403,
             "That key may not do this.",
             $"{why} Nothing happened. Use another key, or give this key more rights in the cluster's configuration.");
+
+    public static Problem InvalidRevocation() => InvalidRequest(
+        StatusCodes.Status400BadRequest,
+        """The body names the keys to revoke: {"name": "shop"}, {"name": "shop", "previous": true}, or {"hashes": […]} with up to """
+        + $"{Command.MaxRevocations} hashes of 64 hexadecimal digits. Nothing was changed.");
 }

@@ -8,7 +8,8 @@ namespace RestReplicas.Api.Hosting;
 /// Loads keys, certificates and secrets again when their files change, and warns about files that cannot be used and certificates that
 /// expire soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
 /// </summary>
-internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, KeysFile keys) : BackgroundService
+internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations)
+    : BackgroundService
 {
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
@@ -28,6 +29,7 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
     private void Poll()
     {
         credentials.Refresh();
+        node.Warnings.Set("revocation-list", revocations.Refresh());
         node.Warnings.Set("keys", keys.Refresh());
 
         var problems = credentials.Problems.ToList();

@@ -6,6 +6,7 @@ using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Revocations;
 
 namespace RestReplicas.Api.Peers;
 
@@ -17,6 +18,7 @@ internal sealed class PeerRequestHandler(
     SnapshotCreator snapshots,
     StreamUpgradeHandler upgrades,
     StreamReceiver streams,
+    RevokedKeys revoked,
     PeerSecret secret,
     NodeCredentials credentials,
     ReplicationOptions replication,
@@ -61,6 +63,10 @@ internal sealed class PeerRequestHandler(
         {
             await Send(context, WireFormat.Encode(entry));
         }
+        else if (HttpMethods.IsPost(context.Request.Method) && path == PeerRoutes.Revocations)
+        {
+            await AddRevocations(context);
+        }
         else if (HttpMethods.IsPost(context.Request.Method)
             && path is PeerRoutes.Append or PeerRoutes.PreVote or PeerRoutes.Vote
                 or PeerRoutes.ReadIndex or PeerRoutes.Transfer or PeerRoutes.Announce)
@@ -78,6 +84,19 @@ internal sealed class PeerRequestHandler(
         context.Response.ContentType = "application/octet-stream";
         context.Response.ContentLength = bytes.Length;
         await context.Response.BodyWriter.WriteAsync(bytes, context.RequestAborted);
+    }
+
+    private async Task AddRevocations(HttpContext context)
+    {
+        const int size = SHA256.HashSizeInBytes;
+        if (context.Request.ContentLength is not { } length || length > size * Command.MaxRevocations || length % size != 0)
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+        }
+        else if (await Read(context) is { } hashes)
+        {
+            revoked.Add(hashes.ToArray().Chunk(size).Select(hash => Convert.ToHexStringLower(hash)));
+        }
     }
 
     private async Task Answer(HttpContext context, string path)

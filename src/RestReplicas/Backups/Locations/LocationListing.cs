@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Planning;
+using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Backups.Locations;
 
@@ -20,6 +21,16 @@ internal static class LocationListing
         var folder = CatalogRecord.FolderOf(cluster);
         var records = store.ListFolder(folder, folder, cancellation).Select(CatalogRecord.Parse).OfType<CatalogRecord>();
         return new(backups, await records.ToListAsync(cancellation), []);
+    }
+
+    /// <summary>Each revoked API key is an empty file in this folder, with the key's hash as its name. None is ever removed.</summary>
+    public static string RevocationFolderOf(string cluster) => CatalogRecord.FolderOf(cluster) + "revoked-keys/";
+
+    public static ValueTask<List<string>> ListRevocations(this IBackupStore store, string cluster, CancellationToken cancellation)
+    {
+        var folder = RevocationFolderOf(cluster);
+        var names = store.ListFolder(folder, folder, cancellation).Select(name => name[folder.Length..]);
+        return names.Where(RevocationList.IsHash).ToListAsync(cancellation);
     }
 
     /// <param name="after">The folder, for a complete list. With a later name, servers that do not sort their keys leave files out.</param>

@@ -20,6 +20,9 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
     /// <summary>The database that the restore begins with, once its run has decided.</summary>
     public string Database => _database ?? _unpacker!.File;
 
+    /// <summary>The hashes of the revoked API keys in the locations that were listed.</summary>
+    public HashSet<string> RevokedKeys { get; } = [];
+
     public async Task<RestoreRun> OpenDisk(DataDirectory.Recovery directory, RestoreRequest request)
     {
         var content = directory.Database is { } database ? await BackupUnpacker.Inspect(database, isDisk: true) : null;
@@ -59,6 +62,11 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
         if (arguments is { At: null, ClusterId: null })
         {
             var own = named is null || isForReading ? null : folder;
+            if (own is not null && configured is not null && Normalize(own) != Normalize(configured))
+            {
+                await Compare(own, arguments.SourceName); // for its revoked keys
+            }
+
             return await OpenFile(request, folder, from[(slash + 1)..], configured ?? own);
         }
 
@@ -98,6 +106,7 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
             throw new InvalidDataException($"It has no backup of the cluster '{arguments.SourceName}'. {advice}");
         }
 
+        RevokedKeys.UnionWith(await _store!.ListRevocations(arguments.SourceName, CancellationToken.None));
         if (arguments.At is { } at)
         {
             var clusters = new Catalog(listing, request.Now).Clusters;
@@ -127,6 +136,7 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
         try
         {
             using var store = BackupStores.Open(location, arguments.Backups);
+            RevokedKeys.UnionWith(await store.ListRevocations(cluster, limit.Token));
             return new(location, await ProgressLine.Show($"Listing {location}", store.ListAll(cluster, limit.Token)));
         }
         catch (OperationCanceledException)

@@ -16,6 +16,9 @@ internal sealed record RestoreArguments(string Data, string? From, NodeName Name
     /// <summary>The backup location that is restored if the disk has no cluster; null if such a disk is refused.</summary>
     public string? Fallback { get; init; }
 
+    /// <summary><c>Access:KeysFile</c>; null if it is not set.</summary>
+    public string? ApiKeysFile { get; init; }
+
     public TlsOptions Tls { get; init; } = new();
 
     /// <summary>The time or position before which the restore ends, as it was typed; null for the newest state.</summary>

@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Planning;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Snapshots;
@@ -24,7 +25,8 @@ internal sealed class Restorer(RestoreArguments arguments)
         using var source = new OpenedSource(arguments, directory.CreateScratch);
         var run = await Plan(source, directory);
         var log = run.ReadLog(CancellationToken.None).ToBlockingEnumerable().SelectMany(entries => entries);
-        var recovering = Task.Run(() => directory.Run(source.Database, options with { AcceptsDamage = run.Plan.IsDamaged }, log, Origin));
+        var planned = options with { AcceptsDamage = run.Plan.IsDamaged, RevokedKeys = [.. source.RevokedKeys, .. ReadRevocationList()] };
+        var recovering = Task.Run(() => directory.Run(source.Database, planned, log, Origin));
         return new Restored(await ProgressLine.Show("Copying the data and applying the log", recovering), run.Plan);
 
         // A copy replaces no cluster, and its location has other names.
@@ -65,6 +67,17 @@ internal sealed class Restorer(RestoreArguments arguments)
 
         Console.WriteLine($"Takes {Describe(run.Plan)}, of the cluster {run.Plan.Cluster}.");
         return run;
+    }
+
+    private List<string> ReadRevocationList()
+    {
+        var (hashes, problem) = arguments.ApiKeysFile is { } keys ? RevocationList.Read(RevocationList.Beside(keys)) : ([], null);
+        if (problem is not null)
+        {
+            Console.Error.WriteLine(problem);
+        }
+
+        return hashes;
     }
 
     private string Describe(RestorePlan plan) => plan switch

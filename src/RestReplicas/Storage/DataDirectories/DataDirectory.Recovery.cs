@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -150,6 +151,9 @@ public sealed partial class DataDirectory
         public RecoveryResult Run(string source, RecoveryOptions options, IEnumerable<Entry> log, Func<RecoveryResult, string?> origin)
         {
             RecoveryResult recovered = null!;
+            var revoked = new RevokedKeys(Root);
+            revoked.Add(options.RevokedKeys);
+            options = options with { RevokedKeys = revoked.All };
             _ownsGeneration = true;
             var pointer = CreateGeneration(Root, Generation, created =>
             {
@@ -165,6 +169,7 @@ public sealed partial class DataDirectory
 
                 RemoveFolder(ScratchName);
                 WriteLineage(recovered, origin);
+                revoked.Save();
                 DataDirectoryOwner.GiveAll(Root);
 
                 // The mark itself becomes the pointer, so that one rename ends the recovery.

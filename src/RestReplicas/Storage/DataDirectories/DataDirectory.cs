@@ -1,6 +1,7 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;
 
@@ -17,6 +18,7 @@ namespace RestReplicas.Storage.DataDirectories;
 /// <item><c>cluster</c>, which names the cluster of this data;</item>
 /// <item><c>lineage</c>, the clusters that share data with this cluster;</item>
 /// <item><c>recovering</c> and <c>recovering-scratch/</c>, while <c>recover</c> runs and after it was interrupted;</item>
+/// <item><c>revoked-keys</c> and <c>catching-up</c>, of <see cref="RevokedKeys"/>;</item>
 /// <item><c>rolled-back/</c>, writes that were removed from the log;</item>
 /// <item><c>snapshots/</c>, created for other nodes;</item>
 /// <item><c>incoming/</c>, snapshots fetched from other nodes;</item>
@@ -38,6 +40,7 @@ public sealed partial class DataDirectory : IDisposable
     {
         Cache = new(cacheBytes);
         Root = path;
+        RevokedKeys = new(path);
         _clusterName = clusterName;
         _lock = lockFile;
         _database = Path.Combine(path, generation, DatabaseName);
@@ -70,6 +73,8 @@ public sealed partial class DataDirectory : IDisposable
     public string Incoming { get; }
 
     public ReaderGate Readers { get; } = new();
+
+    public RevokedKeys RevokedKeys { get; }
 
     internal DocumentCache Cache { get; }
 

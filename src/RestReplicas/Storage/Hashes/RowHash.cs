@@ -60,6 +60,8 @@ internal ref struct RowHash
     public static UInt128 OfClaim(long constraint, ReadOnlySpan<byte> key, string id) =>
         new RowHash('c').Add(constraint).Add(key).Add(id).Finish();
 
+    public static UInt128 OfRevocation(string key) => new RowHash('v').Add(key).Finish();
+
     public static UInt128 OfNode(
         string clusterName,
         ReadOnlySpan<byte> disk,

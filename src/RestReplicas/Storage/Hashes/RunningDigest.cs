@@ -10,6 +10,7 @@ internal enum DigestTable
     RelayKeys = 4,
     Constraints = 5,
     Claims = 6,
+    Revocations = 7,
 }
 
 /// <summary>Adds the hash of each inserted row to the digest, and subtracts that of each deleted one.</summary>

@@ -1,7 +1,9 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Revocations;
 
 namespace RestReplicas.Storage.Snapshots;
 
@@ -19,7 +21,14 @@ internal sealed record RecoveryResult(
     long LastTimestamp,
     IReadOnlyList<NodeName> Expected,
     ClusterId? From,
-    long Expired);
+    long Expired)
+{
+    /// <summary>The number of revoked API keys that the recovered data did not have.</summary>
+    public int LaterRevocations { get; init; }
+
+    /// <summary>The level of the new cluster.</summary>
+    public int Level { get; init; }
+}
 
 /// <param name="ClusterName">Used if the source is a backup, which has no cluster name.</param>
 /// <param name="Node">The node that becomes the only voter.</param>
@@ -33,6 +42,9 @@ internal sealed record RecoveryOptions(string ClusterName, NodeName Node)
 
     /// <summary>Whether documents that do not match their hashes are taken as they are.</summary>
     public bool AcceptsDamage { get; init; }
+
+    /// <summary>The hashes of API keys that stay revoked, even if the data is older than their revocation.</summary>
+    public IReadOnlyCollection<string> RevokedKeys { get; init; } = [];
 }
 
 /// <summary>Creates a database for a new cluster from the data of another one (PROTOCOL.md, Restored clusters).</summary>
@@ -72,10 +84,17 @@ internal static class ClusterRecovery
             options.Approve(stored.Configuration?.Voters ?? []);
             var expected = options.ExpectsOtherVoters ? OtherVoters(stored.Configuration, options.Node) : [];
             using var transaction = connection.BeginTransaction();
-            var (cluster, term) = CreateCluster(connection, options.Node, expected, stored);
+            var level = Math.Max(DatabaseFormat.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
+            var (cluster, term) = CreateCluster(connection, options.Node, expected, stored, level);
+            var revoked = options.RevokedKeys.Except(new RevocationTable(connection, new RunningDigest()).Keys).ToList();
+            AppendRevocations(connection, level >= ClusterLevel.Revocations ? revoked : [], term, stored);
             var from = stored.Configuration?.Cluster;
             var expired = CountExpired(connection, stored.LastTimestamp);
-            recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, expected, from, expired);
+            recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, expected, from, expired)
+            {
+                LaterRevocations = revoked.Count,
+                Level = level,
+            };
             transaction.Commit();
         });
         Compact(database);
@@ -146,7 +165,7 @@ internal static class ClusterRecovery
     /// a configuration is appended, in a new term, with this disk as the only voter, so it is committed as soon as it is saved.
     /// </summary>
     private static (ClusterId Cluster, Term Term) CreateCluster(
-        SqliteConnection connection, NodeName name, IReadOnlyList<NodeName> expected, StoredLog stored)
+        SqliteConnection connection, NodeName name, IReadOnlyList<NodeName> expected, StoredLog stored, int level)
     {
         var cluster = new ClusterId(Guid.NewGuid());
         var disk = new DiskId(Guid.NewGuid());
@@ -161,12 +180,22 @@ internal static class ClusterRecovery
             Replacement = 0,
         });
         ReplaceClusterId(connection, cluster);
-        var level = Math.Max(DatabaseFormat.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
         var configuration = new ClusterConfiguration(cluster, [new Voter(name, disk)], expected) { Level = level };
         var position = new Position(term, stored.Log.LastIndex + 1);
         var entry = Entry.Create(position, EntryKind.Configuration, stored.LastTimestamp, configuration.Encode());
         new LogTable(connection).Append(entry);
         return (cluster, term);
+    }
+
+    /// <summary>These entries follow the new configuration, so no node catches up with the new cluster without them.</summary>
+    private static void AppendRevocations(SqliteConnection connection, List<string> hashes, Term term, StoredLog stored)
+    {
+        var index = stored.Log.LastIndex + 1;
+        foreach (var command in Command.Revoking(hashes))
+        {
+            var position = new Position(term, ++index);
+            new LogTable(connection).Append(Entry.Create(position, EntryKind.Command, stored.LastTimestamp, CommandCodec.Encode(command)));
+        }
     }
 
     private static void ReplaceClusterId(SqliteConnection connection, ClusterId cluster)

@@ -4,6 +4,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;
 
@@ -31,6 +32,7 @@ internal static class HashRebuilder
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
         digest += level >= ClusterLevel.Constraints ? RebuildConstraints(connection) : UInt128.Zero;
+        digest += level >= ClusterLevel.Revocations ? RevocationTable.Rebuild(connection) : UInt128.Zero;
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();

@@ -5,6 +5,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
@@ -45,6 +46,7 @@ internal sealed class StateMachine
         _indexes = new(connection, _digest, Indexes);
         _uniqueIndexes = new(connection, _indexes, _constraints, _claims, _removals);
         Keys = new(connection, _digest);
+        Revocations = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
         _applied = connection.Prepare("SELECT term, idx, digest FROM applied");
@@ -78,6 +80,8 @@ internal sealed class StateMachine
     public HistoryWriter History { get; }
 
     public ErasureTable Erasures { get; }
+
+    public RevocationTable Revocations { get; }
 
     /// <summary>Tells the state check about every change.</summary>
     public void Attach(RowChanges changes) => _digest.Changes = changes;
@@ -144,6 +148,7 @@ internal sealed class StateMachine
         Erasures.Load();
         Keys.Reload(LastIndex);
         _constraints.Reset();
+        Revocations.Reset();
         Indexes.Reset();
     }
 
@@ -192,6 +197,7 @@ internal sealed class StateMachine
 
     private Outcome ApplyChanges(Command command, Entry entry) => command.Changes switch
     {
+        [Change.RevokeKey, ..] => Revocations.Apply(command.Changes),
         [Change.PutIndex put] => _uniqueIndexes.Apply(put, entry),
         [Change.DeleteIndex deletion] => DeleteIndex(deletion, entry),
         [Change.DeleteAll empty] => Empty(empty, entry),

@@ -3,6 +3,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
@@ -33,6 +34,11 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         {
             tables.Add(new(ConstraintRow.Query, "number", CheckConstraint));
             tables.Add(new(ClaimRow.Query, "number", CheckClaim));
+        }
+
+        if (level >= ClusterLevel.Revocations)
+        {
+            tables.Add(new(RevocationTable.Query, "number", CheckRevocation));
         }
 
         return tables;
@@ -70,6 +76,12 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     {
         var claim = ClaimRow.Read(statement);
         return new(claim.Number, claim.Hash, UniqueKey.Size);
+    }
+
+    private static CheckedRow CheckRevocation(SqliteStatement statement)
+    {
+        var (number, key, hash) = RevocationTable.ReadRow(statement);
+        return new(number, hash, key.Length);
     }
 
     /// <summary>The digest does not contain these rows, because each node divides the keys into rows differently.</summary>

@@ -62,6 +62,7 @@ public sealed partial class DatabaseWriter
         _directory.Cache.Change(_stateMachine.Changed);
         _directory.Hidden = _stateMachine.Hidden;
         _directory.Constraints = _stateMachine.Constraints;
+        _directory.RevokedKeys.SetStored(_stateMachine.Revocations.Keys);
         _directory.LastErasure = _stateMachine.Erasures.LastIndex;
         if (run.Digests.Count == 0 || run.Digests[^1] != _stateMachine.Digest)
         {
@@ -103,6 +104,20 @@ public sealed partial class DatabaseWriter
             {
                 throw new InvalidDataException($"The log entry at index {index} is missing.");
             }
+        }
+    }
+
+    /// <summary>Publishes the revoked keys of the state that was opened. Returns why they are damaged; null if they are not.</summary>
+    private string? LoadRevocations()
+    {
+        try
+        {
+            _directory.RevokedKeys.SetStored(_stateMachine.Revocations.Keys);
+            return null;
+        }
+        catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason)
+        {
+            return reason;
         }
     }
 

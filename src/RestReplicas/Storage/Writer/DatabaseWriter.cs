@@ -144,7 +144,7 @@ public sealed partial class DatabaseWriter : IDisposable
                 _stateMachine.Keys.EntrySkipped = index => LogKeyUnknown(_logger, index);
             }
 
-            return start with { Damaged = _directory.Damage };
+            return start with { Damaged = LoadRevocations() ?? _directory.Damage };
         }
         catch (Exception e) when (e is SqliteException or InvalidDataException or DamagedEntryException or JsonException)
         {

@@ -34,6 +34,8 @@ public sealed class KeyTableTests : IDisposable
         ("GET /cluster/rolled-back", "admin", "/cluster/rolled-back", null),
         ("GET /cluster/backup", "admin", "/cluster/backup", null),
         ("POST /cluster/transfer", "admin", "/cluster/transfer?to=n9", null),
+        ("GET /cluster/revocations", "monitor", "/cluster/revocations", null),
+        ("POST /cluster/revocations", "all", "/cluster/revocations", """{"name":"nobody"}"""),
         ("POST /cluster/level", "admin", "/cluster/level", null),
         ("PUT /cluster/voters/{name}", "admin", "/cluster/voters/n9", null),
         ("DELETE /cluster/voters/{name}", "admin", "/cluster/voters/n9", null),

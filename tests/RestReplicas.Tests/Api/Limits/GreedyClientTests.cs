@@ -64,6 +64,7 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
         "GET /v1/{collection}/_indexes", "GET /v1/{collection}/_indexes/{name}",
 
         // They write one small entry, or none.
+        "GET /cluster/revocations", "POST /cluster/revocations",
         "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}",
         "DELETE /v1/{collection}/_schema", "DELETE /v1/{collection}/_indexes/{name}", "DELETE /v1/{collection}/{id}/_versions",
     ];
