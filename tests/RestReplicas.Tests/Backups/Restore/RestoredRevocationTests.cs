@@ -1,8 +1,10 @@
 using RestReplicas.Tests.Api.Access;
+using RestReplicas.Tests.Backups.Locations;
 using static RestReplicas.Tests.Api.Access.RevocationRequests;
 
 namespace RestReplicas.Tests.Backups.Restore;
 
+[Collection(SharedCeph.Name)]
 public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
 {
     [Theory]
