@@ -149,6 +149,7 @@ public sealed partial class ReferenceTests : FolderTest
         static string TitleOf(string scopes) => scopes switch
         {
             "both" => "`read` and `write`, both",
+            "all" => "`admin`, with the three others",
             "read write" => "`read` or `write`",
             _ => $"`{scopes}`",
         };
