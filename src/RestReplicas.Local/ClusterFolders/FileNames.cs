@@ -1,3 +1,5 @@
+using RestReplicas.Common.Credentials;
+
 namespace RestReplicas.Local.ClusterFolders;
 
 /// <summary>The files of a cluster's folder, and of its nodes' folders.</summary>
@@ -11,6 +13,8 @@ internal static class FileNames
     public const string S3Secret = "s3.secret";
     public const string Secret = "secret";
     public const string Keys = "keys.json";
+    public const string RevokedKeys = Keys + ".revoked";
+    public const string Revision = FolderRevision.FileName;
     public const string Settings = "appsettings.json";
     public const string Data = "data";
     public const string Lock = ".lock";
@@ -24,5 +28,5 @@ internal static class FileNames
     /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>
     public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, Secret, Keys, MonitorKey];
 
-    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, .. Shared];
+    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, RevokedKeys, Revision, .. Shared];
 }

@@ -23,6 +23,9 @@ internal sealed class NodeFolder(string root)
     /// <summary>The node's settings, with absolute paths.</summary>
     public Settings Settings => field ??= ParseSettings(File.ReadAllText(SettingsFile), SettingsFile, AbsolutePaths());
 
+    /// <summary>The revision of the cluster's folder from which this folder was written; null if it has none.</summary>
+    public long? Revision => FolderRevision.Read(Root);
+
     public BootstrapPermits Permits => new(PathOf(FileNames.Data));
 
     /// <summary>Whether <c>serve</c> has run in this folder.</summary>
