@@ -1,6 +1,7 @@
 using System.CommandLine;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Systemd;
@@ -14,6 +15,20 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
         new(ProgramPaths.Command, $"{ProgramPaths.Command} {ServeCommand.Name}", SettingsFile: "./appsettings.json");
 
     public override KeysEditor? FindKeys() => ClusterFolder.Current is { } folder ? new FolderKeysEditor(folder) : null;
+
+    public override void AddRevokeOptions(CommandWithExamples command) => RevokeCommand.AddOptions(command);
+
+    public override bool TryRevokeInCluster(ParseResult parsed, KeyRevocation revocation)
+    {
+        var command = new RevokeCommand(parsed, revocation);
+        if (!command.HasCluster)
+        {
+            return false;
+        }
+
+        command.Run().GetAwaiter().GetResult();
+        return true;
+    }
 
     public override Invocation FindBackupSettings(ParseResult parsed) => FindNodeWithBackups(parsed)?.Configure(Invocation) ?? Invocation;
 

@@ -42,10 +42,25 @@ internal static class FolderChanges
             node.Address = endpoint.ToString();
         }
 
-        folder.Save(renews: true);
-        using var certificate = folder.NodeFolders.First().ReadCertificate()!;
-        var end = certificate.NotAfter.ToUniversalTime();
-        Console.WriteLine($"All nodes' folders have the settings of {FileNames.Description}, and new certificates until {end:yyyy-MM-dd}.");
+        var renewed = folder.Save(renews: true);
+        Console.WriteLine($"All nodes' folders have the settings of {FileNames.Description}.");
+        var certificates = folder.Description.Nodes.Keys.Select(name => (name, DescribeCertificate(folder, name, renewed.Contains(name))));
+        Console.WriteLine(string.Join('\n', StatusWarnings.Group(certificates)));
         Console.WriteLine(folder.DeliveryAdvice(first: moved.Keys));
+    }
+
+    private static string DescribeCertificate(ClusterFolder folder, string name, bool isNew)
+    {
+        using var certificate = folder.Node(name).ReadCertificate()!;
+        var end = certificate.NotAfter.ToUniversalTime();
+        if (isNew)
+        {
+            return $"The new certificate is valid until {end:yyyy-MM-dd}.";
+        }
+
+        var host = folder.Description.Nodes[name].Endpoint.Host;
+        var mismatch = certificate.MatchesHostname(host) ? "" : $" It is NOT valid for {host}: replace it before you deliver the folder.";
+        return $"The certificate is kept, because this folder's authority did not issue it. It ends on {end:yyyy-MM-dd}.{mismatch} "
+            + $"To get one from this folder, delete the node's {FileNames.Certificate}, and run this again.";
     }
 }

@@ -17,11 +17,11 @@ internal sealed class StatusCollector(ClusterApi api)
         var views = replies.Select(reply => reply.State).OfType<ClusterState>().ToList();
         var state = views.Count == 0 ? null : await api.PreferLeader(views.Find(view => view.Leader is not null) ?? views[0], stop);
 
-        // A node that the leader does not reach may still tell this machine why.
+        // A node that the leader does not reach may still tell this machine why. A leader of an earlier release omits fingerprints.
         var nodes = (state?.Nodes ?? [])
             .Concat(views.Select(view => view.Own))
             .Concat(api.Folder?.Description.Nodes.Keys.Select(name => new NodeState(name)) ?? [])
-            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(node => node.Reachable)!)
+            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(node => (node.Reachable, node.Folder is not null))!)
             .Where(node => !IsRemovedAndStopped(node))
             .OrderBy(node => node.Name, StringComparer.Ordinal)
             .ToList();
@@ -34,11 +34,15 @@ internal sealed class StatusCollector(ClusterApi api)
 
         if (state is not null)
         {
-            warnings.AddRange(new StatusWarnings(state, api.Folder).Find(nodes, rows));
+            warnings.AddRange(new StatusWarnings(state, api.Folder).Find(nodes));
         }
 
+        var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
+        var compared = comparisons.OfType<FolderComparison>().ToList();
+        warnings.AddRange(StatusWarnings.Group(compared.SelectMany(node => node.Warnings, (node, text) => (node.Name, text))));
         return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
         {
+            Notes = [.. StatusWarnings.Group(compared.SelectMany(node => node.Notes, (node, text) => (node.Name, text)))],
             LastBackup = nodes.Max(node => node.Backup?.At),
             RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
             AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
@@ -86,6 +90,20 @@ internal sealed class StatusCollector(ClusterApi api)
 
     private bool IsRemovedAndStopped(NodeState node) =>
         node is { Reachable: false, Voter: false } && api.Folder?.Description.Nodes.ContainsKey(node.Name) == false;
+
+    /// <summary>Returns null if there is no folder that has the node.</summary>
+    private async Task<FolderComparison?> Compare(NodeState node, StatusRow row, CancellationToken stop)
+    {
+        if (api.Folder?.Description.Nodes.GetValueOrDefault(node.Name) is not { } described)
+        {
+            return null;
+        }
+
+        var revocations = node.Reachable ? await api.ReadRevocations(new Uri(described.Endpoint.PublicUrl), stop) : null;
+        var comparison = new FolderComparison(api.Folder, node, revocations);
+        comparison.Run(row.CertificateExpires);
+        return comparison;
+    }
 
     private async Task<StatusRow> Describe(ClusterState? state, NodeState node, CancellationToken stop)
     {

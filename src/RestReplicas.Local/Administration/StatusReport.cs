@@ -10,6 +10,9 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
 
     public bool Healthy => Warnings.Count == 0;
 
+    /// <summary>Says what could not be compared with the cluster's folder.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     public DateTime? LastBackup { get; init; }
 
     public DateTime? RestorableUntil { get; init; }
@@ -35,7 +38,13 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
             Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");
         }
 
-        Console.WriteLine(Healthy ? $"All is well. Of the voters, {Tolerates} may fail." : "\nWarnings:");
+        foreach (var note in Notes)
+        {
+            Console.WriteLine(Printable.Of(note));
+        }
+
+        var extent = Notes.Count == 0 ? "" : ", as far as it was compared";
+        Console.WriteLine(Healthy ? $"All is well{extent}. Of the voters, {Tolerates} may fail." : "\nWarnings:");
         foreach (var warning in Warnings)
         {
             Console.WriteLine($"- {Printable.Of(warning)}");

@@ -7,14 +7,12 @@ namespace RestReplicas.Local.Administration;
 /// <summary>Decides what is not well: the nodes' own warnings, and what only a view of all nodes shows.</summary>
 internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
 {
-    public IEnumerable<string> Find(IReadOnlyList<NodeState> nodes, IReadOnlyList<StatusRow> rows)
-    {
-        var ofNodes = nodes.Zip(rows)
-            .SelectMany(node => OfNode(node.First, node.Second), (node, text) => (node.First.Name, Text: text))
-            .GroupBy(warning => warning.Text, warning => warning.Name)
-            .Select(names => $"{string.Join(", ", names)}: {names.Key}");
-        return OfCluster().Concat(ofNodes);
-    }
+    /// <summary>Returns each sentence once, after the names of the nodes to which it applies.</summary>
+    public static IEnumerable<string> Group(IEnumerable<(string Node, string Text)> sentences) =>
+        sentences.GroupBy(sentence => sentence.Text, sentence => sentence.Node).Select(names => $"{string.Join(", ", names)}: {names.Key}");
+
+    public IEnumerable<string> Find(IReadOnlyList<NodeState> nodes) =>
+        OfCluster().Concat(Group(nodes.SelectMany(OfNode, (node, text) => (node.Name, text))));
 
     private IEnumerable<string> OfCluster()
     {
@@ -46,9 +44,9 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
         }
     }
 
-    private IEnumerable<string> OfNode(NodeState node, StatusRow row)
+    private IEnumerable<string> OfNode(NodeState node)
     {
-        string?[] found = [Health(node), Membership(node), Delivery(node, row)];
+        string?[] found = [Health(node), Membership(node)];
         return found.OfType<string>().Concat(node.Warnings ?? []);
     }
 
@@ -84,21 +82,6 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
 
         return node.Voter && described is { Voter: false }
             ? $"The node votes, but {FileNames.Description} does not say so: restreplicas cluster promote {node.Name}"
-            : null;
-    }
-
-    private string? Delivery(NodeState node, StatusRow row)
-    {
-        if (folder?.Node(node.Name) is not { Exists: true } own || !folder.Description.Nodes.ContainsKey(node.Name))
-        {
-            return null;
-        }
-
-        using var certificate = own.Settings.Tls.Certificate == own.PathOf(FileNames.Certificate) ? own.ReadCertificate() : null;
-        var hasOlderCertificate = row.CertificateExpires < certificate?.NotAfter.ToUniversalTime();
-        var hasOtherVoters = node.ConfiguredVoters?.ToHashSet().SetEquals(folder.Description.Voters) == false;
-        return hasOlderCertificate || hasOtherVoters
-            ? "The node's folder here has changes that the node lacks. Copy it there, and run 'service install', or restart 'serve'."
             : null;
     }
 }

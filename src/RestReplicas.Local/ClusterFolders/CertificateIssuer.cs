@@ -8,6 +8,10 @@ internal static class CertificateIssuer
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
     private const int AuthorityYears = 20;
+    private const string AuthorityName = "RestReplicas authority";
+
+    /// <summary>The part of a node's subject by which its certificate is recognized after the authority was replaced.</summary>
+    private const string Mark = "OU=RestReplicas cluster folder";
 
     /// <summary>Apple's systems refuse server certificates for more than 825 days.</summary>
     private const int NodeYears = 2;
@@ -19,7 +23,7 @@ internal static class CertificateIssuer
     {
         // Trust stores find an authority by its name, so each cluster's is different.
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var name = $"RestReplicas authority {RandomNumberGenerator.GetHexString(8, lowercase: true)}";
+        var name = $"{AuthorityName} {RandomNumberGenerator.GetHexString(8, lowercase: true)}";
         var request = CreateRequest(name, key, X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         using var certificate = request.CreateSelfSigned(Yesterday, DateTimeOffset.UtcNow.AddYears(AuthorityYears));
@@ -30,7 +34,7 @@ internal static class CertificateIssuer
     public static string Issue(X509Certificate2 authority, string name, string host)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = CreateRequest(name, key, X509KeyUsageFlags.DigitalSignature);
+        var request = CreateRequest($"{name}, {Mark}", key, X509KeyUsageFlags.DigitalSignature);
         var extensions = request.CertificateExtensions;
         extensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         extensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication), new Oid(ClientAuthentication)], critical: false));
@@ -43,6 +47,11 @@ internal static class CertificateIssuer
         using var certificate = request.Create(authority, starts.Max(), ends.Min(), RandomNumberGenerator.GetBytes(16));
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
+
+    /// <summary>Whether the certificate or its authority was made here. Certificates of release 1.0.1785 have no mark.</summary>
+    public static bool HasMade(X509Certificate2 certificate) =>
+        certificate.Subject.Contains(Mark, StringComparison.Ordinal)
+        || certificate.Issuer.StartsWith($"CN={AuthorityName} ", StringComparison.Ordinal);
 
     private static CertificateRequest CreateRequest(string name, ECDsa key, X509KeyUsageFlags usage)
     {

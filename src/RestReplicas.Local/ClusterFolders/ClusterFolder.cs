@@ -1,4 +1,4 @@
-using System.Security.Cryptography.X509Certificates;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Storage.Disk;
@@ -21,6 +21,10 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
     public IEnumerable<NodeFolder> NodeFolders => Description.Nodes.Keys.Select(Node);
 
+    public long? Revision => FolderRevision.Read(root);
+
+    private FolderAuthority Authority => new(PathOf(FileNames.Authority), PathOf(FileNames.AuthorityKey));
+
     public string PathOf(string file) => Path.Combine(root, file);
 
     public NodeFolder Node(string name) => new(PathOf(name));
@@ -36,6 +40,7 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
     public void Validate()
     {
         Description.Validate();
+        ValidateRevision();
         if (NodeFolders.FirstOrDefault(node => node.HasEditedSettings) is { } edited)
         {
             throw new UserErrorException(
@@ -46,10 +51,13 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
     /// <summary>Writes the description and all nodes' folders. After an interruption, any later call completes them.</summary>
     /// <param name="renews">Whether nodes get a new certificate even if they have one for their address.</param>
-    public void Save(bool renews = false)
+    /// <returns>The nodes that have got a new certificate. An operator's own certificate is never replaced.</returns>
+    public IReadOnlyCollection<string> Save(bool renews = false)
     {
         Validate();
-        var certificates = Description.Nodes.Keys.Where(name => renews || !HasCertificate(name)).ToDictionary(name => name, Issue);
+        var certificates = Description.Nodes
+            .Where(node => NeedsCertificate(node.Key, renews))
+            .ToDictionary(node => node.Key, node => Authority.Issue(node.Key, node.Value.Endpoint.Host));
         AtomicFile.Write(PathOf(FileNames.Description), Description.ToJson());
         foreach (var name in Description.Nodes.Keys)
         {
@@ -67,17 +75,27 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
             node.WriteSettings(Description.SettingsOf(name));
         }
+
+        RaiseRevision();
+        return certificates.Keys;
     }
 
-    /// <summary>
-    /// Gives the nodes new certificates, if the authority's key is here. A node does not tell which API keys it has, but its certificate
-    /// shows <c>cluster status</c> whether it has its newest folder.
-    /// </summary>
-    public void MarkUndelivered()
+    /// <summary>Refuses a file that is not a number, because counting from the start would make the newest folder the oldest.</summary>
+    public void ValidateRevision()
     {
-        foreach (var name in Description.Nodes.Keys.Where(name => HasCertificate(name) && File.Exists(PathOf(FileNames.AuthorityKey))))
+        var file = PathOf(FileNames.Revision);
+        if (Revision is null && File.Exists(file))
         {
-            AtomicFile.Write(Node(name).PathOf(FileNames.Certificate), Issue(name));
+            throw new UserErrorException($"{file} must contain one number. After a merge, keep the higher one. Nothing was changed.");
+        }
+    }
+
+    public void RaiseRevision()
+    {
+        var revision = (NodeFolders.Select(node => node.Revision).Append(Revision).Max() ?? 0) + 1;
+        foreach (var folder in NodeFolders.Select(node => node.Root).Where(Directory.Exists).Append(root))
+        {
+            AtomicFile.Write(Path.Combine(folder, FileNames.Revision), $"{revision}\n");
         }
     }
 
@@ -103,23 +121,15 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         "A node has the change only when its folder is delivered. On one machine after the other:\n"
         + DeliveryCommands((first ?? []).Union(Description.Nodes.Keys));
 
-    private bool HasCertificate(string name)
+    private bool NeedsCertificate(string name, bool renews)
     {
         using var certificate = Node(name).ReadCertificate();
-        return certificate?.MatchesHostname(Description.Nodes[name].Endpoint.Host, allowCommonName: false) == true;
-    }
+        if (certificate is null)
+        {
+            return true;
+        }
 
-    private string Issue(string name)
-    {
-        try
-        {
-            using var authority = X509Certificate2.CreateFromPemFile(PathOf(FileNames.Authority), PathOf(FileNames.AuthorityKey));
-            return CertificateIssuer.Issue(authority, name, Description.Nodes[name].Endpoint.Host);
-        }
-        catch (Exception e) when (e is IOException or CryptographicException or ArgumentException)
-        {
-            throw new UserErrorException(
-                $"A certificate for {name} needs {FileNames.Authority} and its {FileNames.AuthorityKey}: {e.Message} No file was changed.");
-        }
+        var isDue = renews || !certificate.MatchesHostname(Description.Nodes[name].Endpoint.Host, allowCommonName: false);
+        return isDue && Authority.HasIssued(certificate);
     }
 }

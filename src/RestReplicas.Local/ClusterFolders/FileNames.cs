@@ -1,3 +1,4 @@
+using RestReplicas.Api.Hosting;
 using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Local.ClusterFolders;
@@ -20,13 +21,13 @@ internal static class FileNames
     public const string Lock = ".lock";
 
     /// <summary>The API key with which <c>service install</c> reads the cluster's status.</summary>
-    public const string MonitorKey = "monitor.key";
+    public const string MonitorKey = FolderContent.MonitorKey;
 
     /// <summary>A node's certificate and its key. One file cannot be replaced by half.</summary>
     public const string Certificate = "tls.pem";
 
     /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>
-    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, Secret, Keys, MonitorKey];
+    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, Secret, RevokedKeys, Keys, MonitorKey];
 
-    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, RevokedKeys, Revision, .. Shared];
+    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, Revision, .. Shared];
 }

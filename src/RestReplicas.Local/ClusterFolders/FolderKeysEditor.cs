@@ -29,15 +29,18 @@ internal sealed class FolderKeysEditor : KeysEditor
         var content = KeyEntries.ToText(Entries);
         RefuseLockout(keys, FileNames.AdminKey, ["monitor", "admin"]);
         RefuseLockout(keys, FileNames.MonitorKey, ["monitor"]);
-        _folder.MarkUndelivered();
+        _folder.ValidateRevision();
 
         // The cluster's own file is last, so that an interrupted command can be repeated.
         foreach (var node in _folder.NodeFolders.Where(node => Directory.Exists(node.Root)))
         {
             AtomicFile.Copy(_folder.PathOf(FileNames.MonitorKey), node.PathOf(FileNames.MonitorKey));
+            WriteRecord(node.PathOf(FileNames.RevokedKeys));
             AtomicFile.Write(node.PathOf(FileNames.Keys), content);
         }
 
+        _folder.RaiseRevision();
+        WriteRecord(Revoked.FilePath);
         AtomicFile.Write(FilePath, content);
     }
 
@@ -47,13 +50,21 @@ internal sealed class FolderKeysEditor : KeysEditor
         base.Dispose();
     }
 
+    private void WriteRecord(string path)
+    {
+        if (Revoked.Text is { Length: > 0 } text)
+        {
+            AtomicFile.Write(path, text);
+        }
+    }
+
     /// <summary>Refuses to take a key, or its scopes, from the folder's own commands.</summary>
     private void RefuseLockout(IReadOnlyDictionary<string, KeyOptions> keys, string keyFile, string[] scopes)
     {
         var path = _folder.PathOf(keyFile);
         var hash = KeyEntries.HashOf(File.Exists(path) ? File.ReadAllText(path).Trim() : "");
-        var entry = keys.Values.FirstOrDefault(key => key.Hash == hash || key.PreviousHash == hash);
-        var wasValid = File.ReadAllText(FilePath).Contains(hash, StringComparison.Ordinal);
+        var entry = keys.Values.FirstOrDefault(key => key.Hashes().Contains(hash));
+        var wasValid = File.ReadAllText(FilePath).Contains(hash, StringComparison.OrdinalIgnoreCase);
         if (wasValid && scopes.Except(KeyOptions.Split(entry?.Scopes)).Any())
         {
             throw new UserErrorException(

@@ -40,9 +40,12 @@ internal sealed class NodeFolder(string root)
     public static Settings ParseSettings(string json, string source, Dictionary<string, string?>? overrides = null) =>
         Explain(source, () => Settings.Read(Load(json).AddInMemoryCollection(overrides).Build()));
 
+    /// <summary>Returns the content of a settings file.</summary>
+    public static string WithHeader(string json) => $"{HeaderOf(json)}\n{json}";
+
     public string PathOf(string file) => Path.Combine(Root, file);
 
-    public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, $"{HeaderOf(json)}\n{json}");
+    public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, WithHeader(json));
 
     /// <summary>Returns null if the node has no certificate that can be read.</summary>
     public X509Certificate2? ReadCertificate()

@@ -8,6 +8,8 @@ namespace RestReplicas.Local.Connections;
 /// <param name="folder">The cluster's folder; null if the command runs elsewhere.</param>
 internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection connection, ClusterFolder? folder = null) : IDisposable
 {
+    public const string RevocationsPath = "cluster/revocations";
+
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The time limit of a change, which is longer than any that a node applies by default.</summary>
@@ -49,20 +51,25 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
     /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
     /// <exception cref="UserErrorException">The key is refused, or the outcome is unknown.</exception>
-    public async Task<ChangeRefusal?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop)
+    public async Task<ChangeRefusal?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop) =>
+        (await Send(state, method, path, body: null, stop)).Refusal;
+
+    /// <summary>Like <see cref="Change"/>, with a body in JSON. Also returns the body of a successful response.</summary>
+    public async Task<(ChangeRefusal? Refusal, string Body)> Send(
+        ClusterState state, HttpMethod method, string path, object? body, CancellationToken stop)
     {
         const string Unknown = "The change may have been made: 'restreplicas cluster status' shows it.";
         if (state.LeaderUrl is not { } leader)
         {
-            return new ChangeRefusal(Status: null, "The cluster has no leader. 'restreplicas cluster status' says why.");
+            return (new ChangeRefusal(Status: null, "The cluster has no leader. 'restreplicas cluster status' says why."), "");
         }
 
         // The leader's own address may be out of reach, as behind a load balancer.
         var url = state.Node == state.Leader && urls.Contains(leader) ? leader : (await AskAny(stop)).Url;
         try
         {
-            using var response = await SendFollowingRedirect(method, new Uri(url, path), stop);
-            return response.StatusCode switch
+            using var response = await SendFollowingRedirect(method, new Uri(url, path), body, stop);
+            var refusal = response.StatusCode switch
             {
                 HttpStatusCode.OK => null,
                 HttpStatusCode.TemporaryRedirect => new ChangeRefusal(response.StatusCode, "The leader is changing."),
@@ -70,10 +77,27 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
                 < HttpStatusCode.InternalServerError => throw new UserErrorException(await Explain(url, response, stop)),
                 _ => throw new UserErrorException($"{await ReadDetail(response, stop)} {Unknown}"),
             };
+            return (refusal, refusal is null ? await response.Content.ReadAsStringAsync(stop) : "");
         }
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
             throw new UserErrorException($"{ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
+        }
+    }
+
+    /// <summary>Returns the keys that one node refuses; null if it does not answer, or has an earlier release.</summary>
+    public async Task<NodeRevocations?> ReadRevocations(Uri url, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(StatusTimeout);
+        try
+        {
+            var revocations = await _http.GetFromJsonAsync<NodeRevocations>(new Uri(url, RevocationsPath), limit.Token);
+            return revocations is { Stored: not null, Local: not null } ? revocations : null;
+        }
+        catch (Exception e) when (e is JsonException || IsNetworkFailure(e, stop))
+        {
+            return null;
         }
     }
 
@@ -106,9 +130,9 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         };
     }
 
-    private async Task<HttpResponseMessage> SendFollowingRedirect(HttpMethod method, Uri url, CancellationToken stop)
+    private async Task<HttpResponseMessage> SendFollowingRedirect(HttpMethod method, Uri url, object? body, CancellationToken stop)
     {
-        using var request = new HttpRequestMessage(method, url);
+        using var request = RequestTo(url);
         var response = await _http.SendAsync(request, stop);
         if (response is not { StatusCode: HttpStatusCode.TemporaryRedirect, Headers.Location: { } location })
         {
@@ -116,8 +140,10 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         }
 
         response.Dispose();
-        using var redirected = new HttpRequestMessage(method, new Uri(url, location));
+        using var redirected = RequestTo(new Uri(url, location));
         return await _http.SendAsync(redirected, stop);
+
+        HttpRequestMessage RequestTo(Uri target) => new(method, target) { Content = body is null ? null : JsonContent.Create(body) };
     }
 
     private async Task<NodeReply> Ask(Uri url, CancellationToken stop)

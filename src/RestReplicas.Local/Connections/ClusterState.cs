@@ -1,3 +1,5 @@
+using RestReplicas.Peers;
+
 namespace RestReplicas.Local.Connections;
 
 /// <summary>The fields of <c>GET /cluster</c> that the commands use.</summary>
@@ -54,6 +56,8 @@ internal sealed record NodeState(string Name)
 
     public BackupState? Backup { get; init; }
 
+    public FolderStatus? Folder { get; init; }
+
     public IReadOnlyList<string>? ConfiguredVoters { get; init; }
 
     public IReadOnlyList<string>? Warnings { get; init; }
@@ -62,3 +66,6 @@ internal sealed record NodeState(string Name)
 }
 
 internal sealed record BackupState(DateTime? At, DateTime? RestorableUntil);
+
+/// <summary>The response to <c>GET /cluster/revocations</c>. The node refuses the keys of both lists.</summary>
+internal sealed record NodeRevocations(IReadOnlyList<string> Stored, IReadOnlyList<string> Local);

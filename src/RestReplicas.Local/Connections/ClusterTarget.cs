@@ -13,6 +13,10 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
 
     public static ClusterTarget Of(ParseResult parsed, Option<Uri[]> option) => Of(parsed, option.Name, parsed.GetValue(option) ?? []);
 
+    /// <summary>Returns the current folder, unless an address is not of one of its nodes.</summary>
+    public static ClusterFolder? FolderOf(Uri[] given) =>
+        ClusterFolder.Current is { } folder && given.All(folder.Urls.Contains) ? folder : null;
+
     public ClusterApi OpenApi() => new(Urls, Connection, Folder);
 
     /// <summary>Returns the address of a node that answers, and that is ready if any is.</summary>
@@ -30,7 +34,7 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
 
     private static ClusterTarget Of(ParseResult parsed, string option, Uri[] given)
     {
-        if (ClusterFolder.Current is { } folder && given.All(folder.Urls.Contains))
+        if (FolderOf(given) is { } folder)
         {
             return new ClusterTarget(given.Length > 0 ? given : folder.Urls, ClusterConnection.Of(parsed, folder), folder);
         }

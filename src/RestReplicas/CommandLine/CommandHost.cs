@@ -17,6 +17,14 @@ internal class CommandHost(Invocation invocation, Func<WebApplicationBuilder, st
     /// <summary>Returns the keys to change if no file is named; null if there are none.</summary>
     public virtual KeysEditor? FindKeys() => null;
 
+    /// <summary>Adds the options with which <c>key revoke</c> reaches a cluster.</summary>
+    public virtual void AddRevokeOptions(CommandWithExamples command)
+    {
+    }
+
+    /// <summary>Runs <c>key revoke</c> for a cluster. Returns false if no cluster is meant.</summary>
+    public virtual bool TryRevokeInCluster(ParseResult parsed, KeyRevocation revocation) => false;
+
     /// <summary>Returns the settings with which a command reads backups.</summary>
     public virtual Invocation FindBackupSettings(ParseResult parsed) => invocation;
 

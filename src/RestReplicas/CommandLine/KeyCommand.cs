@@ -16,6 +16,8 @@ internal static class KeyCommand
         In a cluster's folder, the tool changes the keys in all nodes' folders. Elsewhere, name the keys file with --file. Without a file,
         'key create' prints the entry for the nodes' settings to standard error.
 
+        In a cluster's folder, or with the tool's option --nodes, a revocation takes effect on all nodes immediately. It cannot be undone.
+
         A name has at most two valid keys. With --file, a third key revokes the first. In a cluster's folder, it is refused.
         """;
 
@@ -42,10 +44,11 @@ internal static class KeyCommand
         };
         var previous = new Option<bool>(Previous) { Description = "Revoke only the key that this name had before" };
         var list = new CommandWithExamples("list", "Lists the names and rights of the API keys.", Examples) { file };
-        var revoke = new CommandWithExamples("revoke", "Removes an API key.", Examples) { name, previous, file };
+        var revoke = new CommandWithExamples("revoke", "Revokes an API key for good.", Examples) { name, previous, file };
+        host.AddRevokeOptions(revoke);
         create.SetAction(parsed => CreateKey(parsed, host));
-        list.SetAction(parsed => WithExistingKeys(parsed, host, List));
-        revoke.SetAction(parsed => WithExistingKeys(parsed, host, editor => Revoke(parsed, editor)));
+        list.SetAction(parsed => WithExistingKeys(parsed, host, editor => List(parsed, editor)));
+        revoke.SetAction(parsed => Revoke(parsed, host));
         return new CommandWithExamples("key", "Creates, lists and revokes API keys.", Examples) { create, list, revoke };
     }
 
@@ -139,30 +142,49 @@ internal static class KeyCommand
         }
     }
 
-    private static void List(KeysEditor editor)
+    private static void List(ParseResult parsed, KeysEditor editor)
     {
-        TextTable.Print(["NAME", "SCOPES", "COLLECTIONS", "PREVIOUS KEY"], editor.Read().Select(key => Cells(key.Key, key.Value)));
+        var keys = editor.Read();
+        var revoked = editor.Revoked.Hashes();
+        TextTable.Print(["NAME", "SCOPES", "COLLECTIONS", "PREVIOUS KEY"], keys.Select(key => Cells(key.Key, key.Value)));
 
-        static string?[] Cells(string name, KeyOptions key) =>
-            [name, key.Scopes, key.Collections, key.PreviousHash is null ? null : "valid"];
+        // Scripts look for a name on standard output to see whether it has a key.
+        if (editor.Revoked.Keys.Select(key => key.Name).Except(keys.Keys).ToList() is [_, ..] removed)
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"Revoked: {Printable.Of(string.Join(", ", removed))}");
+        }
+
+        string?[] Cells(string name, KeyOptions key) =>
+            [IsRevoked(key.Hash!) ? $"{name} (revoked)" : name, key.Scopes, key.Collections, StateOf(key.PreviousHash)];
+
+        string? StateOf(string? hash) => hash switch
+        {
+            null => null,
+            _ when IsRevoked(hash) => "revoked",
+            _ => "valid",
+        };
+
+        bool IsRevoked(string hash) => revoked.Contains(hash.ToLowerInvariant());
     }
 
-    private static void Revoke(ParseResult parsed, KeysEditor editor)
+    private static void Revoke(ParseResult parsed, CommandHost host)
     {
-        var name = parsed.GetRequiredValue<string>(Name);
-        if (editor.Entries[name] is not JsonObject entry)
+        var name = parsed.GetRequiredValue<string>(Name).ToLowerInvariant();
+        var revocation = new KeyRevocation(name, parsed.ValueOf<bool>(Previous), parsed.ValueOf<string>(KeysPath));
+        if (!host.TryRevokeInCluster(parsed, revocation))
         {
-            throw new StartupException($"There is no key '{name}'. 'key list' shows the names. Nothing was changed.");
+            WithExistingKeys(parsed, host, editor => RevokeInFile(parsed, revocation, editor));
+        }
+    }
+
+    private static void RevokeInFile(ParseResult parsed, KeyRevocation revocation, KeysEditor editor)
+    {
+        if (revocation.RemoveFrom(editor) is null)
+        {
+            throw new StartupException(revocation.DescribeMissing(editor));
         }
 
-        var isRemoved = parsed.ValueOf<bool>(Previous) ? entry.Remove(nameof(KeyOptions.PreviousHash)) : editor.Entries.Remove(name);
-        if (!isRemoved)
-        {
-            throw new StartupException($"'{name}' has no previous key. Nothing was changed.");
-        }
-
-        editor.Save();
-        var which = parsed.ValueOf<bool>(Previous) ? "previous key" : "key";
-        parsed.InvocationConfiguration.Output.WriteLine($"The {which} is removed. {editor.DeliveryAdvice}");
+        parsed.InvocationConfiguration.Output.WriteLine(
+            $"The {revocation.Subject} is removed. No node was asked, so the revocation may not be in force yet. {editor.DeliveryAdvice}");
     }
 }

@@ -7,8 +7,12 @@ internal class KeysEditor(string file) : IDisposable
 
     public JsonObject Entries => field ??= File.Exists(file) ? KeyEntries.Parse(file) : [];
 
+    public KeyRevocationRecord Revoked => field ??= new KeyRevocationRecord(file);
+
     /// <summary>Says how a change reaches the nodes.</summary>
-    public virtual string DeliveryAdvice => $"Copy {file} to all nodes, which read it within a second.";
+    public virtual string DeliveryAdvice => File.Exists(Revoked.FilePath)
+        ? $"Copy {file} and {Revoked.FilePath} to all nodes, which read them within a second."
+        : $"Copy {file} to all nodes, which read it within a second.";
 
     /// <summary>Whether a third key of one name revokes the first, as scripts that rotate keys expect. Otherwise it is refused.</summary>
     public virtual bool RevokesOldestKey => true;
@@ -23,7 +27,22 @@ internal class KeysEditor(string file) : IDisposable
     public virtual void Save()
     {
         KeyEntries.Validate(Entries, file);
+        var hasRevoked = Revoked.IsChanged; // a record that cannot be read stops the command before any change
         File.WriteAllText(file, KeyEntries.ToText(Entries));
+        if (!hasRevoked)
+        {
+            return;
+        }
+
+        try
+        {
+            Revoked.Save();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A container may be allowed to write only the keys file itself.
+            Console.Error.WriteLine($"The revocation is not recorded, so an older copy of {file} may bring the key back: {e.Message}");
+        }
     }
 
     public virtual void Dispose()

@@ -20,7 +20,9 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         Directory.CreateDirectory(PathOf("n2/data"));
         File.WriteAllText(PathOf("n2/data/first-start"), $"{DateTimeOffset.UtcNow.AddDays(1):O}");
         var unmounted = Directory.CreateDirectory(Path.Combine(Folder, "unmounted"));
-        await Serve("n2", $"--Backups:To={unmounted}").WaitForLine("is checking");
+        EditDescription(cluster => cluster["Nodes"]!["n2"]!["Settings"]!["Backups"] = new JsonObject { ["To"] = unmounted.FullName });
+        await Run("cluster renew");
+        await Serve("n2").WaitForLine("is checking");
         var timeToBootstrap = Eventually.HoldFaultFor(TimeSpan.FromSeconds(8));
         Assert.Contains("restorable", await Run("backups"));
         await timeToBootstrap;

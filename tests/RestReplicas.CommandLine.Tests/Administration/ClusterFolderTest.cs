@@ -37,6 +37,32 @@ public abstract class ClusterFolderTest : FolderTest
 
     protected JsonNode SettingsOf(string node) => JsonNode.Parse(Read($"{node}/appsettings.json").Split('\n', 2)[1])!;
 
+    protected void EditDescription(Action<JsonNode> edit)
+    {
+        var description = JsonNode.Parse(Read("cluster.json"))!;
+        edit(description);
+        File.WriteAllText(PathOf("cluster.json"), description.ToString());
+    }
+
+    /// <summary>Returns the path of a new copy of the cluster's folder.</summary>
+    protected async Task<string> CopyFolder(string name)
+    {
+        var copy = Path.Combine(Folder, name);
+        await Cli.Output(["cp", "-a", Shop, copy]);
+        return copy;
+    }
+
+    /// <summary>Copies a node's folder out of the cluster's folder, as to a machine. Returns the copy's path.</summary>
+    protected async Task<string> Deliver(string node, string? from = null)
+    {
+        var machines = Directory.CreateDirectory(Path.Combine(Folder, "machines")).FullName;
+        await Cli.Output(["cp", "-a", Path.Combine(from ?? Shop, node), machines]);
+        return Path.Combine(machines, node);
+    }
+
+    protected async Task<string> CreateKey(string name, string? folder = null) =>
+        (await RunIn(folder ?? Shop, $"key create {name} --scopes read")).Split('\n').Single(line => line is ['r', 'r', '_', ..]);
+
     protected Task<string> Init(string nodes, int code = 0)
     {
         Directory.CreateDirectory(BackupLocation);
@@ -44,7 +70,7 @@ public abstract class ClusterFolderTest : FolderTest
     }
 
     /// <summary>Waits until the status has no warning, except of a slow machine, which may be true.</summary>
-    protected async Task<JsonNode> WaitUntilWell()
+    protected async Task<JsonNode> WaitUntilWell(string? folder = null)
     {
         JsonNode status = new JsonObject();
         await Eventually.Holds(IsWell, () => status.ToString());
@@ -52,7 +78,7 @@ public abstract class ClusterFolderTest : FolderTest
 
         async Task<bool> IsWell()
         {
-            var (code, output) = await Cli.Run(CommandIn(Shop, ["cluster", "status", "--json"]));
+            var (code, output) = await Cli.Run(CommandIn(folder ?? Shop, ["cluster", "status", "--json"]));
             status = JsonNode.Parse(output)!;
             var warnings = status["warnings"]!.AsArray().GetValues<string>().ToList();
             Assert.Equal(warnings.Count == 0 ? 0 : 1, code);

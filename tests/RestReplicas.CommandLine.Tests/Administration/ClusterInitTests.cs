@@ -100,14 +100,14 @@ public sealed class ClusterInitTests : ClusterFolderTest
     [Fact]
     public async Task Keys_change_in_all_folders_and_the_administrator_is_not_locked_out()
     {
-        await Init(TwoNodes);
+        await Init($"n1={Address()} n2={Address()}");
         await Run("key create shop --scopes read");
         Assert.Contains("stays valid", await Run("key create shop"));
         Assert.Matches(@"shop +read +\* +valid", await Run("key list --file n2/keys.json"));
         await Run("key revoke shop --previous");
         Assert.DoesNotContain("PreviousHash", Read("n2/keys.json"));
 
-        Assert.Contains("scp -r n2 127.0.0.2:", await Run("key revoke shop"));
+        Assert.Contains("scp -r n2 127.0.0.1:", await Run("key revoke shop"));
         Assert.Contains("There is no key 'shop'", await Run("key revoke shop", code: 1));
         Assert.Contains("need the key in admin.key", await Run("key revoke admin", code: 1));
         Assert.Equal(["admin", "monitor"], JsonNode.Parse(Read("n1/keys.json"))!.AsObject().Select(key => key.Key));

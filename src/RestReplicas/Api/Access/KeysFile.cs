@@ -11,6 +11,9 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
     private readonly string _source = $"Access:KeysFile ({access.KeysFile})";
     private FileValue<IReadOnlyDictionary<string, KeyOptions>>? _file;
 
+    /// <summary>The entries of the file that are in use, including those of revoked keys.</summary>
+    public IReadOnlyDictionary<string, KeyOptions> Entries => _file?.Value ?? new Dictionary<string, KeyOptions>();
+
     /// <summary>Throws <see cref="StartupException"/> if the file cannot be used: a node must not start without its keys.</summary>
     public void Load()
     {

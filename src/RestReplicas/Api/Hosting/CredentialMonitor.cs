@@ -1,6 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;
+using RestReplicas.Storage.Revocations;
 
 namespace RestReplicas.Api.Hosting;
 
@@ -8,7 +9,8 @@ namespace RestReplicas.Api.Hosting;
 /// Loads keys, certificates and secrets again when their files change, and warns about files that cannot be used and certificates that
 /// expire soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
 /// </summary>
-internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations)
+internal sealed class CredentialMonitor(
+    NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations, RevokedKeys revoked, IConfiguration configuration)
     : BackgroundService
 {
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
@@ -26,11 +28,14 @@ internal sealed class CredentialMonitor(NodeCredentials credentials, Node node, 
     /// </summary>
     private const double WarnBeforePart = 0.2;
 
+    private readonly FolderReporter? _folder = FolderReporter.Attach(node, configuration, keys, revoked);
+
     private void Poll()
     {
         credentials.Refresh();
         node.Warnings.Set("revocation-list", revocations.Refresh());
         node.Warnings.Set("keys", keys.Refresh());
+        _folder?.Refresh();
 
         var problems = credentials.Problems.ToList();
         var fileWarning = problems.Count > 0 ? $"{string.Join(' ', problems)} The previous content stays in use." : null;

@@ -44,6 +44,7 @@ internal static class SchemaNames
         [typeof(EventHistoryBody)] = "EventHistory",
         [typeof(EventHistoryItem)] = "EventHistoryItem",
         [typeof(FindQuery)] = "FindQuery",
+        [typeof(FolderStatus)] = "FolderStatus",
         [typeof(HealthBody)] = "Health",
         [typeof(IndexBody)] = "Index",
         [typeof(IndexPath)] = "IndexPath",

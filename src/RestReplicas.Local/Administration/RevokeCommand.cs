@@ -1,0 +1,122 @@
+using System.CommandLine;
+using RestReplicas.CommandLine;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>The command <c>key revoke</c> for a cluster: in its folder, or with <c>--nodes</c>.</summary>
+internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation)
+{
+    /// <summary>The number of a name's recorded keys that are sent again, in case that the cluster lacks them.</summary>
+    private const int MaxRepeated = 100;
+
+    private static readonly Option<Uri[]> Nodes = CommandOption.Nodes("The public URL of a node, or several with commas");
+
+    public bool HasCluster => GivenUrls.Length > 0 || (revocation.KeysFile is null && ClusterFolder.Current is not null);
+
+    private Uri[] GivenUrls => parsed.GetValue(Nodes) ?? [];
+
+    public static void AddOptions(Command command)
+    {
+        command.Add(Nodes);
+        ClusterConnection.AddOptions(command);
+    }
+
+    public async Task Run()
+    {
+        using var editor = OpenKeys();
+        await (editor is null ? RevokeByName() : RevokeAndRecord(editor));
+    }
+
+    private KeysEditor? OpenKeys()
+    {
+        if (revocation.KeysFile is { } file)
+        {
+            return File.Exists(file) ? new KeysEditor(file) : throw new UserErrorException($"There is no file '{file}'.");
+        }
+
+        return ClusterTarget.FolderOf(GivenUrls) is { } folder ? new FolderKeysEditor(folder) : null;
+    }
+
+    private async Task RevokeByName()
+    {
+        var outcome = await Send(new RevocationBody(revocation.Name, revocation.IsPrevious, Hashes: []));
+        if (outcome.Obstacle is { } obstacle)
+        {
+            throw new UserErrorException($"The revocation is not confirmed: {obstacle}");
+        }
+
+        PrintCommitted(outcome);
+        Console.WriteLine("No file was changed. To remove the entry, run this again in the cluster's folder, or with --file.");
+    }
+
+    /// <summary>The files are first: their guards must precede what cannot be undone, and their record outlasts an interruption.</summary>
+    private async Task RevokeAndRecord(KeysEditor editor)
+    {
+        var removed = revocation.RemoveFrom(editor);
+        var recorded = editor.Revoked.Keys.Where(key => key.Name == revocation.Name).Select(key => key.Hash);
+        var hashes = recorded.TakeLast(MaxRepeated).Union(removed ?? []).ToList();
+        if (revocation.IsPrevious && removed is null && hashes is [])
+        {
+            throw new UserErrorException(revocation.DescribeMissing(editor));
+        }
+
+        // Another copy of the files may have given the name other keys. The nodes' previous key may then be another one than ours.
+        var outcome = await Send(new RevocationBody(revocation.IsPrevious ? null : revocation.Name, Previous: false, hashes));
+        if (outcome.Obstacle is { } obstacle)
+        {
+            ReportObstacle(editor, obstacle, isRemoved: removed is not null);
+            return;
+        }
+
+        if (editor.Revoked.Add(revocation.Name, outcome.Hashes))
+        {
+            editor.Save();
+        }
+        else if (removed is null && outcome is { IsNew: false, Unconfirmed: [] })
+        {
+            throw new UserErrorException($"{revocation.DescribeMissing(editor)} The recorded revocation is in force on all nodes.");
+        }
+
+        PrintCommitted(outcome);
+    }
+
+    private void ReportObstacle(KeysEditor editor, string obstacle, bool isRemoved)
+    {
+        if (!isRemoved)
+        {
+            throw new UserErrorException($"{revocation.DescribeMissing(editor)}\nThe cluster has confirmed no revocation: {obstacle}");
+        }
+
+        Console.WriteLine($"""
+            The {revocation.Subject} is removed here, but the revocation is NOT in force yet. All nodes may still accept the key.
+            {Printable.Lines(obstacle)}
+            Run this command again when that is solved. Until then, use the files:
+            {editor.DeliveryAdvice}
+            """);
+    }
+
+    private void PrintCommitted(RevocationOutcome outcome)
+    {
+        var revoked = $"The {revocation.Subject} of '{revocation.Name}' is revoked";
+        Console.WriteLine(outcome.Unconfirmed is []
+            ? $"{revoked} on all nodes."
+            : $"{revoked}, but these nodes may still accept it: {Printable.Of(string.Join(", ", outcome.Unconfirmed))}. "
+                + "Each refuses the key when it has caught up with the leader. Stop a node that clients reach, but the leader does not.");
+    }
+
+    private async Task<RevocationOutcome> Send(RevocationBody body)
+    {
+        try
+        {
+            using var api = ClusterTarget.Of(parsed, Nodes).OpenApi();
+            return await new RevocationSender(api, body, CancellationToken.None).Send();
+        }
+        catch (UserErrorException e)
+        {
+            return new RevocationOutcome { Obstacle = e.Message };
+        }
+    }
+}
