@@ -16,3 +16,12 @@ key=$(grep rr_shop made)
 until_true 30 answers 404
 key=rr_shop_other
 until_true 30 answers 401
+
+step "One command revokes a key on all nodes, and the route can repeat that"
+grep rr_ops made >ops.key
+key=$(grep rr_shop made)
+revokes() (here() { cat; } && [[ $(page docs/authentication.md 'Revoking a key') == *'is revoked on all nodes'* ]])
+until_true 30 revokes
+answers 401
+here() { sed 's/^curl/curl -sf/'; }
+[[ $(page docs/authentication.md 'Over HTTP') == *'"hashes":["'* ]]
