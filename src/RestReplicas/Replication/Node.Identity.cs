@@ -11,7 +11,11 @@ public sealed partial class Node
     {
         Backup = BackupToReport(),
         HandedOver = HandedOver,
+        Folder = DescribeFolder?.Invoke(),
     };
+
+    /// <summary>Returns the part of the report that describes the node's folder. Set before the start.</summary>
+    internal Func<FolderStatus?>? DescribeFolder { get; set; }
 
     /// <summary>The newest scheduled backup that this node knows of; null if none are scheduled here.</summary>
     internal PeerStatus.BackupStatus? Backup { get; set; }

@@ -28,7 +28,7 @@ internal sealed class FolderReporter(string settingsFile, Settings settings)
         reporter.Refresh();
 
         // The keys are taken at each report, so that the status is right immediately after a revocation.
-        node.ReportFolder(() => reporter._content?.ToStatus(keys.Entries, revoked.All));
+        node.DescribeFolder = () => reporter._content?.ToStatus(keys.Entries, revoked.All);
         return reporter;
     }
 

@@ -44,9 +44,6 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     /// <summary>True if a restored cluster has replaced the given one, whose nodes then no longer vote.</summary>
     public bool IsReplaced(ClusterId? cluster) => Enabled && LineageOf(cluster)?.ReplacedBy is not null;
 
-    /// <summary>Returns the part of the report that describes the node's folder.</summary>
-    public Func<FolderStatus?>? DescribeFolder { get; set; }
-
     /// <summary>The status that this node reports to its peers.</summary>
     public PeerStatus Report(NodeStatus status, ClockReading now)
     {
@@ -55,7 +52,6 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         {
             ClusterName = options.Name,
             MaxLevel = options.MaxLevel,
-            Folder = DescribeFolder?.Invoke(),
             RestoredFrom = lineage?.RestoredFrom ?? [],
             Origin = lineage?.Origin,
             LeaderAgo = HasLed(status, lineage) switch
