@@ -37,6 +37,7 @@ public static class Program
         app.UseTraces(); // does nothing unless Traces:To is set
         app.UseTrustedProxies(); // the client's address, and the host and scheme that it used
         app.UseReplicaHeaders();
+        app.UseEmptyHeadResponses();
         app.UseAccess();
         app.UseProblems();
         app.UseRouting();

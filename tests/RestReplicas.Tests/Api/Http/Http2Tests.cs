@@ -38,6 +38,19 @@ public sealed class Http2Tests : FolderTest, IAsyncLifetime
         _http.BaseAddress = new(_node.Url);
     }
 
+    [Theory]
+    [InlineData("/v1", HttpStatusCode.OK)]
+    [InlineData("/v1/books/none", HttpStatusCode.NotFound)]
+    public async Task A_response_to_HEAD_has_no_body(string path, HttpStatusCode status)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Head, path) { Version = HttpVersion.Version20 };
+        using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancelled);
+        using var body = new StreamReader(await response.Content.ReadAsStreamAsync(Cancelled));
+
+        Assert.Equal((status, HttpVersion.Version20, ""), (response.StatusCode, response.Version, await body.ReadToEndAsync(Cancelled)));
+        Assert.Contains("json", response.Content.Headers.ContentType!.MediaType, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_stalled_request_body_gets_408_without_ending_other_requests_on_the_HTTP_2_connection()
     {
