@@ -21,8 +21,14 @@ internal static class InstallChecks
         }
     }
 
-    public static void CheckFolder(NodeFolder source)
+    public static void CheckFolder(FolderDelivery delivery)
     {
+        var source = delivery.Source;
+        if (!source.Exists && delivery.IsInPlace)
+        {
+            throw Refusal("No node from 'cluster init' is installed here. Name a node's folder, as in 'service install n1'.");
+        }
+
         if (!source.Exists)
         {
             throw Refusal($"{source.Root} is not a node's folder. Copy one from the folder of 'cluster init' here, and name the copy.");
@@ -37,6 +43,46 @@ internal static class InstallChecks
         if (!SystemdService.IsInstalled && source.Permits.IsFirstStart && backups?.FindMissingMount() is { } mountPoint)
         {
             throw Refusal($"The disk for backups is in /etc/fstab, but not mounted. Run 'sudo mount {ShellWord.Of(mountPoint)}' first.");
+        }
+    }
+
+    public static void CheckRevision(FolderDelivery delivery, bool replaces)
+    {
+        var check = RevisionCheck.Of(delivery);
+        if (check.Refusal is { } refusal && !replaces)
+        {
+            throw new UserErrorException(refusal);
+        }
+
+        if (check.Warning is { } warning)
+        {
+            ProgressBar.Say($"Warning: {warning}");
+        }
+    }
+
+    /// <summary>The service's user must exist.</summary>
+    public static void CheckFiles(FolderDelivery delivery, bool isForced)
+    {
+        var files = new ServiceFiles(delivery);
+        if (files.FindProblem(DateTime.UtcNow) is { } problem)
+        {
+            throw Refusal(problem);
+        }
+
+        if (!isForced && files.FindUnreadable(SystemdService.CanRead) is { } unreadable)
+        {
+            throw Refusal($"{unreadable} If you have given the service access with 'systemctl edit', add --force.");
+        }
+    }
+
+    public static void CheckMonitorKey(NodeFolder source, KeyChanges keys)
+    {
+        if (keys.HasRevokedMonitorKey(source))
+        {
+            throw Refusal(
+                $"The key in {source.PathOf(FileNames.MonitorKey)} is revoked, and this command needs it to see the node's status. Put a "
+                + $"valid key with the scope monitor into {FileNames.MonitorKey} in the cluster's folder, run 'cluster renew' there, and "
+                + "deliver the node's folder.");
         }
     }
 

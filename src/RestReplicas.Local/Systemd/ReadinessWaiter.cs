@@ -19,9 +19,9 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
 
     public async Task Wait()
     {
-        using var api = SystemdService.OpenApi();
-        var obstacle = await Waiting.Until(() => Ask(api), StartLimit, stop)
-            ?? await Waiting.Until(async () => await Ask(api) ?? FindObstacle(_state!), ReadyLimit, stop);
+        using var probe = new ServiceProbe(SystemdService.Folder, SystemdService.ReadInvocation);
+        var obstacle = await Waiting.Until(() => Ask(probe), StartLimit, stop)
+            ?? await Waiting.Until(async () => await Ask(probe) ?? FindObstacle(_state!), ReadyLimit, stop);
         if (obstacle is not null)
         {
             throw new UserErrorException(
@@ -45,13 +45,20 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
         }
     }
 
-    private async Task<string?> Ask(ClusterApi api)
+    private async Task<string?> Ask(ServiceProbe probe)
     {
-        var reply = (await api.AskAll(stop))[0];
+        var (reply, isFromOtherProcess) = await probe.Ask(stop);
         if (reply.State is null && !SystemdService.IsRunning)
         {
             var log = SystemCommand.Read("journalctl", "--unit", SystemdService.Name, "--lines", "8", "--output", "cat", "--no-pager");
             throw new UserErrorException($"The service is installed, but its node does not start. The end of its log:\n{log}");
+        }
+
+        if (isFromOtherProcess)
+        {
+            throw new UserErrorException(
+                $"The service is installed, but another process answers at {reply.Url}. If that is the node's old machine, or a node that "
+                + $"was started by hand, stop it. Make sure that {reply.Url.Host} leads to this machine, and run this again.");
         }
 
         _state = reply.State;

@@ -9,7 +9,8 @@ namespace RestReplicas.Local.Systemd;
 
 /// <summary>Installs or updates this machine's node. Each step can be repeated, so a second run completes an interrupted one.</summary>
 /// <param name="isForced">Whether the node restarts even if that costs the majority.</param>
-internal sealed class ServiceInstaller(NodeFolder source, bool isForced, CancellationToken stop)
+/// <param name="replaces">Whether the folder is installed whatever its revision is.</param>
+internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool replaces, CancellationToken stop)
 {
     private const string User = SystemdService.Name;
 
@@ -24,6 +25,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
 
     private readonly ProgramInstaller _program = new();
     private readonly NodeFolder _installed = SystemdService.Folder;
+    private readonly FolderDelivery _delivery = new(source, SystemdService.Folder);
 
     /// <summary>The node's view before its restart; null if it gave none.</summary>
     private ClusterState? _before;
@@ -33,24 +35,34 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
     public async Task Run()
     {
         InstallChecks.CheckMachine();
-        InstallChecks.CheckFolder(source);
+        InstallChecks.CheckFolder(_delivery);
         _program.Validate();
         SystemdService.CreateUser();
         SystemCommand.Run("install", "-d", "-g", User, "-m", "750", _installed.Root);
         using var folderLock = FolderLock.Acquire(_installed.Root);
 
+        var keys = new KeyChanges(_delivery, SystemdService.DataDirectory);
+        foreach (var sentence in keys.Describe())
+        {
+            Console.WriteLine(sentence);
+        }
+
+        InstallChecks.CheckRevision(_delivery, replaces);
+        InstallChecks.CheckFiles(_delivery, isForced);
+        InstallChecks.CheckMonitorKey(source, keys);
+
         var isRunning = _installed.Exists && SystemdService.IsRunning;
         if (isRunning && File.Exists(StampFile) && File.ReadAllText(StampFile) == Stamp)
         {
             Console.WriteLine("The program and the settings are unchanged. The node takes its keys and certificates without a restart.");
-            CopyFolder();
+            _delivery.Copy(ShareWithService);
             await Task.Delay(ReloadTime, stop);
         }
         else
         {
             if (isRunning)
             {
-                await WaitUntilDispensable();
+                await WaitUntilDispensable(keys.HasRevokedMonitorKey(_installed) ? source : _installed);
             }
 
             InstallAndStart();
@@ -66,9 +78,9 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         SystemCommand.Run("chmod", "640", file);
     }
 
-    private async Task WaitUntilDispensable()
+    private async Task WaitUntilDispensable(NodeFolder credentials)
     {
-        using var api = SystemdService.OpenApi();
+        using var api = SystemdService.OpenApi(credentials);
         if (await Waiting.Until(Check, MajorityLimit, stop) is { } obstacle)
         {
             var advice = _before is null
@@ -140,7 +152,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         PrepareData();
         SystemdService.WriteUnit(source.Settings, backups);
         _program.Install();
-        CopyFolder();
+        _delivery.Copy(ShareWithService);
         _program.RemoveOthers();
     }
 
@@ -158,18 +170,5 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, Cancell
         }
 
         source.Permits.Revoke();
-    }
-
-    /// <summary>The settings are copied last, because they mark the folder as installed.</summary>
-    private void CopyFolder()
-    {
-        var names = new DirectoryInfo(source.Root).GetFiles()
-            .Where(file => !file.Name.StartsWith('.') && file.FullName != Environment.ProcessPath)
-            .Select(file => file.Name)
-            .OrderBy(name => name == FileNames.Settings);
-        foreach (var name in names)
-        {
-            AtomicFile.Copy(source.PathOf(name), _installed.PathOf(name), ShareWithService);
-        }
     }
 }

@@ -37,14 +37,24 @@ internal static class SystemdService
 
     public static bool CanWrite(BackupDirectory backups) => IsInstalled && File.ReadLines(DropInFile).Contains(AccessTo(backups));
 
+    /// <summary>Whether the service can read a file, as far as its user and the unchanged unit decide.</summary>
+    public static bool CanRead(string file) =>
+        !Hides(file)
+        && !Hides(SystemCommand.Read("realpath", file))
+        && SystemCommand.Succeeds("runuser", "-u", Name, "--", "test", "-r", file);
+
+    public static string ReadInvocation() => SystemCommand.Read("systemctl", "show", "--property=InvocationID", "--value", Name);
+
     public static bool Hides(string path) => HiddenFolders.Any(hidden => IsWithin(path, hidden));
 
     public static bool IsWithin(string path, string folder) => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
     public static void Control(string verb) => SystemCommand.Run("systemctl", verb, Name);
 
-    /// <summary>Connects to the installed node, with its own key for monitoring.</summary>
-    public static ClusterApi OpenApi() => new([new Uri(Folder.Settings.Node.PublicUrl)], ClusterConnection.Of(Folder));
+    /// <summary>Connects to the installed node.</summary>
+    /// <param name="credentials">The folder with the key for monitoring and the authority; null for the installed folder.</param>
+    public static ClusterApi OpenApi(NodeFolder? credentials = null) =>
+        new([new Uri(Folder.Settings.Node.PublicUrl)], ClusterConnection.Of(credentials ?? Folder));
 
     public static void CreateUser()
     {

@@ -32,6 +32,10 @@ public sealed record ClusterBody(
     /// The level to which <c>POST /cluster/level</c> can raise the cluster; null if it has the newest one that all its nodes can read.
     /// </summary>
     public int? NextLevel { get; init; }
+
+    /// <summary>The id that systemd has given to the present start of the node that responds; left out without systemd.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Invocation { get; init; }
 }
 
 /// <summary>The status of a node, as it reports it and as others see it.</summary>

@@ -76,6 +76,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             Neighbours = neighbours.Known is { Count: > 0 } known ? known : null,
             Level = level,
             NextLevel = readByAll > level ? readByAll : null,
+            Invocation = Environment.GetEnvironmentVariable("INVOCATION_ID"),
         };
     }
 
