@@ -17,7 +17,7 @@ program() {
 
 # upgrade_from RELEASE: builds that commit, and runs UpgradeTests with it.
 upgrade_from() {
-    step "from $1, node by node under load: there, back, and to the new level if there is one"
+    step "from $1, node by node under load: there, back, and to the newest level"
     git worktree add --quiet --detach "/tmp/$1" "$1"
     (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
     # As in tests/run, nodes that live for seconds compile nothing twice.

@@ -7,6 +7,9 @@ namespace RestReplicas.Cluster.Tests.Operations;
 [Collection(TimeLimits.Name)]
 public sealed class UpgradeTests : ClusterTest
 {
+    /// <summary>The newest level in docs/upgrades.md, which an upgrade from any release must reach.</summary>
+    private const int OfferedLevel = 7;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>How long the lease is watched after each restart, for a node that takes it from the leader.</summary>
@@ -45,7 +48,7 @@ public sealed class UpgradeTests : ClusterTest
         var cluster = load.Cluster;
         var status = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json;
         var level = status.TryGetProperty("level", out var field) ? field.GetInt32() : Protocol.ClusterLevel.First;
-        var hasNewestLevel = level == Protocol.ClusterLevel.Newest;
+        var hasNewestLevel = level == OfferedLevel;
         var isFoundedWithHistory = level >= Protocol.ClusterLevel.History;
         var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
@@ -64,7 +67,7 @@ public sealed class UpgradeTests : ClusterTest
             await Eventually.Holds(async () => (await Raise(cluster.Nodes[0])).Status == HttpStatusCode.OK, () => "the level rises");
         }
 
-        Assert.Contains($"level {Protocol.ClusterLevel.Newest}", (await Raise(cluster.Nodes[0])).Text, StringComparison.Ordinal);
+        Assert.Contains($"level {OfferedLevel}", (await Raise(cluster.Nodes[0])).Text, StringComparison.Ordinal);
         var now = DateTimeOffset.UtcNow;
         var longAgo = await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01");
         Assert.Equal(isFoundedWithHistory ? HttpStatusCode.OK : HttpStatusCode.Gone, longAgo.Status);
@@ -72,6 +75,7 @@ public sealed class UpgradeTests : ClusterTest
         {
             var then = await Ask(node, "GET", $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
             Assert.True(then.Status == HttpStatusCode.OK, then.Text);
+            Assert.Equal(OfferedLevel, (await Ask(node, "GET", "/cluster")).Json.GetProperty("level").GetInt32());
         }
 
         var back = (await cluster.Followers())[0];
@@ -138,7 +142,7 @@ public sealed class UpgradeTests : ClusterTest
     {
         node.Program = program;
         node.Settings[TestCluster.KeepSlowLeader] = program == Earlier && EarlierVersion < ReleaseOfLevel6 ? null : "true";
-        node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = program == Earlier ? null : "1";
+        node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = null; // as users run it
     }
 
     /// <summary>Afterwards, the node runs this release again.</summary>
