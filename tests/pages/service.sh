@@ -10,6 +10,7 @@ redis
 step "docs/installation.md: the unit's command starts a node, as the service's user"
 page docs/deployment.md 'By hand' 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
+leaver=$(restreplicas key create leaver --scopes read --file keys.json)
 page docs/installation.md 'One node as a service' 1
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
 systemd-analyze verify /etc/systemd/system/restreplicas.service
@@ -35,6 +36,12 @@ cd ~
 page docs/backup-and-restore.md 'A single backup'
 [[ $(stat -c %a backup.db) == 600 ]]
 
+step "One command revokes a key on all nodes, after that backup"
+leaver_gets() { [[ $(curl -so /dev/null -w '%{http_code}' -H "X-Api-Key: $leaver" "http://$2:8081/v1/books/edda") == "$1" ]]; }
+until_true 30 leaver_gets 200 n1
+restreplicas key revoke leaver --nodes http://n1:8081 --file "$clone/keys.json"
+for node in n1 n2 n3; do leaver_gets 401 $node; done
+
 step "docs/backup-and-restore.md: root recovers the disk that is left, and the service starts"
 systemctl stop restreplicas
 stop "${others[@]}"
@@ -42,14 +49,17 @@ here() { grep -v 'backup.db'; }
 page docs/backup-and-restore.md Restore
 systemctl start restreplicas
 until_true 180 document
+leaver_gets 401 n1
 
 step "docs/backup-and-restore.md: root restores the backup, and the service starts"
 systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
+install -g restreplicas -m 640 "$clone/keys.json.revoked" /etc/restreplicas/ # the installed keys.json still has the key
 here() { grep -v 'disk that is left'; }
 page docs/backup-and-restore.md Restore
 systemctl start restreplicas
 until_true 180 document
+leaver_gets 401 n1
 
 step "docs/installation.md: a user with another number gets the usual one, and the service keeps its data"
 systemctl stop restreplicas

@@ -27,9 +27,22 @@ is_well() {
 # fails_with TEXT COMMAND...
 fails_with() { ! "${@:2}" 2>&1 | tee /tmp/refusal && grep -qF "$1" /tmp/refusal; }
 
+# prints TEXT COMMAND...
+prints() { "${@:2}" 2>&1 | tee /tmp/printed && grep -qF "$1" /tmp/printed; }
+
+# is_refused NAME: the key in ../NAME.key gets 401 from all nodes.
+addresses=(10.0.0.1 10.0.0.2 n3.example.org)
+is_refused() {
+    local host
+    for host in "${addresses[@]}"; do
+        key=$(<"../$1.key") fails_with 401 request --no-location "https://$host:8081/v1/orders" || return
+    done
+}
+
 step "Three machines become a cluster, which takes a write with a key over TLS"
 for i in 1 2 3; do boot $i; done
 page docs/deployment.md Deployment 1
+fails_with "Name a node's folder" on 1 ./restreplicas service install
 for i in 1 2 3; do there $i Deployment 2; done
 (cd shop && until_true 60 is_well)
 page docs/deployment.md Deployment 3
@@ -42,18 +55,64 @@ step "Another node's folder is refused"
 scp -r n2 10.0.0.1:
 fails_with 'has another node' on 1 ./restreplicas service install n2
 
-step "Keys are created and revoked, and certificates renewed, without a restart"
+step "A key is created and delivered, and one command revokes it"
 before=$(process_on 1)
 page docs/deployment.md 'API keys' 1
-deliver 1 2 3
-key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
-page docs/deployment.md 'API keys' 2
 fails_with 'changes that the node lacks' restreplicas cluster status
+for i in 1 2 3; do prints 'the folder adds: orders.' deliver $i; done
+key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
+on 1 cp -r n1 old-n1
+prints "$(block docs/deployment.md 'API keys' 3)" page docs/deployment.md 'API keys' 2
+is_refused orders
+until_true 30 is_well
+
+step "Certificates are renewed without a restart"
 page docs/deployment.md 'Settings and certificates' 2
-deliver 1 2 3
-for host in 10.0.0.1 10.0.0.2 n3.example.org; do key=$(<../orders.key) fails_with 401 request "https://$host:8081/v1/orders"; done
+for i in 1 2 3; do prints 'the folder removes: orders.' deliver $i; done
 until_true 30 is_well
 [[ $(process_on 1) == "$before" ]]
+
+step "An old folder from a home folder is refused. With --replace, or without a revision, it is installed, and the key stays revoked"
+scp -r "$clone/artifacts/newer" 10.0.0.1:
+fails_with 'is older than' on 1 newer/RestReplicas.Local service install old-n1
+[[ $(process_on 1) == "$before" ]]
+prints 'stay revoked: orders.' on 1 newer/RestReplicas.Local service install old-n1 --replace
+is_refused orders
+fails_with 'The folder is newer' restreplicas cluster status
+on 1 rm old-n1/revision
+prints 'has no revision' on 1 ./restreplicas service install old-n1
+is_refused orders
+deliver 1
+
+step "A setting that was edited by hand needs --replace, and a file that the service cannot read stops no node"
+before=$(process_on 1)
+on 1 install -m 600 n1/tls.pem /etc/tls.pem
+for file in /root/n1/tls.pem /etc/tls.pem; do
+    scp -r n1 10.0.0.1:
+    on 1 sed -i "s,tls.pem,$file," n1/appsettings.json
+    fails_with 'differ in appsettings.json' install_on 1
+    fails_with "could not read $file" on 1 ./restreplicas service install n1 --replace
+done
+[[ $(process_on 1) == "$before" ]]
+on 1 chown restreplicas /etc/tls.pem
+on 1 ./restreplicas service install n1 --replace
+on 1 sed -i s,/etc/tls.pem,tls.pem, /etc/restreplicas/appsettings.json
+on 1 ./restreplicas service install
+until_true 30 is_well
+
+step "The cluster's folder is lost, and made again from the nodes"
+cd .. && mv shop/admin.key lost.key && rm -r shop && mkdir installed
+for i in 1 2 3; do cp -r "$hosts/$i/etc/restreplicas" "installed/n$i"; done
+eval "$(block docs/deployment.md Deployment 1 | here | grep 'cluster init')"
+cd shop
+page docs/deployment.md 'If the folder is lost'
+deliver 1 2 3
+until_true 30 is_well
+restreplicas key revoke admin
+is_refused lost
+restreplicas cluster renew
+deliver 1 2 3
+until_true 30 is_well
 
 step "A node is added, and removed while it leads"
 boot 4
@@ -69,19 +128,21 @@ until_true 60 is_well
 step "While a machine is lost, no other node restarts. Its replacement has an IPv6 address"
 restreplicas cluster transfer n3 # so n1 does not learn the new address by itself
 destroy 2
+before=$(process_on 1)
 page docs/deployment.md 'Replacing a machine'
 scp -r n1 10.0.0.1:
 fails_with 'would cost the majority' install_on 1
 [[ $(process_on 1) == "$before" ]]
 boot 2
 deliver 2 1 3
+addresses[1]='[fd00::2]'
 until_true 60 is_well
 
 step "An upgrade under load fails no write"
 # write N: at the next node only if a node accepts no connection (7, 35), so that no request is ever sent twice.
 write() {
     local host code
-    for host in 10.0.0.1 '[fd00::2]' n3.example.org; do
+    for host in "${addresses[@]}"; do
         request --no-show-error -o /dev/null -X PUT "https://$host:8081/v1/load/$1" -d '{}' && return || code=$?
         ((code == 7 || code == 35)) || break
     done
@@ -102,6 +163,21 @@ has_all_writes() { [[ $(restreplicas export --collection load | grep -c '"id"') 
 until_true 10 has_all_writes
 step "  $(</tmp/written) writes"
 
+step "A key is revoked after the folder was copied to the safe"
+restreplicas key create leaver --scopes read >../leaver.key
+for i in 1 2 3; do scp -r "n$i" "10.0.0.$i:" && install_on $i; done
+key=$(<../leaver.key) request https://10.0.0.1:8081/v1/orders
+cp -a . ../safe
+restreplicas key revoke leaver
+cd ../safe
+fails_with 'The node is newer' restreplicas cluster status
+
+step "A new machine is not called ready while the old one answers under its name"
+boot 4
+scp -r ../restreplicas n3 10.0.0.4:
+fails_with 'another process answers' on 4 ./restreplicas service install n3
+destroy 4
+
 step "All machines are lost. New ones start no empty cluster, whether the backups are mounted or not"
 written_at=$(date -u +%FT%T.999)
 is_archived() { [[ $(request https://10.0.0.1:8081/cluster | grep -oP 'restorableUntil":"\K[^"]*' | sort | tail -1) > $written_at ]]; }
@@ -117,10 +193,11 @@ for i in 1 2; do fails_with 'has backups of' install_on $i; done
 fails_with 'has no backups of' install_on 3
 fails_with 'The cluster has not started' restreplicas cluster status
 
-step "One node restores the backups, and the others join it"
+step "One node restores the backups, and the others join it. The key in the safe's copy stays revoked"
 there 1 'After a disaster' 1
 until_true 60 has_all_writes
 request https://10.0.0.1:8081/v1/books/edda
 has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }
 until_true 90 has_three_voters
+is_refused leaver
 fails_with 'may have a cluster' on 1 restreplicas recover
