@@ -16,7 +16,9 @@ internal static class KindClassifier
 
     public static ValueKinds Of(ValueTest test) => test switch
     {
-        ValueTest.InRanges ranges => Union(ranges.Ranges.Select(range => Of(range, ranges.IsComparison))),
+        // In a URL, null also stands for the string "null", which says nothing about the intended kind.
+        ValueTest.InRanges ranges => Union(
+            ranges.Ranges.Where(range => ranges.IsFromUrl || !IsNoValue(range)).Select(range => Of(range, ranges.IsComparison))),
         ValueTest.OneOfContainers containers =>
             Union(containers.Canonical.Select(value => value[0] == (byte)JsonTypes.Array ? ValueKinds.Array : ValueKinds.Object)),
         ValueTest.Size or ValueTest.AnyElement => ValueKinds.Array,
@@ -45,6 +47,10 @@ internal static class KindClassifier
             ValueKinds.Text => (new IsString(ValueKinds.Text), "a string that is not a time"),
             _ => ((ValueTest)new ValueTest.InRanges([KeyRange.OfType(type.Key)]), type.Name),
         };
+
+    /// <summary>Null and the empty string fit every kind, but do not excuse the values beside them.</summary>
+    private static bool IsNoValue(KeyRange range) =>
+        range is { IsPoint: true, From: [<= (byte)ValueKey.Kind.Null or (byte)ValueKey.Kind.String] };
 
     private static ValueKinds Of(KeyRange range, bool isComparison)
     {
