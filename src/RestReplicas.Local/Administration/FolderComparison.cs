@@ -19,6 +19,7 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
 
     private readonly NodeFolder _own = folder.Node(node.Name);
     private readonly HashSet<string> _revoked = revocations is null ? [] : [.. revocations.Stored, .. revocations.Local];
+    private bool _lacksRevocation;
 
     public string Name => node.Name;
 
@@ -92,6 +93,7 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
         var entries = ReadKeys(keysFile).Where(key => unrecorded.Overlaps(key.Value.Hashes()));
         if (Quote(entries.Select(key => key.Key)) is { Length: > 0 } listed)
         {
+            _lacksRevocation = true;
             Warnings.Add(
                 $"The node is newer than this folder, which still lists a revoked key of {listed}. Get the newest copy of the folder. "
                 + "If there is no newer one, repeat that 'key revoke' here.");
@@ -130,8 +132,10 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
         string SourceOf(string file) => FileNames.Shared.Contains(file) ? folder.PathOf(file) : _own.PathOf(file);
     }
 
-    private static string DescribeNewerSide(string parts, long here, long there) => here.CompareTo(there) switch
+    private string DescribeNewerSide(string parts, long here, long there) => here.CompareTo(there) switch
     {
+        > 0 when _lacksRevocation => $"This folder has been changed too, and differs in: {parts}. Do not deliver it: repeat its "
+            + "changes in the newest copy.",
         > 0 => $"{Undelivered}: {parts}. The folder is newer (revision {here}; the node has {there}). {Deliver}",
         < 0 => $"The node is newer (revision {there}) than this folder (revision {here}), and differs in: {parts}. "
             + "Get the newest copy of the folder, and do not deliver this one.",

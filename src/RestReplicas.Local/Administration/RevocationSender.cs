@@ -5,7 +5,8 @@ using RestReplicas.Protocol;
 namespace RestReplicas.Local.Administration;
 
 /// <summary>Sends a revocation until it is committed, and all nodes that the leader reaches have applied it.</summary>
-internal sealed class RevocationSender(ClusterApi api, RevocationBody body, CancellationToken stop)
+/// <param name="removed">The hashes that the command has just removed from a keys file.</param>
+internal sealed class RevocationSender(ClusterApi api, RevocationBody body, IReadOnlyList<string> removed, CancellationToken stop)
 {
     /// <summary>The time for an election, and for slow nodes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
@@ -49,7 +50,11 @@ internal sealed class RevocationSender(ClusterApi api, RevocationBody body, Canc
         var state = await api.PreferLeader(reply.State!, stop);
         CheckLevel(state);
         _before ??= await api.ReadRevocations(reply.Url, stop);
-        var (refusal, response) = await api.Send(state, HttpMethod.Post, ClusterApi.RevocationsPath, body, stop);
+
+        // An older file only catches up. By now, the name may have a new key that the file has never had.
+        var isCatchingUp = removed.Count > 0 && !removed.Except(_before?.Stored ?? []).Any();
+        var sent = isCatchingUp ? body with { Name = null } : body;
+        var (refusal, response) = await api.Send(state, HttpMethod.Post, ClusterApi.RevocationsPath, sent, stop);
         if (refusal is not null)
         {
             return refusal.Status == HttpStatusCode.Conflict ? throw new UserErrorException(refusal.Detail) : refusal.Detail;
@@ -62,6 +67,7 @@ internal sealed class RevocationSender(ClusterApi api, RevocationBody body, Canc
         _committed = outcome with
         {
             Unconfirmed = [.. outcome.Unconfirmed.Union(unknown)],
+            SparesName = sent.Name != body.Name,
             IsNew = outcome.Hashes.Except(_before?.Stored ?? []).Any(),
         };
         var slow = outcome.Unconfirmed.Where(name => state.Find(name) is { Reachable: true }).ToList();
@@ -81,6 +87,9 @@ internal sealed record RevocationOutcome
 
     /// <summary>The nodes that may still accept the keys.</summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];
+
+    /// <summary>Whether other keys of the name stay valid, because the file's keys had been revoked before.</summary>
+    public bool SparesName { get; init; }
 
     /// <summary>Whether the cluster lacked any of the hashes before.</summary>
     public bool IsNew { get; init; }

@@ -42,7 +42,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
 
     private async Task RevokeByName()
     {
-        var outcome = await Send(new RevocationBody(revocation.Name, revocation.IsPrevious, Hashes: []));
+        var outcome = await Send(new RevocationBody(revocation.Name, revocation.IsPrevious, Hashes: []), removed: []);
         if (outcome.Obstacle is { } obstacle)
         {
             throw new UserErrorException($"The revocation is not confirmed: {obstacle}");
@@ -64,7 +64,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         }
 
         // Another copy of the files may have given the name other keys. The nodes' previous key may then be another one than ours.
-        var outcome = await Send(new RevocationBody(revocation.IsPrevious ? null : revocation.Name, Previous: false, hashes));
+        var outcome = await Send(new RevocationBody(revocation.IsPrevious ? null : revocation.Name, Previous: false, hashes), removed ?? []);
         if (outcome.Obstacle is { } obstacle)
         {
             ReportObstacle(editor, obstacle, isRemoved: removed is not null);
@@ -105,14 +105,20 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
             ? $"{revoked} on all nodes."
             : $"{revoked}, but these nodes may still accept it: {Printable.Of(string.Join(", ", outcome.Unconfirmed))}. "
                 + "Each refuses the key when it has caught up with the leader. Stop a node that clients reach, but the leader does not.");
+        if (outcome.SparesName)
+        {
+            Console.WriteLine(
+                $"It had been revoked before. If the nodes have a newer key of '{revocation.Name}', that key stays valid. "
+                + "To revoke that one too, run this command again.");
+        }
     }
 
-    private async Task<RevocationOutcome> Send(RevocationBody body)
+    private async Task<RevocationOutcome> Send(RevocationBody body, IReadOnlyList<string> removed)
     {
         try
         {
             using var api = ClusterTarget.Of(parsed, Nodes).OpenApi();
-            return await new RevocationSender(api, body, CancellationToken.None).Send();
+            return await new RevocationSender(api, body, removed, CancellationToken.None).Send();
         }
         catch (UserErrorException e)
         {

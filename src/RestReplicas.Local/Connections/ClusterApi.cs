@@ -123,7 +123,8 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         return response.StatusCode switch
         {
             HttpStatusCode.Unauthorized when connection.Key is null => $"{address} needs an API key: name its file with --key-file.",
-            HttpStatusCode.Unauthorized => $"{address} does not know the key in {connection.KeySource}.",
+            HttpStatusCode.Unauthorized => $"{address} does not know the key in {connection.KeySource}, or that key is revoked. "
+                + "To get back in, add a new key to the nodes' files with 'key create'.",
             HttpStatusCode.Forbidden when connection.Key is not null =>
                 $"{address} refuses the key in {connection.KeySource}: {await ReadDetail(response, stop)}",
             _ => $"{address} refuses the request: {await ReadDetail(response, stop)}",

@@ -18,7 +18,7 @@ internal static class KeyCommand
 
         In a cluster's folder, or with the tool's option --nodes, a revocation takes effect on all nodes immediately. It cannot be undone.
 
-        A name has at most two valid keys. With --file, a third key revokes the first. In a cluster's folder, it is refused.
+        A name has at most two valid keys. With --file, a third key removes the first. In a cluster's folder, it is refused.
         """;
 
     private const string Name = "NAME";

@@ -38,6 +38,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
     {
         await Init($"n1={Address()}");
         var previous = await CreateKey("shop");
+        var older = await CopyFolder("older");
         var present = await CreateKey("shop");
         var machine = await Deliver("n1");
         var delivered = await CopyFolder("delivered");
@@ -48,6 +49,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         Assert.Contains("The revocation of 'shop' is not in force", await Run("cluster status", code: 1));
         Assert.Contains("revoked on all nodes", await Run("key revoke shop --previous"));
         Assert.True(await Refuses("n1", previous));
+        Assert.Contains("stays valid", await RunIn(older, "key revoke shop"));
         Assert.False(await Refuses("n1", present));
         await WaitUntilWell();
         Assert.Contains("has no previous key", await Run("key revoke shop --previous", code: 1));
