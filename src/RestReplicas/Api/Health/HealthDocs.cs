@@ -14,6 +14,12 @@ public static class HealthDocs
         new("not-ready", 503, "Not this node, now.", "This node does not lead, or does not serve yet.") { RetryAfter = 1 },
     ];
 
+    private static readonly ParameterDocs MaxStaleness = new(
+        "maxStaleness", "query", "The check fails if the state may be staler, in milliseconds.", "1000")
+    {
+        Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds),
+    };
+
     public static readonly RouteDocs Live = new(
         "checkLive", "The process responds", "Passes even without a leader, Redis or free disk space.")
     {
@@ -23,6 +29,7 @@ public static class HealthDocs
     public static readonly RouteDocs Ready = new(
         "checkReady", "The node can serve reads", "Passes if it has caught up with a leader since its start, and is not stopping.")
     {
+        Parameters = [MaxStaleness],
         Responses = Ok,
         Problems = Unfit,
     };
@@ -39,13 +46,7 @@ public static class HealthDocs
     public static readonly RouteDocs Follower = new(
         "checkFollower", "The node is a follower, and fresh enough", "Use it to route reads away from the leader.")
     {
-        Parameters =
-        [
-            new("maxStaleness", "query", "The check fails if the state may be staler, in milliseconds.", "1000")
-            {
-                Range = _ => (0, (long)ReadRequirements.LargestStaleness.TotalMilliseconds),
-            },
-        ],
+        Parameters = [MaxStaleness],
         Responses = Ok,
         Problems = Unfit,
     };

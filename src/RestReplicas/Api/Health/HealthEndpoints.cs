@@ -2,7 +2,6 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Health;
 
@@ -17,8 +16,8 @@ public static class HealthEndpoints
 
         health.MapMethods("/live", Methods, (HttpContext context) => Answer(context, whyNot: null))
             .WithMetadata(HealthDocs.Live, new NoParameters());
-        health.MapMethods("/ready", Methods, (HttpContext context, Node node) => Answer(context, Unready(node.Status)))
-            .WithMetadata(HealthDocs.Ready, new NoParameters());
+        health.MapMethods("/ready", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => Unready(node, bound)))
+            .WithMetadata(HealthDocs.Ready);
         health.MapMethods(
             "/leader",
             Methods,
@@ -27,11 +26,15 @@ public static class HealthEndpoints
         health.MapMethods("/follower", Methods, Follower).WithMetadata(HealthDocs.Follower);
     }
 
-    private static IResult Follower(HttpContext context, Node node)
+    private static IResult Follower(HttpContext context, Node node) =>
+        AnswerWithin(context, bound => node.Status.View.Role == Role.Leader ? "This node leads." : Unready(node, bound));
+
+    /// <param name="whyNot">Gets the request's <c>maxStaleness</c>, or null.</param>
+    private static IResult AnswerWithin(HttpContext context, Func<TimeSpan?, string?> whyNot)
     {
         var query = new QueryStringReader(context.Request);
         var bound = query.Milliseconds("maxStaleness", TimeSpan.Zero, ReadRequirements.LargestStaleness);
-        return query.Finish() is { } problem ? problem : Answer(context, NotFollowing(node, bound));
+        return query.Finish() is { } problem ? problem : Answer(context, whyNot(bound));
     }
 
     private static IResult Answer(HttpContext context, string? whyNot)
@@ -46,11 +49,13 @@ public static class HealthEndpoints
     /// Returns why this node cannot serve reads, or null. To serve them, a node needs a staleness bound, which it has once it has applied
     /// everything that a leader had committed at some point.
     /// </summary>
-    private static string? Unready(NodeStatus status) => status switch
+    private static string? Unready(Node node, TimeSpan? bound) => node.Status switch
     {
         { Draining: true } => "This node is stopping.",
         { Damage: not null } => "This node's state is damaged, and must be replaced by a copy from another node.",
         { View.Freshness: null } => "This node has not caught up with a leader yet.",
+        { View.Freshness: { } freshness } when bound is not null && !(freshness.Staleness(node.Now) <= bound) =>
+            "This node is staler than maxStaleness allows.",
         _ => null,
     };
 
@@ -69,23 +74,6 @@ public static class HealthEndpoints
 
         var isConfirmed = status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout;
         return isConfirmed ? null : "No majority has recently confirmed this leader.";
-    }
-
-    private static string? NotFollowing(Node node, TimeSpan? bound)
-    {
-        var status = node.Status;
-        if (status.View.Role == Protocol.Role.Leader)
-        {
-            return "This node leads.";
-        }
-
-        if (Unready(status) is { } unready)
-        {
-            return unready;
-        }
-
-        var isFreshEnough = bound is null || status.View.Freshness?.Staleness(node.Now) <= bound;
-        return isFreshEnough ? null : "This node is staler than maxStaleness allows.";
     }
 }
 
