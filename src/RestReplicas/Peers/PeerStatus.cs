@@ -65,5 +65,9 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
 
     /// <param name="LastAnswerMs">Time since its last reply; null if there was none in this term.</param>
     /// <param name="Counts">Whether its copy counts towards a majority.</param>
-    public sealed record FollowerStatus(string Name, string? Disk, string? PublicUrl, long Match, double? LastAnswerMs, bool Counts);
+    public sealed record FollowerStatus(string Name, string? Disk, string? PublicUrl, long Match, double? LastAnswerMs, bool Counts)
+    {
+        /// <summary>The URL that the follower has reported; null if it has not, or if the leader has an earlier release.</summary>
+        public string? PeerUrl { get; init; }
+    }
 }

@@ -3,7 +3,7 @@ using RestReplicas.Peers;
 namespace RestReplicas.Replication;
 
 /// <summary>Tells the <see cref="PeerClient"/> where the other nodes are, from their messages and from the replica's view.</summary>
-/// <param name="quorumTimeout">The time for which a follower that has responded keeps its name.</param>
+/// <param name="quorumTimeout">The time for which a follower that has responded keeps its name and its address.</param>
 internal sealed class PeerAddresses(PeerClient peers, TimeSpan quorumTimeout)
 {
     /// <summary>Records the address of a node that announces itself, unless it belongs to another cluster or its name is in use.</summary>
@@ -27,17 +27,17 @@ internal sealed class PeerAddresses(PeerClient peers, TimeSpan quorumTimeout)
         }
     }
 
-    /// <summary>Records the addresses that the leader and the followers have reported.</summary>
+    /// <summary>Records the addresses of the leader and the followers that respond. A silent node may have announced a new one.</summary>
     public void RecordReported(ReplicaView view)
     {
-        if (view is { Leader: { } leader, LeaderAddress: { } address })
+        if (view is { Leader: { } leader, LeaderAddress: { } address, LeaderHeard: true })
         {
             peers.SetPeerUrl(leader, address.PeerUrl);
         }
 
         foreach (var follower in view.Followers)
         {
-            if (follower.Address is { } reported)
+            if (follower.Address is { } reported && follower.LastAnswerAgo < quorumTimeout)
             {
                 peers.SetPeerUrl(follower.Name, reported.PeerUrl);
             }

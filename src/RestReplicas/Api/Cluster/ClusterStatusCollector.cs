@@ -44,8 +44,11 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     private async Task<ClusterBody> Collect()
     {
         var own = node.Status;
-        (string Name, PeerStatus? Status)[] answers = await Task.WhenAll(Names(own).Select(async name =>
-            (name.Value, Status: name == own.Name ? node.Report : await peers.GetStatus(name, Timeout, CancellationToken.None))));
+        var answers = await AskAll(own);
+        if (LearnAddresses(answers))
+        {
+            answers = await AskAll(own);
+        }
 
         var reached = answers.Select(a => a.Status).OfType<PeerStatus>().ToList();
         var leader = reached.Where(s => s.Role == "leader").MaxBy(s => s.Term);
@@ -78,6 +81,26 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             NextLevel = readByAll > level ? readByAll : null,
             Invocation = Environment.GetEnvironmentVariable("INVOCATION_ID"),
         };
+    }
+
+    private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) => Task.WhenAll(Names(own).Select(async name =>
+        (name.Value, name == own.Name ? node.Report : await peers.GetStatus(name, Timeout, CancellationToken.None))));
+
+    /// <summary>Takes the addresses of silent nodes from a leader that hears them. Returns whether one was new.</summary>
+    private bool LearnAddresses((string Name, PeerStatus? Status)[] answers)
+    {
+        var heard = answers.SelectMany(answer => answer.Status?.Followers ?? [])
+            .Where(follower => follower.PeerUrl is not null && follower.LastAnswerMs < Timeout.TotalMilliseconds);
+        var hasLearned = false;
+        foreach (var follower in heard.Where(follower => answers.Contains((follower.Name, null))))
+        {
+            var name = new NodeName(follower.Name);
+            var before = peers.UrlOf(name);
+            peers.SetPeerUrl(name, follower.PeerUrl!);
+            hasLearned |= peers.UrlOf(name) != before;
+        }
+
+        return hasLearned;
     }
 
     private static ClusterNode Describe(

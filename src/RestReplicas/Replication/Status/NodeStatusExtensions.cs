@@ -73,5 +73,8 @@ public static class NodeStatusExtensions
         follower.Address?.PublicUrl,
         follower.Match,
         follower.LastAnswerAgo?.TotalMilliseconds,
-        follower.Counts);
+        follower.Counts)
+    {
+        PeerUrl = follower.Address?.PeerUrl,
+    };
 }
