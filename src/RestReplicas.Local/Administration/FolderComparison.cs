@@ -82,22 +82,31 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
     {
         var keysFile = folder.PathOf(FileNames.Keys);
         var record = new KeyRevocationRecord(keysFile);
-        if (Quote(record.Keys.Where(key => !_revoked.Contains(key.Hash)).Select(key => key.Name)) is { Length: > 0 } pending)
+        var keys = ReadKeys(keysFile);
+        foreach (var name in record.Keys.Where(key => !_revoked.Contains(key.Hash)).Select(key => key.Name).Distinct())
         {
+            var alternative = RepeatCommand(name) is { } command ? $", or run '{command}'" : "";
             Warnings.Add(revocations is null
-                ? $"The node does not confirm the revocation of {pending}. Deliver its folder. If it has an earlier release, upgrade it."
-                : $"The revocation of {pending} is not in force. Repeat its 'key revoke', or deliver the node's folder.");
+                ? $"The node does not confirm the revocation of '{name}'. Deliver its folder. If it has an earlier release, upgrade it."
+                : $"The revocation of '{name}' is not in force. Deliver the node's folder{alternative}.");
         }
 
         var unrecorded = _revoked.Except(record.Hashes()).ToHashSet();
-        var entries = ReadKeys(keysFile).Where(key => unrecorded.Overlaps(key.Value.Hashes()));
-        if (Quote(entries.Select(key => key.Key)) is { Length: > 0 } listed)
+        foreach (var name in keys.Keys.Where(name => unrecorded.Overlaps(keys[name].Hashes())))
         {
             _lacksRevocation = true;
             Warnings.Add(
-                $"The node is newer than this folder, which still lists a revoked key of {listed}. Get the newest copy of the folder. "
-                + "If there is no newer one, repeat that 'key revoke' here.");
+                $"The node is newer than this folder, which still lists a revoked key of '{name}'. Get the newest copy of the folder. "
+                + $"If there is no newer one, run '{RepeatCommand(name)}' here.");
         }
+
+        // The name may have new keys by now, which the command must leave valid.
+        string? RepeatCommand(string name) => keys.GetValueOrDefault(name)?.Hashes().Except(_revoked).Except(record.Hashes()).Count() switch
+        {
+            null or 0 => $"key revoke {name}",
+            1 => $"key revoke {name} --previous",
+            _ => null,
+        };
     }
 
     private void CompareFingerprints(FolderStatus reported)

@@ -42,7 +42,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
 
     private async Task RevokeByName()
     {
-        var outcome = await Send(new RevocationBody(revocation.Name, revocation.IsPrevious, Hashes: []), removed: []);
+        var outcome = await Send(file: null);
         if (outcome.Obstacle is { } obstacle)
         {
             throw new UserErrorException($"The revocation is not confirmed: {obstacle}");
@@ -55,7 +55,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
     /// <summary>The files are first: their guards must precede what cannot be undone, and their record outlasts an interruption.</summary>
     private async Task RevokeAndRecord(KeysEditor editor)
     {
-        var removed = revocation.RemoveFrom(editor);
+        var removed = revocation.RemoveFrom(editor, FindOwnKey());
         var recorded = editor.Revoked.Keys.Where(key => key.Name == revocation.Name).Select(key => key.Hash);
         var hashes = recorded.TakeLast(MaxRepeated).Union(removed ?? []).ToList();
         if (revocation.IsPrevious && removed is null && hashes is [])
@@ -63,8 +63,8 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
             throw new UserErrorException(revocation.DescribeMissing(editor));
         }
 
-        // Another copy of the files may have given the name other keys. The nodes' previous key may then be another one than ours.
-        var outcome = await Send(new RevocationBody(revocation.IsPrevious ? null : revocation.Name, Previous: false, hashes), removed ?? []);
+        var present = editor.Read().GetValueOrDefault(revocation.Name)?.Hashes().First();
+        var outcome = await Send(new KeysInFile(removed ?? [], hashes, present));
         if (outcome.Obstacle is { } obstacle)
         {
             ReportObstacle(editor, obstacle, isRemoved: removed is not null);
@@ -75,7 +75,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         {
             editor.Save();
         }
-        else if (removed is null && outcome is { IsNew: false, Unconfirmed: [] })
+        else if (removed is null && outcome is { IsNew: false, Unconfirmed: [], WithOtherKeys: [] })
         {
             throw new UserErrorException($"{revocation.DescribeMissing(editor)} The recorded revocation is in force on all nodes.");
         }
@@ -93,7 +93,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         Console.WriteLine($"""
             The {revocation.Subject} is removed here, but the revocation is NOT in force yet. All nodes may still accept the key.
             {Printable.Lines(obstacle)}
-            Run this command again when that is solved. Until then, use the files:
+            Run this command again when that is solved, before the name gets another key. Until then, use the files:
             {editor.DeliveryAdvice}
             """);
     }
@@ -105,20 +105,28 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
             ? $"{revoked} on all nodes."
             : $"{revoked}, but these nodes may still accept it: {Printable.Of(string.Join(", ", outcome.Unconfirmed))}. "
                 + "Each refuses the key when it has caught up with the leader. Stop a node that clients reach, but the leader does not.");
-        if (outcome.SparesName)
+        if (outcome.WithOtherKeys is [_, ..] nodes)
         {
             Console.WriteLine(
-                $"It had been revoked before. If the nodes have a newer key of '{revocation.Name}', that key stays valid. "
-                + "To revoke that one too, run this command again.");
+                $"But another {revocation.Subject} of '{revocation.Name}', from other files, stays valid on: "
+                + $"{Printable.Of(string.Join(", ", nodes))}. If you mean that key too, run this command with the newest files.");
         }
     }
 
-    private async Task<RevocationOutcome> Send(RevocationBody body, IReadOnlyList<string> removed)
+    /// <summary>Returns the hash of the command's own key; null if there is none, or if the folder guards that key itself.</summary>
+    private string? FindOwnKey()
+    {
+        var folder = revocation.KeysFile is null ? ClusterTarget.FolderOf(GivenUrls) : null;
+        var key = (folder is null ? ClusterTarget.Of(parsed, Nodes).Connection : ClusterConnection.Of(parsed)).Key;
+        return key is null ? null : KeyEntries.HashOf(key);
+    }
+
+    private async Task<RevocationOutcome> Send(KeysInFile? file)
     {
         try
         {
             using var api = ClusterTarget.Of(parsed, Nodes).OpenApi();
-            return await new RevocationSender(api, body, removed, CancellationToken.None).Send();
+            return await new RevocationSender(api, revocation, file, CancellationToken.None).Send();
         }
         catch (UserErrorException e)
         {

@@ -18,7 +18,7 @@ internal static class KeyCommand
 
         In a cluster's folder, or with the tool's option --nodes, a revocation takes effect on all nodes immediately. It cannot be undone.
 
-        A name has at most two valid keys. With --file, a third key removes the first. In a cluster's folder, it is refused.
+        A name has at most two valid keys. With --file, a third key revokes the first. In a cluster's folder, it is refused.
         """;
 
     private const string Name = "NAME";
@@ -99,7 +99,8 @@ internal static class KeyCommand
     {
         var name = parsed.GetRequiredValue<string>(Name);
         var before = editor.Entries[name] as JsonObject;
-        var hadTwoKeys = before?[nameof(KeyOptions.PreviousHash)]?.ToString() is { Length: > 0 };
+        var oldest = before?[nameof(KeyOptions.PreviousHash)]?.ToString().ToLowerInvariant() ?? "";
+        var hadTwoKeys = oldest.Length > 0;
         var revokePrevious = editor.RevokePreviousCommand(program, name);
         if (hadTwoKeys && !editor.RevokesOldestKey)
         {
@@ -107,6 +108,7 @@ internal static class KeyCommand
         }
 
         var key = AddEntry(parsed, editor.Entries);
+        editor.Revoked.Add(name, editor.Read()[name].Hashes().Contains(oldest) ? [] : [oldest]);
         editor.Save();
         var notes = parsed.InvocationConfiguration.Error;
         if (hadTwoKeys)

@@ -10,7 +10,8 @@ internal sealed record KeyRevocation(string Name, bool IsPrevious, string? KeysF
     public string Subject => IsPrevious ? "previous key" : "key";
 
     /// <summary>Removes the keys from the file, and records them. Returns their hashes; null if the file has no such key.</summary>
-    public List<string>? RemoveFrom(KeysEditor editor)
+    /// <param name="ownHash">The hash of the key with which the command asks the cluster; null if there is none.</param>
+    public List<string>? RemoveFrom(KeysEditor editor, string? ownHash = null)
     {
         if (editor.Entries[Name] is not JsonObject entry)
         {
@@ -26,6 +27,11 @@ internal sealed record KeyRevocation(string Name, bool IsPrevious, string? KeysF
         }
 
         List<string> hashes = [.. IsPrevious ? previous.Except(present) : previous.Union(present)];
+        if (ownHash is not null && hashes.Contains(ownHash))
+        {
+            throw new StartupException("The command cannot revoke its own key. Name another one with --key-file. Nothing was changed.");
+        }
+
         editor.Revoked.Add(Name, hashes);
         editor.Save();
         return hashes;

@@ -46,7 +46,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
 
         Serve(machine);
         await WaitUntilWell(delivered);
-        Assert.Contains("The revocation of 'shop' is not in force", await Run("cluster status", code: 1));
+        Assert.Contains("or run 'key revoke shop --previous'", await Run("cluster status", code: 1));
         Assert.Contains("revoked on all nodes", await Run("key revoke shop --previous"));
         Assert.True(await Refuses("n1", previous));
         Assert.Contains("stays valid", await RunIn(older, "key revoke shop"));
@@ -63,6 +63,24 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         await Run($"cluster add n2={Address()}");
         Assert.Equal(Read("keys.json.revoked"), Read("n2/keys.json.revoked"));
         Assert.Contains("may still accept it: n2.", await Run("key revoke shop"));
+    }
+
+    [Fact]
+    public async Task A_rotation_that_is_delivered_last_leaves_clients_a_key_and_no_file_revokes_the_key_of_the_command()
+    {
+        await Init($"n1={Address()}");
+        var previous = await CreateKey("shop");
+        Serve(await Deliver("n1"));
+        await WaitUntilWell();
+        await CreateKey("shop");
+
+        Assert.Contains("do not have the new key", await Run("key revoke shop --previous"));
+        Assert.False(await Refuses("n1", previous));
+        await Deliver("n1");
+        await Eventually.Holds(() => Refuses("n1", previous));
+
+        Assert.Contains("its own key", await Run($"key revoke admin --nodes {UrlOf("n1")} --file keys.json", code: 1));
+        Assert.DoesNotContain("admin", Read("keys.json.revoked"));
     }
 
     [Fact]

@@ -12,6 +12,9 @@ public sealed class KeyRing
     /// <summary>32 random bytes in base64url.</summary>
     public const int SecretLength = 43;
 
+    /// <summary>So many digits of a hash tell the keys of one name apart.</summary>
+    public const int ShownDigits = 6;
+
     private const int MaxLength = 3 + KeyOptions.MaxNameLength + 1 + SecretLength;
 
     private readonly Lock _changing = new();
@@ -35,6 +38,10 @@ public sealed class KeyRing
 
     /// <summary>Returns a name's entry in the settings or the keys file, even if its keys are revoked; null if there is none.</summary>
     public KeyOptions? EntryOf(string name) => Volatile.Read(ref _entries).GetValueOrDefault(name)?.Options;
+
+    /// <summary>Returns the valid keys of each name, as the beginnings of their hashes.</summary>
+    public Dictionary<string, string[]> ListValid() => Volatile.Read(ref _entries).Where(entry => entry.Value.Keys.Any())
+        .ToDictionary(entry => entry.Key, entry => entry.Value.Keys.Select(key => key.Hash[..ShownDigits]).ToArray());
 
     /// <summary>Replaces all keys. Ends the old ones, with their open feeds, unless their hash and permissions stay the same.</summary>
     /// <returns>A sentence for each key that changed.</returns>

@@ -12,7 +12,8 @@ public static class RevocationDocs
     public static readonly RouteDocs Get = new(
         "getRevocations", "List the revoked API keys", "The hashes of the keys that this node refuses, whatever its settings say.")
     {
-        Responses = [new(200, "The hashes.", $$"""{"stored":["{{Hash}}"],"local":[]}""", typeof(RevocationsBody))],
+        Responses =
+            [new(200, "The hashes.", $$$"""{"stored":["{{{Hash}}}"],"local":[],"valid":{"shop":["9a93ab"]}}""", typeof(RevocationsBody))],
     };
 
     public static readonly RouteDocs Post = new(
@@ -56,4 +57,6 @@ public sealed record RevokedBody(string Position, IReadOnlyList<string> Hashes, 
 
 /// <param name="Stored">The hashes that the cluster has stored.</param>
 /// <param name="Local">The hashes that this node knows from files, and that the cluster has not stored yet.</param>
-public sealed record RevocationsBody(IReadOnlyList<string> Stored, IReadOnlyList<string> Local);
+/// <param name="Valid">For each name, the keys that this node accepts, as the first six digits of their hashes.</param>
+public sealed record RevocationsBody(
+    IReadOnlyList<string> Stored, IReadOnlyList<string> Local, IReadOnlyDictionary<string, string[]> Valid);

@@ -35,8 +35,8 @@ public sealed class RevocationHandler(
     {
         context.Response.Headers.CacheControl = "no-store";
         var stored = revoked.Stored;
-        return TypedResults.Ok(
-            new RevocationsBody([.. stored.Order(StringComparer.Ordinal)], [.. revoked.All.Except(stored).Order(StringComparer.Ordinal)]));
+        var local = revoked.All.Except(stored).Order(StringComparer.Ordinal);
+        return TypedResults.Ok(new RevocationsBody([.. stored.Order(StringComparer.Ordinal)], [.. local], ring.ListValid()));
     }
 
     public async Task<IResult> Post(HttpContext context)

@@ -16,6 +16,9 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time after which the node warns, because a network disk may never respond.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
     /// <summary>The time after which the location is compared again, because somebody may have emptied it.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(10);
 
@@ -35,7 +38,7 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
         if (IsNeeded && revoked.All.Count > _archived)
         {
             using var limit = new CancellationTokenSource(LastWriteLimit);
-            await TryExchange(limit.Token);
+            Report(await TryExchange(limit.Token));
         }
     }
 
@@ -44,11 +47,26 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
         if (IsNeeded && (revoked.All.Count > _tried || _next.IsOver))
         {
             _tried = revoked.All.Count;
-            _next = Deadline.After(await TryExchange(stopping) ? CheckInterval : RetryPause);
+            var exchange = TryExchange(stopping);
+            while (await Task.WhenAny(exchange, Task.Delay(Patience, CancellationToken.None)) != exchange)
+            {
+                Report("It has not answered yet.");
+            }
+
+            var failure = await exchange;
+            Report(stopping.IsCancellationRequested ? null : failure);
+            _next = Deadline.After(failure is null ? CheckInterval : RetryPause);
         }
     }
 
-    private async Task<bool> TryExchange(CancellationToken cancellation)
+    private void Report(string? failure)
+    {
+        var warning = $"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}";
+        node.Warnings.Set(Topic, failure is not null && revoked.All.Count > _archived ? warning : null);
+    }
+
+    /// <summary>Returns why it has failed; null if it has not.</summary>
+    private async Task<string?> TryExchange(CancellationToken cancellation)
     {
         try
         {
@@ -62,14 +80,11 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
             }
 
             _archived = all.Count;
-            node.Warnings.Set(Topic, null);
-            return true;
+            return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StartupException or OperationCanceledException)
         {
-            var warning = $"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {e.Message}";
-            node.Warnings.Set(Topic, revoked.All.Count > _archived && e is not OperationCanceledException ? warning : null);
-            return false;
+            return e.Message;
         }
     }
 }

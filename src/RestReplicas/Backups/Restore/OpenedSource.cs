@@ -23,6 +23,9 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
     /// <summary>The hashes of the revoked API keys in the locations that were listed.</summary>
     public HashSet<string> RevokedKeys { get; } = [];
 
+    /// <summary>The locations whose revoked keys could not be listed.</summary>
+    public HashSet<string> Unlisted { get; } = [];
+
     public async Task<RestoreRun> OpenDisk(DataDirectory.Recovery directory, RestoreRequest request)
     {
         var content = directory.Database is { } database ? await BackupUnpacker.Inspect(database, isDisk: true) : null;
@@ -133,10 +136,12 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
         }
 
         using var limit = new CancellationTokenSource(ComparisonLimit);
+        Unlisted.Add(location);
         try
         {
             using var store = BackupStores.Open(location, arguments.Backups);
             RevokedKeys.UnionWith(await store.ListRevocations(cluster, limit.Token));
+            Unlisted.Remove(location);
             return new(location, await ProgressLine.Show($"Listing {location}", store.ListAll(cluster, limit.Token)));
         }
         catch (OperationCanceledException)

@@ -66,6 +66,11 @@ internal sealed class Restorer(RestoreArguments arguments)
         }
 
         Console.WriteLine($"Takes {Describe(run.Plan)}, of the cluster {run.Plan.Cluster}.");
+        foreach (var location in source.Unlisted)
+        {
+            Console.WriteLine($"The revoked API keys in {location} cannot be read. Revoke again any that are newer than this data.");
+        }
+
         return run;
     }
 

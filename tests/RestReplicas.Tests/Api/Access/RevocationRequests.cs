@@ -16,7 +16,7 @@ internal static class RevocationRequests
     public static async Task<bool> RefusesLeaver(this WebNode node) => (await node.Get("/v1?timeout=1", Leaver)).Status == 401;
 
     public static async Task<bool> HasStoredLeaver(this WebNode node) =>
-        (await node.Get("/cluster/revocations", Admin)).Text == $$"""{"stored":["{{LeaverHash}}"],"local":[]}""";
+        (await node.Get("/cluster/revocations", Admin)).Field("stored") == $"[\"{LeaverHash}\"]";
 
     /// <summary>Writes a keys file without keys, and a list beside it. Returns the setting that names the file.</summary>
     public static (string Key, string Value) WriteList(string folder, string content)

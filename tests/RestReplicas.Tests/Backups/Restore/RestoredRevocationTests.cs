@@ -34,6 +34,20 @@ public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
+    public async Task A_node_warns_while_its_location_lacks_a_revocation()
+    {
+        var location = Path.Combine(Folder, "unmounted");
+        await using var node = await WebNode.StartAlone(NewFolder("first"), [.. Settings(), ("Backups:To", location), .. BothKeys]);
+
+        (await node.Revoke()).Is(200);
+
+        await Warns(node, "Revoked keys cannot be recorded");
+        Directory.CreateDirectory(location);
+        await node.Until(status => !status.Warnings.Any(warning => warning.StartsWith("Revoked keys", StringComparison.Ordinal)));
+        Assert.Single(Directory.GetFiles(location, LeaverHash, SearchOption.AllDirectories));
+    }
+
+    [Fact]
     public async Task A_restore_of_level_6_keeps_revocations_and_other_nodes_get_them_from_the_location()
     {
         var settings = Settings();
