@@ -84,13 +84,17 @@ internal sealed class World : IAsyncDisposable
     {
         if (JsonQuery.IsIn(filter))
         {
-            return NaiveFilter.Ours.Matches(new("", JsonElement.Parse(document)), JsonElement.Parse(filter[JsonQuery.Where.Length..]));
+            return NaiveFilter.Ours.Matches(new("", ParseAtLevel(document)), ParseAtLevel(filter[JsonQuery.Where.Length..]));
         }
 
         var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
         var relation = name.ElementAtOrDefault(1) ?? "eq";
         return NaiveQuery.HoldsAt(Nodes.Level, document, name[0], relation, value);
     }
+
+    /// <summary>Early levels compare times as strings. A prefix makes <see cref="NaiveFilter"/> do the same.</summary>
+    private JsonElement ParseAtLevel(string json) =>
+        JsonElement.Parse(Nodes.Level >= ClusterLevel.Instants ? json : json.Replace("\"2026-", "\"~2026-", StringComparison.Ordinal));
 
     private Task Do(Step step) => step switch
     {
