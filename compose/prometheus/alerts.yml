@@ -14,6 +14,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer. GET /cluster on another one says how many more may fail."
 
+      - alert: ReplicaNotReady
+        # A replica that has reached no leader since its start has no staleness, so ReplicaBehind does not see it.
+        expr: restreplicas_ready == 0
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} runs, but is not ready for reads. 'restreplicas cluster status' or GET /cluster says why."
+
+      - alert: NoSpareVoter
+        # One or two voters can never lose one. After a restore, only the settings still name all voters.
+        # The restarts of a rolling upgrade may follow each other without a scrape in between, so the delay covers them all.
+        expr: min by (job) (restreplicas_voters_spare and (restreplicas_voters >= 3 or restreplicas_voters_configured >= 3)) == 0
+        for: 10m
+        annotations:
+          summary: "Writes to {{ $labels.job }} stop if one more voter fails. 'restreplicas cluster status' or GET /cluster shows which node is missing."
+
+      - alert: ReplicaWarning
+        expr: restreplicas_warning == 1
+        for: 15m
+        annotations:
+          summary: "{{ $labels.instance }} has a lasting warning ({{ $labels.topic }}). 'restreplicas cluster status' or GET /cluster says what to do."
+
       - alert: ReplicaInTrouble
         expr: restreplicas_trouble == 1
         annotations:
@@ -41,7 +62,7 @@ groups:
       - alert: CertificateExpires
         expr: restreplicas_certificate_remaining_seconds < 7 * 86400
         annotations:
-          summary: "{{ $labels.instance }}: the certificate for {{ $labels.certificate }} expires in {{ $value | humanizeDuration }}. Replace its file; no restart is needed."
+          summary: "{{ $labels.instance }}: the certificate for {{ $labels.certificate }} expires in {{ $value | humanizeDuration }}. Replace its file; no restart is needed. In a cluster's folder, 'restreplicas cluster renew' issues the nodes' certificates."
 
       - alert: BackupOverdue
         expr: time() - restreplicas_backup_success_timestamp_seconds > 2 * restreplicas_backup_interval_seconds

@@ -23,6 +23,7 @@ public sealed class MetricsCollector : IDisposable
     public MetricsCollector(
         IMeterFactory meters,
         Node node,
+        ReplicationOptions replication,
         DataDirectory directory,
         NodeCredentials credentials,
         ScheduledBackups backups,
@@ -44,7 +45,7 @@ public sealed class MetricsCollector : IDisposable
         _listener.SetMeasurementEventCallback<double>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.SetMeasurementEventCallback<long>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
         _listener.SetMeasurementEventCallback<int>((_, value, labels, family) => ((MetricFamily)family!).Record(value, labels));
-        NodeMetrics.Create(meters, node, directory, credentials, backups, history);
+        NodeMetrics.Create(meters, node, replication, directory, credentials, backups, history);
         _listener.Start();
     }
 

@@ -18,6 +18,7 @@ internal static class NodeMetrics
     public static void Create(
         IMeterFactory meters,
         Node node,
+        ReplicationOptions replication,
         DataDirectory directory,
         NodeCredentials credentials,
         ScheduledBackups backups,
@@ -35,10 +36,22 @@ internal static class NodeMetrics
             ("damaged", status.Damage is not null), ("disputed", status.View.Disputed is not null),
             ("storage-low", status.StorageLow), ("storage-full", status.View.StorageFull),
         ]);
+        Observe(
+            "warning",
+            "1 for each warning that the node has in GET /cluster.",
+            unit: null,
+            "topic",
+            _ => node.Warnings.Topics.Select(topic => (topic.Replace(' ', '-'), (double?)1)));
 
+        Gauge("ready", "1 if the node can serve reads, as in GET /health/ready.", status => status.WhyNotReady(node.Now) is null ? 1 : 0);
         Gauge("serving", "1 if the node leads and accepts writes.", status => status.Leads ? 1 : 0);
         Gauge("term", "The current term, which rises with every election.", status => status.View.Term.Value);
         Gauge("voters", "The number of voters in the configuration in force.", status => status.View.Configuration?.Voters.Count);
+        Gauge("voters.configured", "The number of voters in this node's Cluster:Voters.", status => status.ConfiguredVoters.Count);
+        Gauge(
+            "voters.spare",
+            "On the leader: the number of voters that may still fail before writes stop.",
+            status => FaultTolerance.CountOnLeader(status, replication.QuorumTimeout));
         Gauge(
             "committed.index",
             "The last index that the node knows to be committed. Its rate is the rate of writes.",

@@ -137,6 +137,32 @@ public sealed class UpgradeTests : ClusterTest
         Assert.Equal("""{"n":1}""", (await Ask(leader, "GET", "/v1/books/edda")).Text);
     }
 
+    [Fact(Explicit = true)]
+    public async Task No_alert_fires_during_an_upgrade_or_while_the_level_is_not_raised()
+    {
+        var cluster = PrepareCluster();
+        var recording = new ScrapeRecording(cluster, Folder);
+        foreach (var node in cluster.Nodes)
+        {
+            Install(node, Earlier);
+        }
+
+        await cluster.Start();
+        foreach (var node in cluster.Nodes)
+        {
+            Install(node, Programs.Replica);
+            await recording.RecordRestart(node);
+            await recording.WaitForNoAlert();
+
+            // Only a leader of this release counts the spare voters.
+            var transfer = $"/cluster/transfer?to={node.Name}";
+            await Eventually.Holds(async () => await node.Leads() || (await Ask(node, "POST", transfer)).IsSuccess);
+            await recording.WaitForNoAlert();
+        }
+
+        await recording.AssertRestartsFireNoAlert();
+    }
+
     /// <summary>Chooses the program of the node's next start. Earlier releases refuse to start with a setting that they lack.</summary>
     private static void Install(ReplicaProcess node, string program)
     {

@@ -37,6 +37,9 @@ public class MetricsTests
         var learner = await cluster.Start("n4", ("Storage:MaxDatabaseBytes", "8000000"), ("Storage:Reserve", "2000000"), ("Tls:Certificate", authority.Certificate("tls")), ("Tls:Key", authority.Key("tls")));
         await Eventually.Holds(async () => (here = await Scrape(learner))["restreplicas_trouble{trouble=\"storage-low\"}"] == 1);
         Assert.Equal((0, 0, 1), (here["restreplicas_trouble{trouble=\"storage-full\"}"], here["restreplicas_trouble{trouble=\"damaged\"}"], here["restreplicas_role{role=\"learner\"}"]));
+        Assert.Equal(1, here["restreplicas_warning{topic=\"storage\"}"]);
+        Assert.DoesNotContain("restreplicas_voters_spare", here);
+        await Eventually.Holds(async () => (await Scrape(leader))["restreplicas_voters_spare"] == 1);
         Assert.InRange(here["restreplicas_certificate_remaining_seconds{certificate=\"clients\"}"], 59 * 86_400, 60 * 86_400);
     }
 

@@ -58,10 +58,6 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         // A voter is up if it responds and has the disk that the configuration names.
         var up = reached.Where(s => voters.Any(v => s.Name == v.Name && s.Disk == v.Disk)).ToList();
         var majority = (voters.Count / 2) + 1;
-
-        // Writes need a majority with free disk space, and one voter with an intact state to lead. A damaged voter can still
-        // vote and store the log.
-        var tolerates = Math.Min(up.Count(s => s.StorageLow != true) - majority, up.Count(s => s.Damage is null) - 1);
         var level = reached.Max(s => s.Level);
         var readByAll = answers.Min(a => a.Status?.MaxLevel ?? ClusterLevel.First);
         return new(
@@ -72,7 +68,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             leader?.Term,
             Voters: voters.Count,
             Quorum: voters.Count > 0 && up.Count >= majority,
-            Tolerates: Math.Max(0, tolerates),
+            Tolerates: FaultTolerance.Count(majority, up.Count(s => s.StorageLow != true), up.Count(s => s.Damage is null)),
             Nodes: [.. answers.Select(a => Describe(a.Name, a.Status, voters, committed))])
         {
             Name = options.Name,

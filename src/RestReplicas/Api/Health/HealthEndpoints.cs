@@ -2,6 +2,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Health;
 
@@ -45,19 +46,7 @@ public static class HealthEndpoints
             : new Problem("not-ready", StatusCodes.Status503ServiceUnavailable, "Not this node, now.", whyNot) { RetryAfter = 1 };
     }
 
-    /// <summary>
-    /// Returns why this node cannot serve reads, or null. To serve them, a node needs a staleness bound, which it has once it has applied
-    /// everything that a leader had committed at some point.
-    /// </summary>
-    private static string? Unready(Node node, TimeSpan? bound) => node.Status switch
-    {
-        { Draining: true } => "This node is stopping.",
-        { Damage: not null } => "This node's state is damaged, and must be replaced by a copy from another node.",
-        { View.Freshness: null } => "This node has not caught up with a leader yet.",
-        { View.Freshness: { } freshness } when bound is not null && !(freshness.Staleness(node.Now) <= bound) =>
-            "This node is staler than maxStaleness allows.",
-        _ => null,
-    };
+    private static string? Unready(Node node, TimeSpan? bound) => node.Status.WhyNotReady(node.Now, bound);
 
     private static string? NotLeading(Node node, ReplicationOptions options)
     {

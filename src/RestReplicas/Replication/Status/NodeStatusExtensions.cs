@@ -19,6 +19,20 @@ public static class NodeStatusExtensions
         _ => "follower",
     };
 
+    /// <summary>
+    /// Returns why this node cannot serve reads, or null. To serve them, a node needs a staleness bound, which it has once it has applied
+    /// everything that a leader had committed at some point.
+    /// </summary>
+    public static string? WhyNotReady(this NodeStatus status, ClockReading now, TimeSpan? bound = null) => status switch
+    {
+        { Draining: true } => "This node is stopping.",
+        { Damage: not null } => "This node's state is damaged, and must be replaced by a copy from another node.",
+        { View.Freshness: null } => "This node has not caught up with a leader yet.",
+        { View.Freshness: { } freshness } when bound is not null && !(freshness.Staleness(now) <= bound) =>
+            "This node is staler than maxStaleness allows.",
+        _ => null,
+    };
+
     public static string Word(this LeaseState state) => state switch
     {
         LeaseState.NotConfigured => "not-configured",

@@ -18,7 +18,10 @@ public sealed class NodeWarnings(ILogger log)
     /// <summary>The current messages. The list is the same object until something changes.</summary>
     public IReadOnlyList<string> Messages => _sentences;
 
-    /// <param name="topic">A key chosen by the caller. A new message replaces the previous one of its topic.</param>
+    /// <summary>The topics that have a message now.</summary>
+    public IEnumerable<string> Topics => _current.Keys;
+
+    /// <param name="topic">A new message replaces the previous one of its topic. Topics are labels of a metric, so rename none.</param>
     /// <param name="sentence">The problem, and the setting or command that fixes it. Null: there is no problem.</param>
     public void Set(string topic, string? sentence)
     {
