@@ -78,6 +78,26 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         Assert.Equal(503, (int)JsonNode.Parse(await Cli.Output(read))!["status"]!);
     }
 
+    [Theory]
+    [InlineData("_indexes/email", """{"path":"email","unique":true}""")]
+    [InlineData("_schema", """{"required":["email"]}""")]
+    public async Task A_node_without_its_disk_waits_if_the_backups_have_only_a_constraint(string route, string constraint)
+    {
+        await Init($"n1={Address()}");
+        var node = Serve("n1", "--Backups:Every=00:00:02", "--Backups:Keep=1000");
+        await node.WaitForLine("Made the backup");
+        string[] curl = ["curl", "-sf", "--cacert", PathOf("authority.pem"), "-H", $"X-Api-Key: {Read("admin.key")}"];
+        var url = $"{SettingsOf("n1")["Node"]!["PublicUrl"]}/v1/users/{route}";
+        await Cli.Output([.. curl, "-X", "PUT", "-H", "Content-Type: application/json", "-d", constraint, url]);
+
+        // A record precedes its backup. With the third one, a backup has the whole log, so the log is no reason to wait.
+        var records = Path.Combine(BackupLocation, "records");
+        await Eventually.Holds(() => Directory.GetFiles(records, "constraints_*", SearchOption.AllDirectories).Length >= 3);
+        await LoseDisk(node, "n1");
+
+        await Serve("n1").WaitForLine("has backups of 'restreplicas'");
+    }
+
     private async Task StoreDocument()
     {
         await WaitUntilWell();

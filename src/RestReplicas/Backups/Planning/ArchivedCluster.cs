@@ -77,6 +77,11 @@ internal sealed class ArchivedCluster
 
     public bool IsKnownToBeEmpty => Backups is [{ Record.HasDocuments: false } newest, ..] && newest.Index == Last.Index;
 
+    /// <summary>Whether any kept backup has documents or constraints. The newest one may show a queue that was just drained.</summary>
+    public bool HasBackupWithData =>
+        Backups.Any(backup => backup.Record.HasDocuments)
+        || Records.Intersect(Backups.Select(backup => new ConstraintsRecord(backup.Name, Id))).Any();
+
     /// <summary>
     /// The time of its oldest file. The log of a restored cluster can begin with its parent's entries, which do not count.
     /// </summary>

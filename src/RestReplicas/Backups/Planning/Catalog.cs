@@ -44,6 +44,9 @@ internal sealed class Catalog
     /// <summary>The backups whose cluster id is unknown, the newest first.</summary>
     public IReadOnlyList<BackupName> Unidentified { get; }
 
+    /// <summary>Whether a restore might give documents or constraints. The answer needs a listing with the log.</summary>
+    public bool MayHaveData => Unidentified.Count > 0 || Clusters.Any(cluster => cluster.HasBackupWithData || !cluster.IsKnownToBeEmpty);
+
     public ArchivedCluster? Find(ClusterId id) => _clusters.GetValueOrDefault(id);
 
     public Catalog WithUnreadable(IEnumerable<LocationFile> files, string reason)

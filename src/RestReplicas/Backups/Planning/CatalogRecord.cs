@@ -30,6 +30,8 @@ internal abstract record CatalogRecord(string Cluster, ClusterId Id) : LocationF
             {
                 IsFound = source == "found",
             },
+        ["constraints", var begun, var through, var form] when ParseTime(begun) is { } at && ParsePosition(through) is { } position =>
+            new ConstraintsRecord(new(cluster, at, position, IsEncrypted: form == "encrypted"), id),
         ["log", var index, var key] when ParseNumber(index) is { } first => new LogRecord(cluster, id, first, key),
         ["origin", var from, var shared, var restored]
             when ParseId(from) is { } parent && ParsePosition(shared) is { } position && ParseTime(restored) is { } at =>
@@ -68,12 +70,25 @@ internal sealed record BackupRecord(BackupName Name, ClusterId Id, DateTime Last
 
     public EntryStamp Last => new(Name.Position, LastWrite);
 
+    /// <summary>Returns all records of the backup, in the order of writing. This record is last, so it implies the others.</summary>
+    public IReadOnlyList<CatalogRecord> WithRecordsOf(BackupContent content) =>
+        content.HasConstraints ? [new ConstraintsRecord(Name, Id), this] : [this];
+
     protected override object[] Fields()
     {
         var content = HasDocuments ? "documents" : "empty";
         var source = IsFound ? "found" : "made";
         return ["backup", Format(Name.At), Name.Position, Format(LastWrite), Key, content, source];
     }
+}
+
+/// <summary>
+/// The backup has a unique index or a schema. This is not a field of <see cref="BackupRecord"/>, because
+/// earlier releases ignore a record that has an unknown field.
+/// </summary>
+internal sealed record ConstraintsRecord(BackupName Name, ClusterId Id) : CatalogRecord(Name.Cluster, Id)
+{
+    protected override object[] Fields() => ["constraints", Format(Name.At), Name.Position, Name.IsEncrypted ? "encrypted" : "plain"];
 }
 
 /// <summary>The cluster archives its log, and its entries from this index on have the key with this fingerprint.</summary>

@@ -11,6 +11,9 @@ internal sealed record BackupContent(ClusterId Id, LogTerms Terms, DateTime Last
 
     public EntryStamp Last => new(Position, LastWrite);
 
+    /// <summary>Whether it has a unique index or a schema.</summary>
+    public bool HasConstraints { get; init; }
+
     /// <summary>The voters in force at its last entry.</summary>
     public IReadOnlyList<Voter> Voters { get; init; } = [];
 

@@ -73,8 +73,10 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
     private bool IsOutdated(CatalogRecord record, HashSet<LocationFile> removed) => record switch
     {
         BackupRecord backup when removed.Contains(backup.Name) => true,
+        ConstraintsRecord constraints when removed.Contains(constraints.Name) => true,
         _ when record.Id != own.Id => false,
-        BackupRecord backup => IsOfBackupThatIsGone(backup),
+        BackupRecord backup => IsGone(backup.Name),
+        ConstraintsRecord constraints => IsGone(constraints.Name),
         LogRecord log => IsBeforeAllLogFiles(log, own.Logs.FirstOrDefault(file => !removed.Contains(file))),
         HeartbeatRecord alive => alive.Stamp < own.Progress.Stamp,
         InactivityRecord inactive => catalog.Find(inactive.Other) is not { } other
@@ -86,10 +88,10 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
     };
 
     /// <summary>A record is written before its backup, so a record that is newer than the oldest backup may be waiting for one.</summary>
-    private bool IsOfBackupThatIsGone(BackupRecord record) =>
-        !own.Backups.Any(backup => backup.Name == record.Name)
+    private bool IsGone(BackupName name) =>
+        !own.Backups.Any(backup => backup.Name == name)
         && own.Backups is [.., var oldest]
-        && (record.Name.Position.Index, record.Name.At).CompareTo((oldest.Index, oldest.Name.At)) < 0;
+        && (name.Position.Index, name.At).CompareTo((oldest.Index, oldest.Name.At)) < 0;
 
     /// <summary>While the log is archived, the latest record stays: it also names the key of files that were not listed yet.</summary>
     private bool IsBeforeAllLogFiles(LogRecord record, LogFile? oldest) => oldest is null

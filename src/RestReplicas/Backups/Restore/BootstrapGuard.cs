@@ -113,7 +113,7 @@ internal sealed class BootstrapGuard : BackgroundService
         return obstacle is null && replies.All(reply => reply?.Warnings.Any(warning => warning == Checks || IsWaiting(warning)) == false);
     }
 
-    /// <summary>Returns why an empty cluster might hide documents, as what follows the location's name; null if it cannot.</summary>
+    /// <summary>Returns why an empty cluster might hide data, as what follows the location's name; null if it cannot.</summary>
     private async Task<string?> FindObstacle(CancellationToken stop)
     {
         if (_listing is not { IsCompleted: false })
@@ -124,7 +124,7 @@ internal sealed class BootstrapGuard : BackgroundService
         try
         {
             var catalog = await _listing.WaitAsync(ListingTimeout, stop);
-            if (catalog.Unidentified.Count > 0 || !catalog.Clusters.All(cluster => cluster.IsKnownToBeEmpty))
+            if (catalog.MayHaveData)
             {
                 const string OfAnother = " If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
                     + "location or name.";
@@ -147,7 +147,7 @@ internal sealed class BootstrapGuard : BackgroundService
         var catalog = new Catalog(await store.ListBackupsAndRecords(_cluster.Name, stop), DateTime.UtcNow);
 
         // The log can have a hundred thousand files, so it is listed only if the backups leave the question open.
-        return catalog.Clusters.Any(cluster => cluster.IsKnownToHaveDocuments)
+        return catalog.Clusters.Any(cluster => cluster.HasBackupWithData)
             ? catalog
             : new Catalog(await store.ListAll(_cluster.Name, stop), DateTime.UtcNow);
     }

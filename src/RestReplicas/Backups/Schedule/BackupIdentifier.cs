@@ -27,7 +27,11 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
 
                 // The backup stays unknown only if its name has two records.
                 _failures[name] = new("Two clusters gave a backup this name.", key, time.GetTimestamp(), IsFinal: true);
-                await location.Enqueue(record, stop);
+                foreach (var fact in record.WithRecordsOf(content))
+                {
+                    await location.Enqueue(fact, stop);
+                }
+
                 await location.Flush(store, stop);
                 await location.Refresh(store, stop); // other nodes may have opened the next ones meanwhile
             }

@@ -193,8 +193,12 @@ internal sealed partial class BackupSchedule(
             name = new(name.Cluster, name.At.AddSeconds(1), name.Position, name.IsEncrypted); // another key, or another new cluster
         }
 
-        var record = new BackupRecord(name, content.Id, content.LastWrite, key.Fingerprint, content.HasDocuments);
-        await location.Add(store, record, stop);
+        var records = new BackupRecord(name, content.Id, content.LastWrite, key.Fingerprint, content.HasDocuments).WithRecordsOf(content);
+        foreach (var record in records)
+        {
+            await location.Add(store, record, stop);
+        }
+
         try
         {
             await location.Add(store, name, copy.File, stop);
@@ -202,7 +206,11 @@ internal sealed partial class BackupSchedule(
         }
         catch (LocationFullException)
         {
-            await store.Remove(record, stop); // otherwise each attempt would leave one
+            foreach (var record in records)
+            {
+                await store.Remove(record, stop); // otherwise each attempt would leave its records
+            }
+
             throw;
         }
     }

@@ -65,6 +65,7 @@ internal sealed class SimChecks
             WarnsOfItsOtherHistory(cluster);
         }
 
+        RecordsNoteConstraints();
         if (Location.IsUnreachable)
         {
             return;
@@ -109,6 +110,23 @@ internal sealed class SimChecks
 
     /// <summary>Whether the location has had entries of the cluster that were undone.</summary>
     private bool HasTwoHistories(SimCluster cluster) => _forked.Contains(cluster);
+
+    private void RecordsNoteConstraints()
+    {
+        if (_accidents.HasFlag(Accidents.LostFiles))
+        {
+            return;
+        }
+
+        foreach (var record in Location.Files.Values.Select(file => file.Name).OfType<BackupRecord>())
+        {
+            if (Location.Files.GetValueOrDefault(record.Name) is { } backup && backup.Writer.Id == record.Id)
+            {
+                var isNoted = Location.Files.ContainsKey(new ConstraintsRecord(record.Name, record.Id));
+                Assert.True(isNoted == backup.Inspect().HasConstraints, $"the records say whether {record.Name} has constraints");
+            }
+        }
+    }
 
     private void WarnsOfItsOtherHistory(SimCluster cluster)
     {

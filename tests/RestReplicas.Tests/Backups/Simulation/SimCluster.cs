@@ -9,6 +9,8 @@ namespace RestReplicas.Tests.Backups.Simulation;
 internal sealed class SimCluster
 {
     private static readonly byte[] Document = [1];
+    private static readonly byte[] DeletionOfAll = [2];
+    private static readonly byte[] ConstraintToggle = [3];
 
     private readonly SimLocation _location;
     private Entry[] _entries;
@@ -84,8 +86,13 @@ internal sealed class SimCluster
     {
         var entries = backup.Entries;
         var runs = entries.DistinctBy(entry => entry.Term).Select(entry => (entry.Index, entry.Term));
-        var hasDocuments = entries.Any(entry => !entry.Payload.IsEmpty);
-        return new(backup.Owner.Id, new(runs, entries.Count), Times.Of(entries[^1].Timestamp), hasDocuments);
+        var hasDocuments = Enumerable.Reverse(entries).TakeWhile(entry => !Is(entry, DeletionOfAll)).Any(entry => Is(entry, Document));
+        return new(backup.Owner.Id, new(runs, entries.Count), Times.Of(entries[^1].Timestamp), hasDocuments)
+        {
+            HasConstraints = int.IsOddInteger(entries.Count(entry => Is(entry, ConstraintToggle))),
+        };
+
+        static bool Is(Entry entry, byte[] command) => entry.Payload.Span.SequenceEqual(command);
     }
 
     public void Start()
@@ -107,10 +114,14 @@ internal sealed class SimCluster
     {
         for (var i = 0; i < documents; i++)
         {
-            _location.Now += TimeSpan.FromMilliseconds(10);
-            Append(Document);
+            Execute(Document);
         }
     }
+
+    public void DeleteAllDocuments() => Execute(DeletionOfAll);
+
+    /// <summary>Creates the cluster's only constraint, or deletes it if it exists.</summary>
+    public void ToggleConstraint() => Execute(ConstraintToggle);
 
     public SimDisk CopyDisk() => new(this, History, _location.Now);
 
@@ -158,6 +169,12 @@ internal sealed class SimCluster
     }
 
     public override string ToString() => Id.ToString()[..6];
+
+    private void Execute(byte[] command)
+    {
+        _location.Now += TimeSpan.FromMilliseconds(10);
+        Append(command);
+    }
 
     private void Append(byte[] payload)
     {

@@ -89,6 +89,10 @@ internal sealed partial class SimYears
         foreach (var cluster in writers)
         {
             cluster.Write(Pick([1, 1, 3, 30]));
+            if (cluster.Count % 4 == 0)
+            {
+                cluster.ToggleConstraint();
+            }
             var kept = cluster.Nodes.Min(node => node.KeepsLogAfter);
             cluster.Trimmed = Math.Max(cluster.Trimmed, Math.Max(Math.Min(kept, cluster.Count - 10), cluster.Count - 40));
         }
