@@ -7,6 +7,8 @@ namespace RestReplicas.Local.Systemd;
 /// <summary>Prepares a directory in <c>Backups:To</c> for the service.</summary>
 internal sealed record BackupDirectory(string Root)
 {
+    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(20);
+
     /// <summary>Returns null if the backups go to no directory.</summary>
     public static BackupDirectory? Of(Settings settings) =>
         settings.Backups.To is { } to && !to.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal)
@@ -36,6 +38,12 @@ internal sealed record BackupDirectory(string Root)
             return;
         }
 
+        if (!Responds())
+        {
+            ProgressBar.Say($"This node makes no backups while {Root} fails or hangs. Check its server, and mount its disk again.");
+            return;
+        }
+
         // A directory with files may belong to other programs, too.
         if (!IsWritable() && SystemCommand.Read("ls", "--almost-all", "--ignore=lost+found", Root) == "")
         {
@@ -52,6 +60,19 @@ internal sealed record BackupDirectory(string Root)
         else if (MountPoints("--kernel").Count == 0)
         {
             ProgressBar.Say($"Note: {Root} is on this machine's system disk, so its backups are lost with the machine.");
+        }
+    }
+
+    /// <summary>Returns false for a mount that is stale or hangs.</summary>
+    private bool Responds()
+    {
+        try
+        {
+            return Task.Run(() => File.GetAttributes(Root)).Wait(ResponseLimit);
+        }
+        catch (AggregateException e)
+        {
+            return e.InnerException is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException;
         }
     }
 

@@ -144,7 +144,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     {
         // A known directory is left alone. If it is missing now, its disk is not mounted, and backups must not fill another one.
         var backups = BackupDirectory.Of(source.Settings);
-        if (backups is not null && !(_installed.Exists && SystemdService.CanWrite(backups)))
+        if (backups is not null && !(_installed.Exists && SystemdService.IsInstalledWith(backups)))
         {
             backups.Prepare();
         }

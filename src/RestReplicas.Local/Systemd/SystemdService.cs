@@ -22,6 +22,9 @@ internal static class SystemdService
     /// <summary>The folders that <c>ProtectHome</c> and <c>PrivateTmp</c> hide from the service.</summary>
     private static readonly string[] HiddenFolders = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
 
+    /// <summary>The folders that <c>ProtectSystem</c> makes read-only.</summary>
+    private static readonly string[] ReadOnlyFolders = ["/usr", "/boot", "/efi", "/etc"];
+
     public static NodeFolder Folder => new(SettingsDirectory);
 
     /// <summary>Whether <c>service install</c> has run here. Every user can find that out.</summary>
@@ -35,7 +38,9 @@ internal static class SystemdService
 
     public static bool IsInstalledFor(Settings node) => IsInstalled && File.ReadLines(DropInFile).Contains(DescriptionOf(node));
 
-    public static bool CanWrite(BackupDirectory backups) => IsInstalled && File.ReadLines(DropInFile).Contains(AccessTo(backups));
+    /// <summary>Whether the service was installed with this directory. Earlier releases wrote only <c>ReadWritePaths</c>.</summary>
+    public static bool IsInstalledWith(BackupDirectory backups) =>
+        IsInstalled && File.ReadLines(DropInFile).Any(line => line == LineOf(backups) || line == AccessTo(backups));
 
     /// <summary>Whether the service can read a file, as far as its user and the unchanged unit decide.</summary>
     public static bool CanRead(string file) =>
@@ -79,7 +84,7 @@ internal static class SystemdService
     public static void WriteUnit(Settings node, BackupDirectory? backups)
     {
         using var unit = new StreamReader(typeof(SystemdService).Assembly.GetManifestResourceStream("restreplicas.service")!);
-        var writable = backups is null ? "" : AccessTo(backups);
+        var backupsLine = backups is null ? "" : LineOf(backups);
         var dropIn = $"""
             # 'restreplicas service install' writes this file. 'systemctl edit restreplicas' makes one for your own changes.
             [Unit]
@@ -87,7 +92,7 @@ internal static class SystemdService
             After=remote-fs.target
 
             [Service]
-            {writable}
+            {backupsLine}
             {CapabilitiesOf(node)}
             """;
         SystemCommand.Run("install", "-d", Path.GetDirectoryName(DropInFile)!);
@@ -97,6 +102,13 @@ internal static class SystemdService
 
         static void MakePublic(string file) => SystemCommand.Run("chmod", "644", file);
     }
+
+    /// <summary>
+    /// Names the directory in the drop-in, if possible only in a comment. systemd resolves <c>ReadWritePaths</c> before each start, and
+    /// its "-" excuses only a missing path, so a stale mount would keep the node from starting.
+    /// </summary>
+    internal static string LineOf(BackupDirectory backups) =>
+        ReadOnlyFolders.Any(folder => IsWithin(backups.Root, folder)) ? AccessTo(backups) : $"# Backups go to {Quote(backups.Root)}.";
 
     private static string AccessTo(BackupDirectory backups) => $"ReadWritePaths={Quote($"-{backups.Root}")}";
 

@@ -1,3 +1,5 @@
+using RestReplicas.Local.Systemd;
+
 namespace RestReplicas.CommandLine.Tests.Systemd;
 
 public sealed class ServiceTests : FolderTest
@@ -13,5 +15,19 @@ public sealed class ServiceTests : FolderTest
 
         // An unknown key is only a warning, and the exit code 0.
         Assert.Equal((0, ""), await Shell.Try(Needs.Program("systemd-analyze"), $"verify {file}"));
+    }
+
+    /// <summary>tests/pages/stale-mount.sh shows the reason with a real systemd.</summary>
+    [Theory]
+    [InlineData("/mnt/backups", false)]
+    [InlineData("/var/backups/restreplicas", false)]
+    [InlineData("/usr/local/backups", true)]
+    public void Systemd_resolves_the_backup_directory_only_if_it_would_be_read_only(string directory, bool isResolved)
+    {
+        var unit = File.ReadAllLines(Path.Combine(Programs.Repository, "compose", "restreplicas.service"));
+        var settings = unit.Append(SystemdService.LineOf(new BackupDirectory(directory))).Where(line => !line.StartsWith('#'));
+
+        Assert.Contains("ProtectSystem=full", unit);
+        Assert.Equal(isResolved, settings.Any(line => line.Contains(directory, StringComparison.Ordinal)));
     }
 }
