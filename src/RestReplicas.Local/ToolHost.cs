@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
@@ -37,7 +38,7 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
         var isDataInEnvironment = Environment.GetEnvironmentVariable("Node__DataDirectory") is not null;
         if (isDataInEnvironment || IsGiven(parsed, RestoreOptions.Data, "Node:DataDirectory"))
         {
-            return recover(Invocation);
+            return recover(FindDrillSettings(parsed) ?? Invocation);
         }
 
         if (ServiceRecovery.IsMeant())
@@ -48,8 +49,26 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
 
         return ClusterFolder.Current is null
             ? recover(Invocation)
-            : throw new UserErrorException("Run this on one node's machine: with sudo after 'service install', or in the node's folder.");
+            : throw new UserErrorException(
+                "Run this on one node's machine: with sudo after 'service install', or in the node's folder. For a drill here, add "
+                + "--of NAME --Cluster:Name=drill --data DIR, where NAME is the cluster's name.");
     }
+
+    /// <summary>Returns a node's settings for a restore under another name in a cluster's folder; otherwise null.</summary>
+    private Invocation? FindDrillSettings(ParseResult parsed)
+    {
+        if (!IsGiven(parsed, RestoreOptions.Of, "Cluster:Name") || FindFirstNode() is not { } node)
+        {
+            return null;
+        }
+
+        // A copy must not inherit the real cluster's name.
+        var settings = node.Configure(Invocation);
+        var overrides = new Dictionary<string, string?>(settings.Overrides) { ["Cluster:Name"] = new ClusterOptions().Name };
+        return settings with { Overrides = overrides };
+    }
+
+    private static NodeFolder? FindFirstNode() => ClusterFolder.Current?.NodeFolders.FirstOrDefault(node => node.Exists);
 
     private static bool IsGiven(ParseResult parsed, string option, string setting) =>
         parsed.ValueOf<string>(option) is not null || CommandSettings.IsOnCommandLine(parsed, setting);
@@ -58,7 +77,7 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
     private static NodeFolder? FindNodeWithBackups(ParseResult parsed)
     {
         var namesLocation = IsGiven(parsed, RestoreOptions.From, "Backups:To");
-        if (ClusterFolder.Current?.NodeFolders.FirstOrDefault(node => node.Exists) is not { } first)
+        if (FindFirstNode() is not { } first)
         {
             return !namesLocation && ServiceRecovery.IsMeant() ? InstalledFolder() : null;
         }

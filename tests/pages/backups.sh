@@ -65,7 +65,7 @@ restores edda --at "$earlier" --Backups:KeyFile=backup-old.key
 step "docs/backup-and-restore.md: a drill has the backup and the log, and its writes stay in it"
 put $real njal
 until_true 60 is_restorable "$(now)"
-(cd ~/spare && page docs/backup-and-restore.md 'A drill') &
+(cd ~/spare && page docs/backup-and-restore.md 'A drill' 2) &
 until_true 120 curl -sfo /dev/null $drill/health/leader
 [[ $(ids $drill) == 'edda egil njal' ]]
 put $drill test

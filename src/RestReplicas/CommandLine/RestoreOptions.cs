@@ -25,7 +25,7 @@ internal static class RestoreOptions
             "TIME",
             "With --from: the state before a time, 2026-12-22T18:26 (UTC) or 2026-12-22T18:26:30+01:00, or before a position, 7.48213"),
         ServerOption.Text(Line, "ID", "The cluster id to restore, if the backups do not show that it is in use; 'backups' lists the ids"),
-        ServerOption.Text(Of, "NAME", "With --from: the Cluster:Name of the backups, to restore a copy under another name, as for a drill"),
+        ServerOption.Text(Of, "NAME", "The Cluster:Name of the backups, to restore a copy under another name, as for a drill"),
         ServerOption.Flag(DryRun, "Read and check everything, print the plan, and change nothing"),
         ServerOption.Flag(Force, "Accept damaged data if no other is left; for recover, also voters that respond or are unknown"),
     ];
@@ -64,10 +64,12 @@ internal static class RestoreOptions
             _ = RestoreArguments.ReadTarget(at, isTerm: _ => true);
         }
 
-        // A mistyped --data must not restore the backups in place of a newer disk.
+        // A mistyped --data must not restore the backups in place of a newer disk. A copy under another name replaces no disk.
+        var cluster = settings.ReadCluster();
         var backups = settings.ReadBackups();
-        var fallback = backups.GuardBootstrap && givenData is null ? backups.To : null;
         var of = ReadOf(parsed);
+        var isCopy = of is not null && of != cluster.Name;
+        var fallback = backups.GuardBootstrap && (givenData is null || isCopy) ? backups.To : null;
         var needsBackups = at is not null || of is not null;
         var from = parsed.ValueOf<string>(From) ?? (needsBackups ? fallback : null);
         if (needsBackups && string.IsNullOrEmpty(from))
@@ -76,7 +78,7 @@ internal static class RestoreOptions
         }
 
         string[] repeated = [.. Words(Data, givenData), .. Words(Name, givenName), .. Words(Of, of), .. parsed.UnmatchedTokens];
-        return new RestoreArguments(data, from, new NodeName(name), settings.ReadCluster(), backups)
+        return new RestoreArguments(data, from, new NodeName(name), cluster, backups)
         {
             Fallback = fallback,
             ApiKeysFile = settings["Access:KeysFile"],
