@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # NOT IN CI
+# LIMIT 1800
 source tests/pages/lib.bash
 # A service whose disk for backups fails (docs/backup-and-restore.md), with a real systemd. A FUSE mount stands in for NFS: it hangs while
 # its process is stopped, and is stale once that is killed.
@@ -32,11 +33,11 @@ scp -r restreplicas shop/n1 10.0.0.1:
 on 1 ./restreplicas service install n1
 archives
 
-step "The mount hangs: the node starts, takes writes, and warns"
+step "The mount hangs: the node starts, takes writes, and warns after five minutes"
 on 1 systemctl stop restreplicas
 kill -STOP $server
 restart
-until_true 120 warns
+until_true 300 warns
 
 step "The mount is stale: the node starts, takes writes, and warns"
 kill -KILL $server

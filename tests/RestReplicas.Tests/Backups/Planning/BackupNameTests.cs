@@ -40,6 +40,8 @@ public sealed class BackupNameTests
     [Theory]
     [InlineData("backup_20261221T030005000Z_7.48213_20261221T030004123Z_5f3a09c1_documents_made", typeof(BackupRecord))]
     [InlineData("backup_20261221T030005000Z_1.1_20261221T030004123Z_plain_empty_found", typeof(BackupRecord))]
+    [InlineData("constraints_20261221T030005000Z_7.48213_encrypted", typeof(ConstraintsRecord))]
+    [InlineData("constraints_20261221T030005000Z_7.48213_plain", typeof(ConstraintsRecord))]
     [InlineData("log_102_5f3a09c1", typeof(LogRecord))]
     [InlineData($"origin_{Id}_7.48213_20261221T030004123Z", typeof(OriginRecord))]
     [InlineData($"replaces_{Id}_48213_20261221T030005000Z", typeof(ReplacesRecord))]

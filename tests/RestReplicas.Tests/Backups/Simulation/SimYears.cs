@@ -93,6 +93,7 @@ internal sealed partial class SimYears
             {
                 cluster.ToggleConstraint();
             }
+
             var kept = cluster.Nodes.Min(node => node.KeepsLogAfter);
             cluster.Trimmed = Math.Max(cluster.Trimmed, Math.Max(Math.Min(kept, cluster.Count - 10), cluster.Count - 40));
         }
