@@ -9,7 +9,7 @@ backends() { sed -n "/^backend restreplicas$1[.]/,/^\(\.endif\)\?$/p" compose/ha
 servers() { backends '' | grep -E "^ +server (n|held)$1 " | tr "$1" 1; }
 
 step "All clusters have the same backends, and all nodes the same lines"
-[[ $(backends '' | grep -c ^backend) == 4 && $(servers 1 | wc -l) == 6 ]]
+[[ $(backends '' | grep -c ^backend) == 5 && $(servers 1 | wc -l) == 8 ]]
 for i in 2 3; do
     diff <(backends '') <(backends "-$i")
     diff <(servers 1) <(servers "$i")
@@ -24,6 +24,7 @@ cat >"$folder/node.js" <<'END'
 const { createServer } = require('http');
 const asked = {}; // every other write is broken off
 createServer((request, response) => {
+    if (request.url.includes('/left')) return response.on('close', () => console.log('closed', request.method, request.url));
     const [, seconds] = request.url.match(/slow(\d)/) ?? [];
     if (seconds) return console.log(request.url) ?? setTimeout(() => response.end(), seconds * 1000);
     if (request.method === 'GET') return response.end();
@@ -57,6 +58,12 @@ for balancer in 8080 8090; do
     done
 done
 
+step "A query ends when its client leaves"
+for balancer in 8080 8090; do
+    curl -s -m 2 -d '{}' "http://127.0.0.1:$balancer/v1/left-$balancer/_find?timeout=600000" || true
+    until_true 10 grep "^closed POST /v1/left-$balancer/" "$folder/sent"
+done
+
 step "What may take long is neither cut nor sent twice"
 slow=("slow7/a?timeout=9000" "slow7/a?timeout=10000" "slow3/a?acks=all" "slow7/_changes?wait=9000" slow3 slow3/_find slow3/_summary)
 answered=()
@@ -71,3 +78,26 @@ for balancer in 8080 8090; do
 done
 for process in "${answered[@]}"; do wait "$process"; done
 diff <(grep slow "$folder/sent" | sort | uniq -c | sed 's/^ *//') <(printf '2 /v1/%s\n' "${slow[@]}" | sort)
+
+step "HAProxy reads from fresh nodes, and from stale ones only if none is fresh. A node that does not know maxStaleness only has to be ready"
+cat >"$folder/health.js" <<'END'
+for (const i of [1, 2, 3]) {
+    require('http').createServer((request, response) => {
+        const state = require('fs').readFileSync(`${__dirname}/states`, 'utf8').trim().split(' ')[i - 1];
+        const [ready, bounded] = { fresh: [200, 200], stale: [200, 503], old: [200, 400], 'old-unready': [503, 400] }[state];
+        if (request.url.startsWith('/health/')) response.statusCode = request.url.includes('maxStaleness') ? bounded : ready;
+        response.end(`n${i}\n`);
+    }).listen(8180 + i, '127.0.0.1');
+}
+END
+nodes_are() { echo "$*" >"$folder/next" && mv "$folder/next" "$folder/states"; }
+reads_from() { [[ $(curl -s 'http://127.0.0.1:8180/v1/books/[1-12]' | sort -u | xargs) == "$*" ]]; }
+nodes_are fresh stale old
+node "$folder/health.js" &
+RESTREPLICAS_BIND=127.0.0.1:8180 RESTREPLICAS_N1=127.0.0.1:8181 RESTREPLICAS_N2=127.0.0.1:8182 RESTREPLICAS_N3=127.0.0.1:8183 \
+    haproxy -db -f "$folder/haproxy.cfg" &
+until_true 10 reads_from n1 n3
+nodes_are stale stale old-unready
+until_true 10 reads_from n1 n2
+nodes_are stale fresh stale
+until_true 10 reads_from n2
