@@ -58,10 +58,13 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             var refusal = await api.Change(state, HttpMethod.Delete, VoterPath(name), stop);
             return refusal is null || HasNoVote(refusal, state, name) ? null : refusal.Detail;
         });
-        Console.WriteLine($"{name} is removed. It gets all writes until you stop it there: sudo systemctl disable --now restreplicas");
-        Console.WriteLine("Then delete its data and all copies of its folder, which has the cluster's secrets.");
+        Console.WriteLine(RemovalAdvice.For(name, api.Folder));
         api.Folder?.Description.Nodes.Remove(name);
         SaveVoters();
+        if (api.Folder is not null)
+        {
+            Console.WriteLine(api.Folder.OtherDeliveryAdvice());
+        }
     }
 
     public async Task Transfer(string? to)

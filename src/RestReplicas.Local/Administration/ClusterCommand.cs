@@ -21,6 +21,8 @@ internal static class ClusterCommand
           restreplicas cluster transfer n2
           restreplicas cluster renew                after a change of cluster.json, or before certificates expire
           restreplicas cluster renew n3=10.0.0.5    n3 has a new address
+          restreplicas cluster renew --balancer db.example.org=10.0.0.6
+          restreplicas cluster change-secret        then deliver the folders, and repeat both with --finish
           restreplicas cluster finish-upgrade
 
         Elsewhere:
@@ -29,6 +31,7 @@ internal static class ClusterCommand
 
     private static readonly Option<Uri[]> Nodes = CommandOption.Nodes("The public URL of a node, or several with commas");
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table" };
+    private static readonly Option<bool> Finish = new("--finish") { Description = "Lock out the old secret; all nodes need the new one" };
     private static readonly Argument<string> Node = new("NAME") { Description = "The node's name" };
 
     private static readonly Argument<string?> Successor =
@@ -43,11 +46,12 @@ internal static class ClusterCommand
     {
         InitCommand.Create(),
         Status(),
-        InFolder("add", "Writes the folder of a new node.", Added, FolderChanges.Add),
+        Add(),
         Change("promote", "Lets a node vote when it has caught up.", Node, (changes, parsed) => changes.Promote(parsed.GetValue(Node)!)),
         Change("remove", "Removes a node.", Node, (changes, parsed) => changes.Remove(parsed.GetValue(Node)!)),
         Change("transfer", "Makes another voter the leader.", Successor, (changes, parsed) => changes.Transfer(parsed.GetValue(Successor))),
-        InFolder("renew", "Writes new certificates and settings to the nodes' folders.", Moved, FolderChanges.Renew),
+        Renew(),
+        ChangeSecret(),
         Change("finish-upgrade", "Turns the new release's features on, for good.", argument: null, (changes, _) => changes.FinishUpgrade()),
     };
 
@@ -65,11 +69,39 @@ internal static class ClusterCommand
         return command;
     }
 
-    private static CommandWithExamples InFolder(
-        string name, string description, Argument<string[]> nodes, Action<Dictionary<string, NodeEndpoint>> run)
+    private static CommandWithExamples Add()
     {
-        var command = new CommandWithExamples(name, description, Examples) { nodes };
-        command.SetAction(parsed => run(NodeEndpoint.ParseNamed(parsed.GetValue(nodes) ?? [])));
+        var command = new CommandWithExamples("add", "Writes the folder of a new node.", Examples) { Added };
+        command.SetAction(parsed => FolderChanges.Add(NodeEndpoint.ParseNamed(parsed.GetValue(Added)!)));
+        return command;
+    }
+
+    private static CommandWithExamples Renew()
+    {
+        const string description = "Writes new certificates and settings to the nodes' folders.";
+        var command = new CommandWithExamples("renew", description, Examples) { Moved, BalancerOption.Option };
+        command.SetAction(parsed =>
+            FolderChanges.Renew(NodeEndpoint.ParseNamed(parsed.GetValue(Moved) ?? []), BalancerOption.Read(parsed)));
+        return command;
+    }
+
+    private static CommandWithExamples ChangeSecret()
+    {
+        var command = new CommandWithExamples("change-secret", "Replaces the nodes' shared secret, in two steps.", Examples) { Finish };
+        ClusterConnection.AddOptions(command);
+        command.SetAction(async (parsed, stop) =>
+        {
+            var folder = ClusterFolder.Required;
+            var change = new SecretChange(folder);
+            if (!parsed.GetValue(Finish))
+            {
+                change.Begin();
+                return;
+            }
+
+            using var api = new ClusterApi(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+            await change.Finish(api, stop);
+        });
         return command;
     }
 

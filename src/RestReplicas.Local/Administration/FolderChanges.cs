@@ -28,10 +28,18 @@ internal static class FolderChanges
         {
             Console.WriteLine($"{name} joins as a learner, which serves reads. To make it a voter: restreplicas cluster promote {name}");
         }
+
+        if (folder.Balancer is not null)
+        {
+            Console.WriteLine("Afterwards, deliver the other nodes' folders too: they list the nodes' IP addresses as trusted proxies.");
+        }
+
+        Console.WriteLine(folder.OtherDeliveryAdvice());
     }
 
     /// <param name="moved">The nodes whose addresses change.</param>
-    public static void Renew(Dictionary<string, NodeEndpoint> moved)
+    /// <param name="balancer">The new balancer; null to change nothing about it.</param>
+    public static void Renew(Dictionary<string, NodeEndpoint> moved, BalancerDescription? balancer)
     {
         var folder = ClusterFolder.Required;
         using var folderLock = folder.Lock();
@@ -42,25 +50,40 @@ internal static class FolderChanges
             node.Address = endpoint.ToString();
         }
 
+        folder.Description.Balancer = balancer ?? folder.Description.Balancer;
         var renewed = folder.Save(renews: true);
         Console.WriteLine($"All nodes' folders have the settings of {FileNames.Description}.");
-        var certificates = folder.Description.Nodes.Keys.Select(name => (name, DescribeCertificate(folder, name, renewed.Contains(name))));
-        Console.WriteLine(string.Join('\n', StatusWarnings.Group(certificates)));
+        Console.WriteLine(string.Join('\n', StatusWarnings.Group(DescribeCertificates(folder, renewed))));
         Console.WriteLine(folder.DeliveryAdvice(first: moved.Keys));
+        Console.WriteLine(folder.OtherDeliveryAdvice());
     }
 
-    private static string DescribeCertificate(ClusterFolder folder, string name, bool isNew)
+    private static IEnumerable<(string Owner, string Text)> DescribeCertificates(ClusterFolder folder, IReadOnlyCollection<string> renewed)
     {
-        using var certificate = folder.Node(name).ReadCertificate()!;
+        foreach (var (name, node) in folder.Description.Nodes)
+        {
+            var file = folder.Node(name).PathOf(FileNames.Certificate);
+            yield return (name, DescribeCertificate(file, node.Endpoint.Host, renewed.Contains(name)));
+        }
+
+        if (folder.Balancer is { } balancer)
+        {
+            var isNew = renewed.Contains(FileNames.Balancer);
+            yield return (FileNames.Balancer, DescribeCertificate(balancer.CertificatePath, balancer.Description.Endpoint.Host, isNew));
+        }
+    }
+
+    private static string DescribeCertificate(string file, string host, bool isNew)
+    {
+        using var certificate = CertificateFile.Read(file)!;
         var end = certificate.NotAfter.ToUniversalTime();
         if (isNew)
         {
             return $"The new certificate is valid until {end:yyyy-MM-dd}.";
         }
 
-        var host = folder.Description.Nodes[name].Endpoint.Host;
         var mismatch = certificate.MatchesHostname(host) ? "" : $" It is NOT valid for {host}: replace it before you deliver the folder.";
         return $"The certificate is kept, because this folder's authority did not issue it. It ends on {end:yyyy-MM-dd}.{mismatch} "
-            + $"To get one from this folder, delete the node's {FileNames.Certificate}, and run this again.";
+            + $"To get one from this folder, delete its {Path.GetFileName(file)}, and run this again.";
     }
 }

@@ -16,6 +16,7 @@ internal static class InitCommand
         Examples:
           restreplicas cluster init n1=10.0.0.1 n2=10.0.0.2 n3=db3.example.org --backups s3://bucket/shop --output shop
           restreplicas cluster init n1=fd00::1 n2=fd00::2 'n3=[fd00::3]:8443' --backups /mnt/backups --output shop
+          restreplicas cluster init n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 --balancer db.example.org=10.0.0.5 --backups /mnt/backups
 
         The port is 8081 unless an address has one. The peer port is 1000 higher. This command connects to no machine.
         """;
@@ -39,7 +40,7 @@ internal static class InitCommand
     public static Command Create()
     {
         const string description = "Writes a folder with the certificates, keys and settings of a new cluster.";
-        var command = new CommandWithExamples("init", description, Examples) { Nodes, Output, Name, Redis };
+        var command = new CommandWithExamples("init", description, Examples) { Nodes, Output, Name, Redis, BalancerOption.Option };
         BackupArguments.AddOptions(command);
         command.SetAction(Run);
         return command;
@@ -52,10 +53,12 @@ internal static class InitCommand
         var root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(output));
         ClusterFolderCreator.RefuseExisting(root);
 
+        var balancer = BalancerOption.Read(parsed);
         var backups = BackupArguments.Read(parsed);
         var description = new ClusterDescription
         {
             Nodes = nodes.ToDictionary(node => node.Key, node => new NodeDescription { Address = node.Value.ToString(), Voter = true }),
+            Balancer = balancer,
             Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
         };
         if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [StartOptions.NoRedis])
@@ -64,13 +67,16 @@ internal static class InitCommand
         }
 
         ClusterFolderCreator.Create(root, description, backups.S3Secret);
+        var folder = new ClusterFolder(root);
         var tolerated = (nodes.Count - 1) / 2;
         Console.WriteLine($"""
             Wrote {output}: a cluster with TLS, API keys and encrypted backups. Of its nodes, {tolerated} may fail.
 
             Copy the single file 'restreplicas' to each machine, and beside it that node's folder:
-            {new ClusterFolder(root).DeliveryCommands(nodes.Keys)}
+            {folder.DeliveryCommands(nodes.Keys)}
             Without systemd, run 'restreplicas serve' in the node's folder; a directory for backups must then exist.
+
+            {folder.OtherDeliveryAdvice()}
 
             When all nodes run, check them with 'restreplicas cluster status' in {output}.
             Clients need {FileNames.Authority} and an API key. Yours is in {FileNames.AdminKey}; 'restreplicas key create' makes more.

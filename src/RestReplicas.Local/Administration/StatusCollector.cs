@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
 using RestReplicas.Local.Connections;
 
@@ -40,9 +41,11 @@ internal sealed class StatusCollector(ClusterApi api)
         var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
         var compared = comparisons.OfType<FolderComparison>().ToList();
         warnings.AddRange(StatusWarnings.Group(compared.SelectMany(node => node.Warnings, (node, text) => (node.Name, text))));
+        var notes = StatusWarnings.Group(compared.SelectMany(node => node.Notes, (node, text) => (node.Name, text))).ToList();
+        await CheckBalancer(warnings, notes, stop);
         return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
         {
-            Notes = [.. StatusWarnings.Group(compared.SelectMany(node => node.Notes, (node, text) => (node.Name, text)))],
+            Notes = notes,
             LastBackup = nodes.Max(node => node.Backup?.At),
             RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
             AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
@@ -58,16 +61,20 @@ internal sealed class StatusCollector(ClusterApi api)
         _ => "learner",
     };
 
-    /// <summary>Returns the end of the certificate that a node presents, even of an expired one; null if it presents none.</summary>
-    private static async Task<DateTime?> ReadCertificateEnd(Uri url, CancellationToken stop)
+    /// <summary>Returns the dates of the certificate that a server presents, even of an expired one; null if it presents none.</summary>
+    private static async Task<(DateTime Start, DateTime End)?> ReadValidity(Uri url, CancellationToken stop)
     {
-        DateTime? end = null;
+        (DateTime, DateTime)? validity = null;
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = url.IdnHost,
             RemoteCertificateValidationCallback = (_, certificate, _, _) =>
             {
-                end = (certificate as X509Certificate2)?.NotAfter.ToUniversalTime();
+                if (certificate is X509Certificate2 shown)
+                {
+                    validity = (shown.NotBefore.ToUniversalTime(), shown.NotAfter.ToUniversalTime());
+                }
+
                 return false;
             },
         };
@@ -85,7 +92,27 @@ internal sealed class StatusCollector(ClusterApi api)
             // The handshake always ends here, because nothing is sent.
         }
 
-        return end;
+        return validity;
+    }
+
+    /// <summary>No node sees the balancer's certificate, so only this check can warn of its end.</summary>
+    private async Task CheckBalancer(List<string> warnings, List<string> notes, CancellationToken stop)
+    {
+        if (api.Folder?.Description.Balancer?.Endpoint.PublicUrl is not { } url)
+        {
+            return;
+        }
+
+        if (await ReadValidity(new Uri(url), stop) is not var (start, end))
+        {
+            notes.Add($"The balancer does not answer at {url}, so its certificate was not checked.");
+        }
+        else if (CredentialMonitor.EndsSoon(end, end - start))
+        {
+            warnings.Add(
+                $"The certificate of the balancer at {url} is valid only until {end:yyyy-MM-dd}. "
+                + "Run 'cluster renew', or renew your own certificate. Then install the balancer's files again.");
+        }
     }
 
     private bool IsRemovedAndStopped(NodeState node) =>
@@ -109,7 +136,7 @@ internal sealed class StatusCollector(ClusterApi api)
     {
         var described = api.Folder?.Description.Nodes.GetValueOrDefault(node.Name);
         var url = node.PublicUrl ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
-        var end = url?.Scheme == Uri.UriSchemeHttps ? await ReadCertificateEnd(url, stop) : null;
+        var end = url?.Scheme == Uri.UriSchemeHttps ? (await ReadValidity(url, stop))?.End : null;
         return new StatusRow(node.Name, url?.GetLeftPart(UriPartial.Authority), RoleOf(state, node), node.LagEntries, node.Version, end);
     }
 }

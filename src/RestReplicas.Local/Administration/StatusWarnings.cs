@@ -29,6 +29,11 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
             yield return "The cluster has no leader with a majority, so it takes no writes.";
         }
 
+        if (folder?.Description.AcceptsPreviousSecret == true)
+        {
+            yield return $"The old secret is still valid. When all nodes have their folders: {SecretChange.Command} --finish";
+        }
+
         if (state.HasMixedReleases)
         {
             yield return "The nodes have different releases. Install the same on all.";
@@ -72,7 +77,8 @@ internal sealed class StatusWarnings(ClusterState state, ClusterFolder? folder)
         var shouldVote = described?.Voter ?? node.ConfiguredVoters?.Contains(node.Name) == true;
         if (folder is not null && described is null)
         {
-            return $"The node runs, but is not in {FileNames.Description}. Stop it if it was removed; otherwise use 'cluster add'.";
+            return $"The node runs, but is not in {FileNames.Description}. Stop it if it was removed; otherwise use 'cluster add'. "
+                + "'cluster change-secret' locks out a node that you cannot stop.";
         }
 
         if (shouldVote && !node.Voter)

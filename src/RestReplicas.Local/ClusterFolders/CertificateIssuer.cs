@@ -30,15 +30,17 @@ internal static class CertificateIssuer
         return (certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
-    /// <summary>Returns a certificate for both ports of a node, followed by its key.</summary>
-    public static string Issue(X509Certificate2 authority, string name, string host)
+    /// <summary>Returns a certificate, followed by its key.</summary>
+    /// <param name="isNode">Whether the owner may also connect to peer ports.</param>
+    public static string Issue(X509Certificate2 authority, string name, IEnumerable<string> hosts, bool isNode)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = CreateRequest($"{name}, {Mark}", key, X509KeyUsageFlags.DigitalSignature);
+        OidCollection usages = isNode ? [new Oid(ServerAuthentication), new Oid(ClientAuthentication)] : [new Oid(ServerAuthentication)];
         var extensions = request.CertificateExtensions;
         extensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        extensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication), new Oid(ClientAuthentication)], critical: false));
-        extensions.Add(AlternativeName(host));
+        extensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
+        extensions.Add(AlternativeNames(hosts));
         extensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
             authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
 
@@ -61,16 +63,19 @@ internal static class CertificateIssuer
         return request;
     }
 
-    private static X509Extension AlternativeName(string host)
+    private static X509Extension AlternativeNames(IEnumerable<string> hosts)
     {
         var names = new SubjectAlternativeNameBuilder();
-        if (IPAddress.TryParse(host, out var address))
+        foreach (var host in hosts)
         {
-            names.AddIpAddress(address);
-        }
-        else
-        {
-            names.AddDnsName(host);
+            if (IPAddress.TryParse(host, out var address))
+            {
+                names.AddIpAddress(address);
+            }
+            else
+            {
+                names.AddDnsName(host);
+            }
         }
 
         return names.Build();

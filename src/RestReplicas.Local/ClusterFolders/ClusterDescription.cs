@@ -16,7 +16,17 @@ internal sealed class ClusterDescription
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };
 
+    private static readonly JsonNodeOptions IgnoreCase = new() { PropertyNameCaseInsensitive = true };
+
     public required Dictionary<string, NodeDescription> Nodes { get; init; }
+
+    /// <summary>Null if there is none. The field is then left out, because release 1.0.1785 refuses unknown fields.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public BalancerDescription? Balancer { get; set; }
+
+    /// <summary>True while the secret is being changed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptsPreviousSecret { get; set; }
 
     /// <summary>The settings that all nodes have, as in <c>appsettings.json</c>.</summary>
     public required JsonObject Settings { get; init; }
@@ -46,7 +56,7 @@ internal sealed class ClusterDescription
     {
         var node = Nodes[name];
         var voters = Voters.Select(voter => KeyValuePair.Create(voter, (JsonNode?)Nodes[voter].Endpoint.PeerUrl));
-        var settings = new JsonObject(new JsonNodeOptions { PropertyNameCaseInsensitive = true })
+        var settings = new JsonObject(IgnoreCase)
         {
             ["Node"] = new JsonObject
             {
@@ -56,11 +66,26 @@ internal sealed class ClusterDescription
                 ["DataDirectory"] = FileNames.Data,
             },
             ["Cluster"] = new JsonObject { [nameof(Voters)] = new JsonObject(voters), ["SecretFile"] = FileNames.Secret },
-            ["Access"] = new JsonObject { ["KeysFile"] = FileNames.Keys },
+            ["Access"] = new JsonObject(IgnoreCase) { ["KeysFile"] = FileNames.Keys },
             ["Tls"] = new JsonObject { ["Certificate"] = FileNames.Certificate, ["Authority"] = FileNames.Authority },
         };
+        if (AcceptsPreviousSecret)
+        {
+            settings["Cluster"]!["PreviousSecretFile"] = FileNames.PreviousSecret;
+        }
+
+        if (Balancer is not null)
+        {
+            settings["Writes"] = new JsonObject(IgnoreCase) { ["OnFollower"] = "Forward" };
+        }
+
         Merge(settings, Settings);
         Merge(settings, node.Settings);
+        if (Balancer is not null && settings["Access"] is JsonObject access)
+        {
+            Admit(Balancer, access);
+        }
+
         return settings.ToJsonString(Format) + "\n";
     }
 
@@ -90,9 +115,28 @@ internal sealed class ClusterDescription
             }
         }
 
+        Balancer?.Validate(Nodes);
         foreach (var name in Nodes.Keys)
         {
             NodeFolder.ParseSettings(SettingsOf(name), $"The settings of {name}");
+        }
+    }
+
+    /// <summary>Extends the operator's lists. Proxies can only be IP addresses, and an empty list of hosts allows all hosts.</summary>
+    private void Admit(BalancerDescription balancer, JsonObject access)
+    {
+        var nodes = Nodes.Values.Select(node => node.Endpoint.Host).Where(host => IPAddress.TryParse(host, out _));
+        access["Proxies"] ??= new JsonArray();
+        var proxies = access["Proxies"] as JsonArray
+            ?? throw new UserErrorException($"Access:Proxies in {FileNames.Description} must be an array. Nothing was changed.");
+        foreach (var address in balancer.From.Union(nodes))
+        {
+            proxies.Add((JsonNode)address);
+        }
+
+        if (access["Hosts"] is JsonArray { Count: > 0 } hosts)
+        {
+            hosts.Add((JsonNode)balancer.Endpoint.UrlHost);
         }
     }
 

@@ -5,7 +5,7 @@ using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Local.ClusterFolders;
 
-/// <summary>The folder that <c>cluster init</c> writes. The nodes' folders in it can always be made again from its other files.</summary>
+/// <summary>The folder that <c>cluster init</c> writes. Its subfolders can always be made again from its other files.</summary>
 internal sealed class ClusterFolder(string root, ClusterDescription? description = null)
 {
     /// <summary>The working directory, if it is a cluster's folder; otherwise null.</summary>
@@ -20,6 +20,12 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
     public IReadOnlyList<Uri> Urls => [.. Description.Nodes.Values.Select(node => new Uri(node.Endpoint.PublicUrl))];
 
     public IEnumerable<NodeFolder> NodeFolders => Description.Nodes.Keys.Select(Node);
+
+    public BalancerFolder? Balancer => Description.Balancer is { } balancer ? new BalancerFolder(this, balancer) : null;
+
+    /// <summary>Null if a node has that folder's name.</summary>
+    public MonitoringFolder? Monitoring =>
+        Description.Nodes.Keys.Contains(FileNames.Monitoring, StringComparer.OrdinalIgnoreCase) ? null : new MonitoringFolder(this);
 
     public long? Revision => FolderRevision.Read(root);
 
@@ -49,15 +55,13 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         }
     }
 
-    /// <summary>Writes the description and all nodes' folders. After an interruption, any later call completes them.</summary>
-    /// <param name="renews">Whether nodes get a new certificate even if they have one for their address.</param>
-    /// <returns>The nodes that have got a new certificate. An operator's own certificate is never replaced.</returns>
+    /// <summary>Writes the description and all subfolders. After an interruption, any later call completes them.</summary>
+    /// <param name="renews">Whether the nodes and the balancer get a new certificate even if they have one for their address.</param>
+    /// <returns>The subfolders that have got a new certificate. An operator's own certificate is never replaced.</returns>
     public IReadOnlyCollection<string> Save(bool renews = false)
     {
         Validate();
-        var certificates = Description.Nodes
-            .Where(node => NeedsCertificate(node.Key, renews))
-            .ToDictionary(node => node.Key, node => Authority.Issue(node.Key, node.Value.Endpoint.Host));
+        var certificates = IssueCertificates(renews);
         AtomicFile.Write(PathOf(FileNames.Description), Description.ToJson());
         foreach (var name in Description.Nodes.Keys)
         {
@@ -77,6 +81,8 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         }
 
         RaiseRevision();
+        Balancer?.Write(certificates.GetValueOrDefault(FileNames.Balancer));
+        Monitoring?.Write();
         return certificates.Keys;
     }
 
@@ -121,15 +127,39 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         "A node has the change only when its folder is delivered. On one machine after the other:\n"
         + DeliveryCommands((first ?? []).Union(Description.Nodes.Keys));
 
-    private bool NeedsCertificate(string name, bool renews)
+    /// <summary>Says how the balancer and Prometheus get their files.</summary>
+    public string OtherDeliveryAdvice() => $"{Balancer?.DeliveryAdvice()}\n{Monitoring?.DeliveryAdvice}".Trim();
+
+    /// <summary>Returns the new certificates by subfolder. Writes nothing, so a missing key of the authority changes no file.</summary>
+    private Dictionary<string, string> IssueCertificates(bool renews)
     {
-        using var certificate = Node(name).ReadCertificate();
+        var certificates = new Dictionary<string, string>();
+        foreach (var (name, node) in Description.Nodes)
+        {
+            string[] hosts = Balancer is null ? [node.Endpoint.Host] : [node.Endpoint.Host, BalancerFolder.SharedNodeName];
+            if (NeedsCertificate(Node(name).PathOf(FileNames.Certificate), hosts, renews))
+            {
+                certificates[name] = Authority.Issue(name, hosts, isNode: true);
+            }
+        }
+
+        if (Balancer is { } balancer && NeedsCertificate(balancer.CertificatePath, balancer.Description.Hosts, renews))
+        {
+            certificates[FileNames.Balancer] = Authority.Issue(FileNames.Balancer, balancer.Description.Hosts, isNode: false);
+        }
+
+        return certificates;
+    }
+
+    private bool NeedsCertificate(string file, IEnumerable<string> hosts, bool renews)
+    {
+        using var certificate = CertificateFile.Read(file);
         if (certificate is null)
         {
             return true;
         }
 
-        var isDue = renews || !certificate.MatchesHostname(Description.Nodes[name].Endpoint.Host, allowCommonName: false);
+        var isDue = renews || !hosts.All(host => certificate.MatchesHostname(host, allowCommonName: false));
         return isDue && Authority.HasIssued(certificate);
     }
 }

@@ -13,12 +13,21 @@ internal static class FileNames
     public const string BackupKey = "backup.key";
     public const string S3Secret = "s3.secret";
     public const string Secret = "secret";
+    public const string PreviousSecret = "previous.secret";
     public const string Keys = "keys.json";
     public const string RevokedKeys = Keys + ".revoked";
     public const string Revision = FolderRevision.FileName;
     public const string Settings = "appsettings.json";
     public const string Data = "data";
     public const string Lock = ".lock";
+    public const string Balancer = "balancer";
+    public const string Monitoring = "monitoring";
+
+    /// <summary>The authority's file for other programs. Its name must not clash with the files in their directories.</summary>
+    public const string AuthorityCopy = "restreplicas-authority.pem";
+
+    /// <summary>The balancer's certificate and its key.</summary>
+    public const string BalancerCertificate = "restreplicas-tls.pem";
 
     /// <summary>The API key with which <c>service install</c> reads the cluster's status.</summary>
     public const string MonitorKey = FolderContent.MonitorKey;
@@ -27,7 +36,7 @@ internal static class FileNames
     public const string Certificate = "tls.pem";
 
     /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>
-    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, Secret, RevokedKeys, Keys, MonitorKey];
+    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, PreviousSecret, Secret, RevokedKeys, Keys, MonitorKey];
 
     public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, Revision, .. Shared];
 }

@@ -18,10 +18,10 @@ internal sealed class FolderAuthority(string certificatesFile, string keyFile)
         return signer?.Subject == certificate.Issuer;
     }
 
-    public string Issue(string name, string host) => Explain($"A certificate for {name}", () =>
+    public string Issue(string name, IEnumerable<string> hosts, bool isNode) => Explain($"A certificate for {name}", () =>
     {
         using var signer = FindSigner() ?? throw new CryptographicException("The key belongs to none of the certificates in that file.");
-        return CertificateIssuer.Issue(signer, name, host);
+        return CertificateIssuer.Issue(signer, name, hosts, isNode);
     });
 
     private static T Explain<T>(string purpose, Func<T> use)

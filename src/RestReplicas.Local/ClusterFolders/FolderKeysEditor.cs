@@ -39,6 +39,7 @@ internal sealed class FolderKeysEditor : KeysEditor
             AtomicFile.Write(node.PathOf(FileNames.Keys), content);
         }
 
+        _folder.Monitoring?.CopyKey();
         _folder.RaiseRevision();
         WriteRecord(Revoked.FilePath);
         AtomicFile.Write(FilePath, content);

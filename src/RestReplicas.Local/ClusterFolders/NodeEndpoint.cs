@@ -2,7 +2,7 @@ using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.ClusterFolders;
 
-/// <summary>The host and the public port of a node.</summary>
+/// <summary>The host and the public port of a node, or of the balancer.</summary>
 /// <param name="Host">A host name in ASCII, or an IP address without brackets.</param>
 internal sealed partial record NodeEndpoint(string Host, int Port)
 {
@@ -19,14 +19,20 @@ internal sealed partial record NodeEndpoint(string Host, int Port)
     /// <exception cref="UserErrorException">Other machines cannot connect to such an address.</exception>
     public static NodeEndpoint Parse(string text)
     {
-        var parts = Parts().Match(text).Groups;
-        var host = Normalize(parts["host"].Value) ?? throw new UserErrorException(
+        var endpoint = Read(text, DefaultPort) ?? throw new UserErrorException(
             $"'{text}' is not a node's address. Write a host name or an IP address, with an optional port: "
             + "10.0.0.1, db1.example.org:8443, [fd00::1]:8081.");
-        var port = parts["port"].Success ? int.Parse(parts["port"].Value, CultureInfo.InvariantCulture) : DefaultPort;
-        return port is >= 1 and <= MaxPort
-            ? new NodeEndpoint(host, port)
+        return endpoint.Port is >= 1 and <= MaxPort
+            ? endpoint
             : throw new UserErrorException($"The port of '{text}' must be from 1 to {MaxPort}: the peer port is {PeerPortOffset} higher.");
+    }
+
+    /// <summary>Returns null if the text has no usable host. Does not check the port's range.</summary>
+    public static NodeEndpoint? Read(string text, int defaultPort)
+    {
+        var parts = Parts().Match(text).Groups;
+        var port = parts["port"].Success ? int.Parse(parts["port"].Value, CultureInfo.InvariantCulture) : defaultPort;
+        return Normalize(parts["host"].Value) is { } host ? new NodeEndpoint(host, port) : null;
     }
 
     /// <summary>Reads arguments such as <c>n1=10.0.0.1</c>.</summary>

@@ -48,17 +48,7 @@ internal sealed class NodeFolder(string root)
     public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, WithHeader(json));
 
     /// <summary>Returns null if the node has no certificate that can be read.</summary>
-    public X509Certificate2? ReadCertificate()
-    {
-        try
-        {
-            return X509Certificate2.CreateFromPem(File.ReadAllText(PathOf(FileNames.Certificate)));
-        }
-        catch (Exception e) when (e is IOException or CryptographicException)
-        {
-            return null;
-        }
-    }
+    public X509Certificate2? ReadCertificate() => CertificateFile.Read(PathOf(FileNames.Certificate));
 
     /// <summary>Refuses settings and files with which the node would not start.</summary>
     public void Validate() => Explain(Root, () =>

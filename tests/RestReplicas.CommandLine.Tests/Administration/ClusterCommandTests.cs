@@ -11,14 +11,18 @@ public sealed class ClusterCommandTests : ClusterFolderTest
         await WaitUntilWell();
         Assert.Contains("only voter", await Run("cluster remove n1", code: 1));
 
-        await RunTwice($"cluster add n2={Address()}");
+        var added = Address();
+        await RunTwice($"cluster add n2={added}");
         var second = Serve("n2");
         await WaitUntilWell();
         await RunTwice("cluster promote n2");
         Assert.Equal(["n1", "n2"], VotersOf("n1"));
         Assert.Contains("changes that the node lacks", await Run("cluster status", code: 1));
         await RunTwice("cluster transfer n2");
-        await RunTwice("cluster remove n2");
+        Assert.Contains(added, Read("monitoring/prometheus.yml"));
+        await Run("cluster remove n2");
+        Assert.Matches("(?s)systemctl disable.*rm -r.*change-secret --finish", await Run("cluster remove n2"));
+        Assert.DoesNotContain(added, Read("monitoring/prometheus.yml"));
         Assert.Equal(["n1"], VotersOf("n1"));
 
         await second.Stop();

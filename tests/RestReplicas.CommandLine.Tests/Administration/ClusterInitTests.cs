@@ -36,6 +36,9 @@ public sealed class ClusterInitTests : ClusterFolderTest
     [InlineData("n1=localhost:8081 n2=localhost:9081", "would both listen")]
     [InlineData("../n1=localhost", "is not a node's name")]
     [InlineData("secret=localhost", "of a file in the cluster's folder")]
+    [InlineData("n1=localhost --balancer localhost", "is not the balancer's IP address")]
+    [InlineData("n1=127.0.0.1 --balancer localhost:8081=127.0.0.1", "would both listen")]
+    [InlineData("balancer=localhost --balancer 127.0.0.1", "would share its folder")]
     [InlineData("n1=localhost --name a/b", "Cluster:Name must match")]
     public async Task A_cluster_that_could_not_start_is_not_written(string arguments, string refusal)
     {
@@ -70,7 +73,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         await Init(TwoNodes);
 
         Assert.Equal([BackupLocation, Shop], Directory.GetFileSystemEntries(Folder).Order());
-        Assert.Equal([PathOf("n1"), PathOf("n2")], Directory.GetDirectories(Shop).Order());
+        Assert.Equal([PathOf("monitoring"), PathOf("n1"), PathOf("n2")], Directory.GetDirectories(Shop).Order());
     }
 
     [Fact]

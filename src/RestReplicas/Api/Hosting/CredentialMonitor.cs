@@ -62,25 +62,31 @@ internal sealed class CredentialMonitor(
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    internal static string? WarningOf(string name, DateTime expires, TimeSpan lifetime)
+    internal static bool EndsSoon(DateTime expires, TimeSpan lifetime)
     {
         var left = expires - DateTime.UtcNow;
+        return left < WarnBefore && left < lifetime * WarnBeforePart;
+    }
+
+    internal static string? WarningOf(string name, DateTime expires, TimeSpan lifetime)
+    {
         var (whose, setting) = name switch
         {
             "clients" => ("The certificate that clients see", "Tls:Certificate"),
             "peers" => ("The certificate that peers see", "Tls:PeerCertificate"),
             _ => ("The peers' certificate authority", "Tls:Authority"),
         };
-        if (left <= TimeSpan.Zero)
+        var renewal = name == "authority"
+            ? "In a cluster's folder, replace the authority (docs/tls.md) before you run 'restreplicas cluster renew'."
+            : "In a cluster's folder, run 'restreplicas cluster renew', and deliver the nodes' folders.";
+        var end = CertificateErrors.At(expires);
+        if (expires <= DateTime.UtcNow)
         {
-            return $"{whose} expired at {CertificateErrors.At(expires)}. Replace the file of {setting}: no restart is needed.";
+            return $"{whose} expired at {end}. Replace the file of {setting}: no restart is needed. {renewal}";
         }
 
-        if (left < WarnBefore && left < lifetime * WarnBeforePart)
-        {
-            return $"{whose} expires at {CertificateErrors.At(expires)}. Replace the file of {setting} by then: no restart is needed.";
-        }
-
-        return null;
+        return EndsSoon(expires, lifetime)
+            ? $"{whose} expires at {end}. Replace the file of {setting} by then: no restart is needed. {renewal}"
+            : null;
     }
 }

@@ -197,6 +197,7 @@ public sealed class CredentialFileTests : FolderTest
 
         Assert.Equal(between.NotAfter.ToUniversalTime(), expires);
         Assert.Contains("Tls:Certificate", CredentialMonitor.WarningOf(name, expires, lifetime), StringComparison.Ordinal);
+        Assert.Contains("cluster renew", CredentialMonitor.WarningOf(name, expires, lifetime), StringComparison.Ordinal);
     }
 
     [Theory]

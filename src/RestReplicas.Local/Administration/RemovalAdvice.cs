@@ -1,0 +1,34 @@
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Systemd;
+
+namespace RestReplicas.Local.Administration;
+
+/// <summary>Says how to keep a removed node out: any node that has the secret can join as a learner.</summary>
+internal static class RemovalAdvice
+{
+    public static string For(string name, ClusterFolder? folder)
+    {
+        var stop = $"""
+            {name} is removed, but it gets all writes whenever it runs. Stop it for good, on its machine:
+              sudo systemctl disable --now restreplicas
+            """;
+        if (folder is null)
+        {
+            return $"""
+                {stop}
+                Then delete its data and its copy of the cluster's secret. If you cannot, replace the secret (docs/tls.md).
+                In a cluster's folder: {SecretChange.Command}
+                """;
+        }
+
+        return $"""
+            {stop}
+              sudo rm -r {SystemdService.SettingsDirectory} {SystemdService.DataDirectory} /etc/systemd/system/restreplicas.service*
+            Also delete all copies of its folder, which has the cluster's secrets.
+            If you cannot reach the machine, or a copy may remain, change the secret. Deliver the nodes' folders after each command:
+              {SecretChange.Command}
+              {SecretChange.Command} --finish
+
+            """;
+    }
+}

@@ -1,0 +1,61 @@
+namespace RestReplicas.Local.ClusterFolders;
+
+/// <summary>Adapts the balancers' files in <c>compose/</c> to a cluster: its nodes, and TLS on both sides.</summary>
+internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictionary<string, NodeDescription> nodes)
+{
+    public const string HaproxyDirectory = "/etc/haproxy";
+    public const string NginxDirectory = "/etc/nginx/conf.d";
+
+    /// <param name="certifiedName">Returns the name that a node's certificate must have.</param>
+    public string ForHaproxy(Func<string, string> certifiedName)
+    {
+        var port = balancer.Endpoint.Port;
+        var address = balancer.UsesIPv6 ? $":::{port} v4v6" : $":{port}";
+        var bind = $"{address} ssl crt {HaproxyDirectory}/{FileNames.BalancerCertificate} alpn h2,http/1.1";
+        return ComposeTemplate.Load("haproxy.cfg")
+            .ReplaceMatches(@"^\.if (.*\n)+?\.endif\n", _ => "") // the parts for several clusters
+            .Replace("\nglobal\n", "\nglobal\n    user haproxy\n    group haproxy\n    chroot /var/lib/haproxy\n")
+            .Replace("\"${RESTREPLICAS_BIND[*]}\"", bind)
+            .ForNodes(nodes.Keys, (line, name) => HaproxyServer(line, name, certifiedName(name)))
+            .Text;
+    }
+
+    /// <param name="certifiedName">The name that the certificates of all nodes must have.</param>
+    public string ForNginx(string certifiedName)
+    {
+        var port = balancer.Endpoint.Port;
+        var secondListener = balancer.UsesIPv6 ? $"\n    listen [::]:{port} ssl http2;" : "";
+        var tls = $"""
+            listen {port} ssl http2;{secondListener}
+                ssl_protocols TLSv1.2 TLSv1.3;
+                ssl_certificate {NginxDirectory}/{FileNames.BalancerCertificate};
+                ssl_certificate_key {NginxDirectory}/{FileNames.BalancerCertificate};
+
+                # nginx expects the same name in the certificates of all nodes. It does not look that name up.
+                proxy_ssl_name {certifiedName};
+                proxy_ssl_verify on;
+                proxy_ssl_verify_depth 4;
+                proxy_ssl_trusted_certificate {NginxDirectory}/{FileNames.AuthorityCopy};
+                proxy_ssl_protocols TLSv1.2 TLSv1.3;
+
+            """;
+        return ComposeTemplate.Load("nginx-once.conf.template")
+            .Replace("listen ${RESTREPLICAS_BIND};", tls)
+            .Replace("proxy_pass http://", "proxy_pass https://")
+            .ForNodes(nodes.Keys, (line, name) => line.Replace("${RESTREPLICAS_N1}", $"{nodes[name].Endpoint}", StringComparison.Ordinal))
+            .Text;
+    }
+
+    private string HaproxyServer(string line, string name, string certifiedName)
+    {
+        // HAProxy verifies the name that it sends, if it sends one. So the name is never left to a default.
+        var tls = $"ssl verify required ca-file {HaproxyDirectory}/{FileNames.AuthorityCopy} "
+            + $"verifyhost {certifiedName} sni str({certifiedName}) check-sni {certifiedName}";
+        return new StringBuilder(line)
+            .Replace("server held1 ", $"server held:{name} ")
+            .Replace("server n1 ", $"server {name} ")
+            .Replace("/n1", $"/{name}")
+            .Replace("\"${RESTREPLICAS_N1[*]}\"", $"{nodes[name].Endpoint} {tls}")
+            .ToString();
+    }
+}
