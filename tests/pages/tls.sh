@@ -7,6 +7,7 @@ useradd --system --user-group restreplicas
 install -d -g restreplicas -m 750 /etc/restreplicas
 page docs/tls.md 'Between nodes'
 openssl verify -x509_strict -purpose sslserver -verify_hostname n1.example.org -CAfile authority.pem n1.pem
+openssl x509 -in n1.pem -noout -ext extendedKeyUsage | grep 'Server Authentication, TLS Web Client Authentication'
 [[ $(stat -c '%a %G' /etc/restreplicas/n1.key authority.key) == "640 restreplicas"$'\n'"600 "* ]]
 
 step "A node speaks TLS with them"
