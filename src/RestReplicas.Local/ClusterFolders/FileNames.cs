@@ -36,7 +36,8 @@ internal static class FileNames
     public const string Certificate = "tls.pem";
 
     /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>
-    public static readonly IReadOnlyList<string> Shared = [Authority, BackupKey, S3Secret, PreviousSecret, Secret, RevokedKeys, Keys, MonitorKey];
+    public static readonly IReadOnlyList<string> Shared =
+        [Authority, BackupKey, S3Secret, PreviousSecret, Secret, RevokedKeys, Keys, MonitorKey];
 
     public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, Revision, .. Shared];
 }
