@@ -58,7 +58,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
     [Fact]
     public async Task Nginx_gets_the_name_that_the_certificates_of_the_operator_share()
     {
-        await Init($"n1=n1.example.org n2=n2.example.org {Option}");
+        await Init($"n1=n1.example.org n2=127.0.0.2 {Option}");
         WriteOwnCertificate("n1/tls.pem", "*.example.org");
         Assert.Contains("no host name in common", await Run("cluster renew"));
 
