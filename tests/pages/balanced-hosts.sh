@@ -29,7 +29,9 @@ request() { curl -sS --max-time 60 --cacert authority.pem -H "X-Api-Key: $(<admi
 is_ready() { request -f "$1/health/ready"; }
 leader() { request -f "${urls[0]}/cluster" | grep -oP '"leader":"n\K\d(?=","leaderUrl)'; }
 reads_from() { [[ $(request -o /tmp/read -w '%header{replica-node}\n' "$1/v1/books/[1-12]" | sort -u | xargs) == "${*:2}" ]]; }
-scrapes() { curl -sf http://10.0.0.6:9090/api/v1/query --data-urlencode "query=count(up) == $1 and sum(up) == $1" | grep -F '"value"'; }
+
+# scrapes N: Prometheus has that many targets, and all are up.
+scrapes() { [[ $(curl -sf http://10.0.0.6:9090/api/v1/targets | grep -oP '"health":"\K\w+' | sort | uniq -c | xargs) == "$1 up" ]]; }
 
 # is_well: but for slow machines and networks, which may be true.
 is_well() {

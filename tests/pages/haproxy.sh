@@ -58,11 +58,13 @@ for balancer in 8080 8090; do
     done
 done
 
-step "A query ends when its client leaves"
+step "A query ends when its client leaves. HAProxy keeps waiting for a write"
+curl -s -m 1 -X PUT -d '{}' 'http://127.0.0.1:8080/v1/left/a?timeout=600000' || true
 for balancer in 8080 8090; do
     curl -s -m 2 -d '{}' "http://127.0.0.1:$balancer/v1/left-$balancer/_find?timeout=600000" || true
     until_true 10 grep "^closed POST /v1/left-$balancer/" "$folder/sent"
 done
+if grep '^closed PUT' "$folder/sent"; then exit 1; fi
 
 step "What may take long is neither cut nor sent twice"
 slow=("slow7/a?timeout=9000" "slow7/a?timeout=10000" "slow3/a?acks=all" "slow7/_changes?wait=9000" slow3 slow3/_find slow3/_summary)
