@@ -95,7 +95,17 @@ public sealed class ReleasedUrlFilterTests : FolderTest
         }
 
         var isAggregation = pages[^1].Status == 200 && target.StartsWith("/_summary", StringComparison.Ordinal);
-        return isAggregation ? [.. SampleCollection.ItemsIn(pages).Select(item => item.GetRawText())] : SampleCollection.IdsIn(pages);
+        return isAggregation ? [.. SampleCollection.ItemsIn(pages).Select(DescribeGroup)] : SampleCollection.IdsIn(pages);
+    }
+
+    /// <summary>A group of equal numbers is spelt as in the first document that is read, which depends on the plan.</summary>
+    private static string DescribeGroup(JsonElement group)
+    {
+        var by = group.GetProperty("by");
+        var value = by.EnumerateObject().Select(field => field.Value).FirstOrDefault();
+        return value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out var number)
+            ? group.GetRawText().Replace($"\"by\":{by}", number.ToString("G29", CultureInfo.InvariantCulture), StringComparison.Ordinal)
+            : group.GetRawText();
     }
 
     private async Task<string> StartEarlierRelease()
