@@ -114,7 +114,8 @@ internal sealed class UpdateSteps(World world)
         Task<TestResponse> Ask()
         {
             Model.Sent += 1000;
-            return world.Nodes.Ask("POST", url, inSession: true, () => WebNode.Content(body), [.. key, ("Prefer", "return=representation")]);
+            (string, string)[] headers = [.. key, ("Prefer", "return=representation")];
+            return world.Nodes.Ask("POST", url, inSession: true, () => WebNode.Content(body), headers);
         }
     }
 }

@@ -58,7 +58,7 @@ public sealed record UpdatedBody(string Id, string Version)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? UpdatedAt { get; init; }
 
-    /// <summary>Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</summary>
+    /// <summary>The version's author: the name of the API key, then <c>/</c> and the user, if the program named one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? UpdatedBy { get; init; }
 

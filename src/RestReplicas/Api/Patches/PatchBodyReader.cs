@@ -145,7 +145,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
 
 /// <summary>The patch of a request, or why it is refused.</summary>
 /// <param name="Identity">
-/// What the fingerprint of an idempotency key covers: the patch's text. An update has a prefix, because a merge patch can have its text.
+/// The bytes for an idempotency key's fingerprint: the patch's text. An update has a prefix, because a merge patch can have its text.
 /// </param>
 public readonly record struct ReceivedPatch(Patch? Patch, ReadOnlyMemory<byte> Identity, Problem? Problem = null)
 {

@@ -19,7 +19,7 @@ internal static class WrittenPaths
         operation.Verb is not (UpdateVerb.Unset or UpdateVerb.Pull or UpdateVerb.SetOnInsert)
         && IsSet([.. operation.Path.Steps.Select(step => step.Name)], operation.Value, names);
 
-    /// <param name="value">What is written at the path; null if it comes from the document.</param>
+    /// <param name="value">The value that is written at the path; null if it comes from the document.</param>
     private static bool IsSet(ReadOnlySpan<string> path, EditableValue? value, ReadOnlySpan<string> names)
     {
         for (; !path.IsEmpty && !names.IsEmpty; path = path[1..])

@@ -16,7 +16,7 @@ internal sealed partial class UpdateApplier(EditableValue document, bool isNew, 
 
     private PatchError? _fault;
 
-    /// <summary>What a path has led through so far.</summary>
+    /// <summary>The values that a path has led through so far.</summary>
     private enum Way
     {
         Objects,

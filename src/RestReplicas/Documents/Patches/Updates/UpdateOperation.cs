@@ -16,7 +16,7 @@ internal enum UpdateVerb
     Pull,
 }
 
-/// <summary>What an update does at one path.</summary>
+/// <summary>The change that an update makes at one path.</summary>
 /// <param name="Operator">The operator's name, for messages.</param>
 /// <param name="Value">The operand. For <c>$push</c> and <c>$addToSet</c>, an array of the new elements.</param>
 internal sealed record UpdateOperation(UpdateVerb Verb, string Operator, UpdatePath Path, EditableValue Value)
