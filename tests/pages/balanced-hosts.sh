@@ -57,12 +57,18 @@ install_all() {
     block docs/monitoring.md 'Prometheus and Grafana' 2 | run_on 6
 }
 
+explain_failure() {
+    echo "A request to ${urls[$1]} has failed: $(<"/tmp/response$1")"
+    on 5 journalctl --unit haproxy --output cat | grep -E '^Server|no server| 50[0-9] ' | tail -n 30
+    exit 1
+}
+
 # use_curl INDEX: writes and reads through that balancer, without -L and without retries. No write may happen twice.
 use_curl() {
     local url=${urls[$1]}/v1/curl$1
     until [[ -e /tmp/enough-curl ]]; do
-        request -w ' %{http_code}\n' "$url" --json '{}' | tee "/tmp/response$1" | grep -q ' 201$' || { cat "/tmp/response$1" && return 1; }
-        request -fo "/tmp/response$1" "${urls[$1]}/v1/books/edda"
+        request -w ' %{http_code}\n' "$url" --json '{}' | tee "/tmp/response$1" | grep -q ' 201$' || explain_failure "$1"
+        request -fo "/tmp/response$1" "${urls[$1]}/v1/books/edda" || explain_failure "$1"
         echo >>"/tmp/rounds/curl$1"
         sleep 0.3
     done

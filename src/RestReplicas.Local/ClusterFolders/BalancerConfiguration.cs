@@ -6,6 +6,13 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
     public const string HaproxyDirectory = "/etc/haproxy";
     public const string NginxDirectory = "/etc/nginx/conf.d";
 
+    private const string ReadinessTimes = """
+            # Each check includes a TLS handshake, which must end within "inter". If all checks were late, requests would fail.
+            timeout connect 2s
+            timeout check 2s
+            default-server inter 2s downinter 300ms fall 1 rise 1
+        """;
+
     /// <param name="certifiedName">Returns the name that a node's certificate must have.</param>
     public string ForHaproxy(Func<string, string> certifiedName)
     {
@@ -16,6 +23,7 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
             .ReplaceMatches(@"^\.if (.*\n)+?\.endif\n", _ => "") // the parts for several clusters
             .Replace("\nglobal\n", "\nglobal\n    user haproxy\n    group haproxy\n    chroot /var/lib/haproxy\n")
             .Replace("\"${RESTREPLICAS_BIND[*]}\"", bind)
+            .ReplaceMatches(@"(?<=^defaults nodes .*\n(.+\n)*)    default-server .*", _ => ReadinessTimes)
             .ForNodes(nodes.Keys, (line, name) => HaproxyServer(line, name, certifiedName(name)))
             .Text;
     }
