@@ -12,6 +12,8 @@ namespace RestReplicas.Local;
 /// <summary>Gives the server's commands the settings and keys of the current folder, or of the installed service.</summary>
 internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Program.Compose)
 {
+    private const string DrillAdvice = "For a drill here, add --of NAME --Cluster:Name=drill --data DIR, where NAME is the cluster's name.";
+
     private static Invocation InCurrentFolder =>
         new(ProgramPaths.Command, $"{ProgramPaths.Command} {ServeCommand.Name}", SettingsFile: "./appsettings.json");
 
@@ -50,16 +52,23 @@ internal sealed class ToolHost() : CommandHost(InCurrentFolder, RestReplicas.Pro
         return ClusterFolder.Current is null
             ? recover(Invocation)
             : throw new UserErrorException(
-                "Run this on one node's machine: with sudo after 'service install', or in the node's folder. For a drill here, add "
-                + "--of NAME --Cluster:Name=drill --data DIR, where NAME is the cluster's name.");
+                $"Run this on one node's machine: with sudo after 'service install', or in the node's folder. {DrillAdvice}");
     }
 
     /// <summary>Returns a node's settings for a restore under another name in a cluster's folder; otherwise null.</summary>
     private Invocation? FindDrillSettings(ParseResult parsed)
     {
-        if (!IsGiven(parsed, RestoreOptions.Of, "Cluster:Name") || FindFirstNode() is not { } node)
+        if (FindFirstNode() is not { } node)
         {
             return null;
+        }
+
+        var given = new CommandSettings(parsed, Invocation);
+        var isCopy = RestoreOptions.ReadOf(parsed) is { } source && source != given.ReadCluster().Name;
+        if (!isCopy)
+        {
+            var namesNode = parsed.ValueOf<string>(RestoreOptions.Name) is not null || !string.IsNullOrEmpty(given["Node:Name"]);
+            return namesNode ? null : throw new UserErrorException($"To recover a node's data, --name is required. {DrillAdvice}");
         }
 
         // A copy must not inherit the real cluster's name.

@@ -59,11 +59,14 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
         // HAProxy verifies the name that it sends, if it sends one. So the name is never left to a default.
         var tls = $"ssl verify required ca-file {HaproxyDirectory}/{FileNames.AuthorityCopy} "
             + $"verifyhost {certifiedName} sni str({certifiedName}) check-sni {certifiedName}";
+
+        // Without this, one host name that does not resolve keeps HAProxy from starting.
+        var lookup = IPAddress.TryParse(nodes[name].Endpoint.Host, out _) ? "" : " init-addr libc,none";
         return new StringBuilder(line)
             .Replace("server held1 ", $"server held:{name} ")
             .Replace("server n1 ", $"server {name} ")
             .Replace("/n1", $"/{name}")
-            .Replace("\"${RESTREPLICAS_N1[*]}\"", $"{nodes[name].Endpoint} {tls}")
+            .Replace("\"${RESTREPLICAS_N1[*]}\"", $"{nodes[name].Endpoint} {tls}{lookup}")
             .ToString();
     }
 }

@@ -69,7 +69,8 @@ internal sealed class BalancerDescription
     {
         foreach (var source in From.DefaultIfEmpty(""))
         {
-            if (source is null || source.AsSpan().ContainsAny("[]%") || AccessOptions.ReadNetwork(source) is null)
+            var network = source is null || source.AsSpan().ContainsAny("[]%") ? null : AccessOptions.ReadNetwork(source);
+            if (network?.BaseAddress is not { } address || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
             {
                 throw new UserErrorException($"'{source}' is not the balancer's IP address or network. {Usage}");
             }

@@ -10,10 +10,10 @@ internal static class RestoreOptions
     public const string From = "--from";
     public const string Of = "--of";
     public const string Data = "--data";
+    public const string Name = "--name";
     public const string DryRun = "--dry-run";
     private const string At = "--at";
     private const string Line = "--line";
-    private const string Name = "--name";
     private const string Force = "--force";
 
     /// <summary>Creates the options that choose what is restored.</summary>

@@ -25,6 +25,8 @@ public sealed class BalancerFolderTests : ClusterFolderTest
     [Theory]
     [InlineData("")]
     [InlineData("db=")]
+    [InlineData("db=0.0.0.0")]
+    [InlineData("db=0.0.0.0/0")]
     [InlineData("db=10.0.5")]
     [InlineData("db=10.0.0.5:443")]
     [InlineData("db=[fd00::5]:443")]
@@ -64,6 +66,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
 
         WriteOwnCertificate("n2/tls.pem", "n2.example.org");
         Assert.DoesNotContain("Warning", await Run("cluster renew"));
+        Assert.Matches("server n1 n1.example.org:.* init-addr libc,none", Read("balancer/haproxy.cfg"));
         Assert.Contains("proxy_ssl_name n2.example.org;", Read("balancer/restreplicas-nginx.conf"));
     }
 

@@ -32,7 +32,8 @@ public sealed class FolderDrillTests(CephServer ceph) : ClusterFolderTest, IClas
         await Eventually.Holds(async () => (await Cli.Run(read)).Output.Contains("Edda", StringComparison.Ordinal));
 
         Assert.Contains("To run this copy", await Run($"recover --from {s3["Backups:To"]} --of shop --data ../second --name n1"));
-        Assert.Contains("need --from", await Run("recover --of shop --Cluster:Name=shop --data ../third", code: 1));
+        Assert.Contains("For a drill here", await Run("recover --of shop --Cluster:Name=shop --data ../third", code: 1));
+        Assert.Contains("--name is required", await Run("recover --Cluster:Name=drill --data n2/data", code: 1));
         await WaitUntilWell();
     }
 
