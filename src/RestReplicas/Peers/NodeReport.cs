@@ -65,7 +65,8 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>When an operator last transferred leadership away from it; null if that has not happened since its start.</summary>
     public DateTime? HandedOver { get; init; }
 
-    /// <summary>Its folder from <c>cluster init</c>; null if it has none, or an earlier release.</summary>
+    /// <summary>Its folder from <c>cluster init</c>; left out if it has none, or an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FolderStatus? Folder { get; init; }
 
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>

@@ -34,7 +34,7 @@ public static class ClusterDocs
                   "storageLow":false,"lease":"held","draining":false,"lastError":null,
                   "lastRefusal":null,"configuredVoters":["n1","n2","n3"],
                   "backup":{"name":"restreplicas-20261221T000004Z-7.48190.db","at":"2026-12-21T00:00:04Z","checkedAt":null,
-                  "restorableUntil":"2026-12-21T18:26:10Z"},"handedOver":null,"folder":null}],
+                  "restorableUntil":"2026-12-21T18:26:10Z"},"handedOver":null}],
                  "neighbours":[{"name":"restreplicas-2","url":"http://127.0.0.1:8182","leader":"n3","leaderUrl":"http://127.0.0.1:8183"}]}
                 """, typeof(ClusterBody)),
         ],

@@ -41,7 +41,6 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
         new("POST /v1/{collection}/_patch", "/v1/OWN/_patch", """{"where":{"name":"Ida"},"patch":{"n":2}}"""),
         new("POST /v1/{collection}/_update", "/v1/OWN/_update", """{"where":{"name":"Ida"},"update":{"$set":{"n":2}}}"""),
         new("POST /v1/{collection}/_restore", "/v1/OWN/_restore?.at=THEN&name=Ida"),
-        new("POST /v1/{collection}/_update", "/v1/OWN/_update", """{"where":{"name":"Ida"},"update":{"$set":{"n":2}}}"""),
         new("POST /v1/{collection}/_restore", "/v1/OWN/_restore?.at=THEN&name=Ida&preview=true") { Case = "preview" },
         new("GET /v1/{collection}/_schema", "/v1/OWN-described/_schema"),
         new("PUT /v1/{collection}/_schema", "/v1/OWN-new/_schema", """{"type":"object"}"""),
