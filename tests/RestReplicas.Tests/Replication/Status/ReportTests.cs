@@ -41,7 +41,7 @@ public sealed class ReportTests
                 Leader = leader.Name,
                 LeaderHeard = true,
                 Voters = [.. disks.Select(disk => new PeerStatus.VoterStatus(disk.Key, disk.Value))],
-                Followers = [.. others.Select(other => new PeerStatus.FollowerStatus(other.Name, disks[other.Name], other.Url, last.Index, null, true))],
+                Followers = [.. others.Select(AsFollower)],
                 ClusterName = "restreplicas",
                 Version = ProductVersion.Version,
                 MaxLevel = ClusterLevel.Newest,
@@ -52,5 +52,8 @@ public sealed class ReportTests
             var told = report with { StalenessMs = null, LeaderAgo = null, LastRefusal = null, Followers = [.. report.Followers.Select(follower => follower with { LastAnswerMs = null })] };
             Assert.Equivalent(expected, told, strict: true);
         }
+
+        PeerStatus.FollowerStatus AsFollower(WebNode node) =>
+            new(node.Name, disks[node.Name], node.Url, last.Index, null, true) { PeerUrl = cluster.Voters[node.Name] };
     }
 }
