@@ -12,7 +12,7 @@ namespace RestReplicas.Client;
 /// expression that the cluster cannot evaluate throws a <see cref="NotSupportedException"/> at that time. A missing field counts
 /// as the value that it reads as. If that value is not constant, a query that meets such a document throws when it runs.
 /// </remarks>
-public sealed class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
+public sealed partial class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     where T : notnull
 {
     private readonly ReplicaCollection<T> _collection;
