@@ -9,29 +9,43 @@ until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 example() { page docs/dotnet-client.md 'The first ten minutes' "$1"; }
 export TreatWarningsAsErrors=true
 
-if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
-    step "skipped: this clone has no history to build the released client from"
-    example 1
-else
-    step "The client has all that programs were compiled against in the release bbcd822e"
-    mkdir /tmp/released
-    git archive bbcd822e Directory.* global.json docs/dotnet-client.md src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC /tmp/released
-    dotnet pack /tmp/released/src/RestReplicas.Client --nologo --verbosity quiet
-    released=$(echo /tmp/released/artifacts/packages/*.nupkg)
-    rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that another script has made is not validated
-    EnablePackageValidation=true ApiCompatEnableRuleCannotChangeParameterName=true PackageValidationBaselinePath=$released example 1
+# keeps_working RELEASE: for programs that were written for the client of that commit.
+keeps_working() {
+    local release=/tmp/release-$1 program=/tmp/program-$1 package folder
+    local assembly=src/RestReplicas.Client/bin/Release/net10.0/RestReplicas.Client.dll
+
+    step "The client has all that programs were compiled against in the release $1"
+    mkdir "$release"
+    git archive "$1" Directory.* global.json docs/dotnet-client.md src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC "$release"
+    dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
+    package=$(echo "$release"/artifacts/packages/*.nupkg)
+    rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that exists already is not validated
+    EnablePackageValidation=true ApiCompatEnableRuleCannotChangeParameterName=true PackageValidationBaselinePath=$package \
+        dotnet pack src/RestReplicas.Client --nologo --verbosity quiet
     compgen -G 'src/RestReplicas.Client/obj/Release/*ValidatePackage.semaphore'
 
-    step "A program that was compiled against that release runs with the new assembly, and again with its own"
-    dotnet new web --output /tmp/earlier --no-restore
-    cp tests/pages/released-program.cs /tmp/earlier/Program.cs
-    assembly=src/RestReplicas.Client/bin/Release/net10.0/RestReplicas.Client.dll
-    sed -i "s|</Project>|<ItemGroup><Reference Include=\"/tmp/released/$assembly\" /></ItemGroup>&|" /tmp/earlier/earlier.csproj
-    dotnet build /tmp/earlier --nologo --verbosity quiet --output /tmp/earlier/out
-    for folder in /tmp/released . /tmp/released; do
-        cp "$folder/$assembly" /tmp/earlier/out
-        [[ $(command dotnet /tmp/earlier/out/earlier.dll) == 'ann 3 1 1' ]]
+    step "A program that was compiled against $1 runs with the new assembly, and again with its own"
+    dotnet new web --name earlier --output "$program" --no-restore
+    cp tests/pages/released-program.cs "$program/Program.cs"
+    sed -i "s|</Project>|<ItemGroup><Reference Include=\"$release/$assembly\" /></ItemGroup>&|" "$program/earlier.csproj"
+    dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
+    for folder in "$release" . "$release"; do
+        cp "$folder/$assembly" "$program/out"
+        [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
     done
+
+    step "Its source compiles against the new assembly, and does the same"
+    sed -i "s|$release/|$PWD/|" "$program/earlier.csproj"
+    dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
+    [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
+}
+
+example 1
+if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
+    step "skipped: this clone has no history to build the released clients from"
+else
+    keeps_working bbcd822e
+    keeps_working 9bc78a8d
 fi
 
 step "The shop and its test compile in empty projects, without a warning, and the test passes"
@@ -88,6 +102,7 @@ until_true 60 stored '"count":100,"sum":\{"total":2985[.}]' 'invoices/_summary?s
 
 step "It does so as a native program, which migrates the products, and takes over the subscription when the first instance ends"
 sed -i 's/<PropertyGroup>/&<PublishAot>true<\/PublishAot>/' shop.csproj
+sed -i 's|</Project>|<ItemGroup><TrimmerRootAssembly Include="RestReplicas.Client" /></ItemGroup>&|' shop.csproj # also warns of unused calls
 dotnet publish --nologo --output native -p:NativeDebugSymbols=false -p:DebugType=none -p:StripSymbols=false # symbols take long
 eval "$(block docs/dotnet-client.md 'The first ten minutes' 4 | grep ^export)"
 native/shop --urls http://127.0.0.1:5001 &
