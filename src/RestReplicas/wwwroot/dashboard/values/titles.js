@@ -5,8 +5,14 @@ import { isDay } from '../data/days.js';
 import { isNumber, sampleOf } from '../data/members.js';
 import { shorten, textOf } from '../data/words.js';
 
-/** UUIDs, and the long runs of letters and digits that other generators make. */
-export const GENERATED_ID = /^([\dA-Fa-f]{8}(-[\dA-Fa-f]{4}){3}-[\dA-Fa-f]{12}|[\dA-Za-z]{20,})$/;
+const GENERATED_FORMS = [
+  /[\dA-Fa-f]{8}(-[\dA-Fa-f]{4}){3}-[\dA-Fa-f]{12}/, // UUIDs, as the nodes make them
+  /[\dA-Za-z]{20,}/, // the .NET client, import, and many other generators
+  /[\da-f]{24}-\d+/, // import, for a record that occurs again
+  /[\da-f]{11}(-\d{1,10}){3}/, // the JavaScript client
+];
+
+export const GENERATED_ID = new RegExp(`^(${GENERATED_FORMS.map(form => form.source).join('|')})$`);
 
 export const SHORT_ID_LENGTH = 6;
 
