@@ -1,7 +1,7 @@
 import { withQuery } from '../arguments/query.js';
 import { readEvents } from '../documents/feed.js';
 import { hasStatus } from '../shared/errors.js';
-import { onAbort, pause } from '../shared/waiting.js';
+import { pause } from '../shared/waiting.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
 
@@ -20,8 +20,15 @@ export class SharedFeed {
   #path;
   #ending = new AbortController();
 
-  /** @type {Set<FeedListener>} */
+  /** @type {Set<() => void>} */
   #listeners = new Set();
+
+  /** Grows whenever the collection may have changed. */
+  revision = 0;
+  hasContact = true;
+
+  /** @type {{ error: unknown } | undefined} */
+  failure;
 
   /**
    * @param {Connection} connection
@@ -33,38 +40,44 @@ export class SharedFeed {
   }
 
   /**
-   * Adds a listener to the collection's feed, which runs as long as it has any.
+   * Returns the collection's feed, which runs until its last listener has left.
    * @param {Connection} connection
    * @param {string} path the collection's
-   * @param {AbortSignal} signal closes the listener
    */
-  static listen(connection, path, signal) {
+  static of(connection, path) {
     const feeds = SharedFeed.#running.get(connection) ?? new Map();
     SharedFeed.#running.set(connection, feeds);
     if (!feeds.has(path)) {
       feeds.set(path, new SharedFeed(connection, path).#start());
     }
 
-    return /** @type {SharedFeed} */ (feeds.get(path)).#add(signal);
+    return /** @type {SharedFeed} */ (feeds.get(path));
+  }
+
+  /**
+   * Calls back after each change of the public fields. Returns a function with which the listener leaves.
+   * @param {() => void} listener
+   */
+  listen(listener) {
+    this.#listeners.add(listener);
+    return () => {
+      if (this.#listeners.delete(listener) && this.#listeners.size === 0) {
+        this.#stop();
+      }
+    };
   }
 
   #start() {
     this.#follow().catch(error => {
       this.#stop();
-      this.#listeners.forEach(listener => listener.fail(error));
+      this.failure = { error };
+      this.#notify();
     });
     return this;
   }
 
-  /** @param {AbortSignal} signal */
-  #add(signal) {
-    const listener = new FeedListener(signal, () => {
-      if (this.#listeners.delete(listener) && this.#listeners.size === 0) {
-        this.#stop();
-      }
-    });
-    this.#listeners.add(listener);
-    return listener;
+  #notify() {
+    this.#listeners.forEach(listener => listener());
   }
 
   #stop() {
@@ -79,7 +92,8 @@ export class SharedFeed {
     let since;
     for (;;) {
       since ??= await this.#readNewestPosition();
-      this.#listeners.forEach(listener => listener.noteChange());
+      this.revision++;
+      this.#notify();
       await pause(SHARED_FEED_REST, this.#ending.signal);
       since = await this.#waitForChange(since);
     }
@@ -118,58 +132,10 @@ export class SharedFeed {
   }
 
   #callOptions() {
-    return { signal: this.#ending.signal, timeout: Infinity };
-  }
-}
-
-/** What one watch has heard of its feed. */
-class FeedListener {
-  #hasNews = false;
-  #wake = () => {};
-  #leave;
-  #stopWatching;
-
-  /** @type {{ error: unknown } | undefined} */
-  #failure;
-
-  /**
-   * @param {AbortSignal} signal
-   * @param {() => void} leave
-   */
-  constructor(signal, leave) {
-    this.#leave = leave;
-    this.#stopWatching = onAbort(signal, () => this.fail(signal.reason));
-  }
-
-  noteChange() {
-    this.#hasNews = true;
-    this.#wake();
-  }
-
-  forgetChanges() {
-    this.#hasNews = false;
-  }
-
-  /** Returns immediately if there was a change since forgetChanges. Throws if the feed or the watch has ended. */
-  async waitForChange() {
-    if (!this.#hasNews && !this.#failure) {
-      await new Promise(resolve => this.#wake = () => resolve(undefined));
-    }
-
-    if (this.#failure) {
-      throw this.#failure.error;
-    }
-  }
-
-  /** @param {unknown} error */
-  fail(error) {
-    this.#failure = { error };
-    this.#wake();
-    this.close();
-  }
-
-  close() {
-    this.#stopWatching();
-    this.#leave();
+    const onContact = (/** @type {boolean} */ hasContact) => {
+      this.hasContact = hasContact;
+      this.#notify();
+    };
+    return { signal: this.#ending.signal, timeout: Infinity, onContact };
   }
 }

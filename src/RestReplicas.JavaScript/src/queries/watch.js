@@ -1,15 +1,12 @@
 import { cancellableItems } from '../shared/iteration.js';
-import { pause } from '../shared/waiting.js';
+import { onAbort } from '../shared/waiting.js';
 import { SharedFeed } from './shared-feed.js';
+import { SharedQuery } from './shared-query.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options } from '../types.js' */
-/** @typedef {(options: Options) => Promise<api.Page<any>>} PageReader */
-
-/** After a query, a watch rests for as long as the query took, within these bounds in milliseconds. */
-const MIN_WATCH_REST = 200;
-const MAX_WATCH_REST = 2_000;
+/** @import { PageReader } from './shared-query.js' */
 
 /**
  * Returns the current page of a query, and again whenever it has changed.
@@ -17,42 +14,111 @@ const MAX_WATCH_REST = 2_000;
  * @param {string} path the collection's
  * @param {Options} options
  * @param {PageReader} read
+ * @param {string[]} filters the query's, by which equal watches are found
+ * @returns {api.Watch<api.Page<any>>}
  */
-export function watchPage(connection, path, options, read) {
-  const generate = (/** @type {AbortSignal} */ signal) => changedPages(connection, path, { ...options, signal }, read);
-  return cancellableItems(`The watch of ${path}`, options.signal, generate);
+export function watchPage(connection, path, { signal, onStatus, ...options }, read, filters) {
+  const key = JSON.stringify([...filters, Object.entries(options).sort()]);
+  const pages = cancellableItems(`The watch of ${path}`, signal, ending => {
+    const feed = SharedFeed.of(connection, path);
+    const query = SharedQuery.of(feed, key, more => read({ ...options, ...more }));
+    return changedPages(feed, query, ending, setStatus);
+  });
+  const watch = Object.assign(pages, { status: /** @type {api.WatchStatus} */ ('connecting') });
+
+  /** @param {api.WatchStatus} status */
+  async function setStatus(status) {
+    if (status === watch.status || watch.status === 'ended') {
+      return;
+    }
+
+    watch.status = status;
+    try {
+      await onStatus?.(status);
+    } catch (error) { // it must not end the other watches
+      console.error('The onStatus of a watch has failed.', error);
+    }
+  }
+
+  return watch;
 }
 
 /**
- * A page includes what the feed has reported before, because the store's session has seen the feed's position.
- * @param {Connection} connection
- * @param {string} path
- * @param {Options & { signal: AbortSignal }} options
- * @param {PageReader} read
+ * @param {SharedFeed} feed
+ * @param {SharedQuery} query
+ * @param {AbortSignal} signal
+ * @param {(status: api.WatchStatus) => void} setStatus
  * @returns {AsyncGenerator<api.Page<any>, void>}
  */
-async function* changedPages(connection, path, options, read) {
-  const { signal } = options;
-  const listener = SharedFeed.listen(connection, path, signal);
-  let shown;
-  try {
-    while (!signal.aborted) {
-      const startedAt = performance.now();
-      listener.forgetChanges();
-      const page = await read(shown === undefined ? options : { ...options, timeout: Infinity });
-      const readAt = performance.now();
+async function* changedPages(feed, query, signal, setStatus) {
+  let shown = '';
+  let wake = () => {};
+  const leave = query.listen(refresh);
+  const stopWatching = onAbort(signal, end); // the program may never ask for another page
 
-      const content = JSON.stringify({ ...page, hint: undefined });
+  function refresh() {
+    wake();
+    if (feed.failure) {
+      setStatus('ended');
+    } else if (shown) {
+      setStatus(query.hasContact ? 'live' : 'reconnecting');
+    }
+  }
+
+  function end() {
+    stopWatching();
+    leave();
+    setStatus('ended');
+  }
+
+  try {
+    for (;;) {
+      const { page, content, revision } = await unlessAborted(shown ? query.readNext() : query.readFirst(), signal);
       if (content !== shown) {
         shown = content;
-        yield page;
+        refresh();
+        yield copyOfJson(page);
       }
 
-      await listener.waitForChange();
-      const rest = Math.min(Math.max(readAt - startedAt, MIN_WATCH_REST), MAX_WATCH_REST);
-      await pause(readAt + rest - performance.now(), signal);
+      while (feed.revision === revision && !feed.failure) {
+        await unlessAborted(new Promise(resolve => wake = () => resolve(undefined)), signal);
+      }
+
+      if (feed.failure) {
+        throw feed.failure.error;
+      }
     }
   } finally {
-    listener.close();
+    end();
   }
+}
+
+/**
+ * Ends one watch's wait for a result that other watches may still need.
+ * @template T
+ * @param {Promise<T>} promise
+ * @param {AbortSignal} signal
+ * @returns {Promise<T>}
+ */
+function unlessAborted(promise, signal) {
+  return new Promise((resolve, reject) => {
+    const stopWatching = onAbort(signal, () => reject(signal.reason));
+    promise.then(resolve, reject).finally(stopWatching);
+    signal.throwIfAborted();
+  });
+}
+
+/**
+ * Each watch gets its own page, which the program may sort or change.
+ * @param {any} value
+ * @returns {any}
+ */
+function copyOfJson(value) {
+  if (typeof value !== 'object' || value === null) {
+    return value;
+  }
+
+  return Array.isArray(value)
+    ? value.map(copyOfJson)
+    : Object.fromEntries(Object.entries(value).map(([name, field]) => [name, copyOfJson(field)]));
 }

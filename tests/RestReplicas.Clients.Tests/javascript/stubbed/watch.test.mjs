@@ -187,3 +187,61 @@ test('The timeout of a watch bounds its first page, but not an outage after it',
   same(await nextIds(pages), 'b');
   await pages.return();
 });
+
+test('50 equal watches make one query for each change, and each gets a page of its own', async () => {
+  const { books, state, poll } = watchable();
+  const other = books.where({ n: 2 }).watch();
+  await nextIds(other);
+  const waiting = await poll(1);
+  state.finds = 0;
+  const watches = Array.from({ length: 50 }, () => books.where({ n: 1 }).watch({ limit: 5 }));
+  await Promise.all(watches.map(nextIds));
+  same(state.finds, 1);
+
+  const [first, slow, ...rest] = watches;
+  await first.return();
+  state.ids = ['b'];
+  waiting.answer(changeAt('1.2'));
+  const results = await Promise.all(rest.map(watch => watch.next()));
+  same(results.map(({ value }) => value?.items.pop()?.id), rest.map(() => 'b'));
+  same([await nextIds(slow), state.finds], ['b', 2]);
+  await Promise.all([other, ...watches].map(watch => watch.return()));
+});
+
+test('Watches share no query if their filters or options differ, and a later one reads its first page', async () => {
+  const { books, state } = watchable();
+  const query = books.where({ n: 1 });
+  const watches = [query.watch(), query.watch({ limit: 1 }), books.where({ n: 2 }).watch()];
+  await Promise.all(watches.map(nextIds));
+  state.ids = ['b'];
+  const later = query.watch();
+  same([await nextIds(later), state.finds], ['b', 4]);
+  await Promise.all([later, ...watches].map(watch => watch.return()));
+});
+
+/** @type {Record<string, () => Response>} */
+const OUTAGES = {
+  'no node serves it': () => json(503, { type: 'no-leader' }),
+  'its node is cut off': () => json(200, { events: [], next: '1.1' }, { 'Replica-Staleness': 'unknown' }),
+};
+
+for (const [reason, response] of Object.entries(OUTAGES)) {
+  test(`A watch has the status reconnecting while ${reason}`, async () => {
+    const { books, poll } = watchable();
+
+    /** @type {string[]} */
+    const statuses = [];
+    const watch = books.where({}).watch({ onStatus: status => statuses.push(status) });
+    same(watch.status, 'connecting');
+    await nextIds(watch);
+    (await poll(1)).answer(response());
+    (await poll(2)).answer(response());
+    const waiting = await poll(3);
+    same(watch.status, 'reconnecting');
+
+    waiting.answer(json(200, { events: [], next: '1.1' }));
+    await poll(4);
+    await watch.return();
+    same(statuses, ['live', 'reconnecting', 'live', 'ended']);
+  });
+}
