@@ -18,6 +18,7 @@ internal sealed class SubscriptionService(Func<ReplicaSubscription> subscribe) :
         if (_subscription is not null)
         {
             await _subscription.DisposeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = _subscription.InterruptHandler(); // the host's time may end before StopTimeout
         }
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using RestReplicas.Client;
 using RestReplicas.Client.Hosting;
@@ -61,9 +62,18 @@ public static class RestReplicasSubscriptionExtensions
         ArgumentNullException.ThrowIfNull(collection);
         ArgumentNullException.ThrowIfNull(handler);
 
+        var registration = new object();
+        services.TryAddSingleton(_ => new SubscriptionRegistry());
+
         // AddHostedService would keep only the first service of a type.
-        return services.AddSingleton<IHostedService>(
-            provider => new SubscriptionService(() => collection(provider).Subscribe(name, InScope(provider, handler), options)));
+        return services.AddSingleton<IHostedService>(provider => new SubscriptionService(() => Subscribe(provider)));
+
+        ReplicaSubscription Subscribe(IServiceProvider provider)
+        {
+            var source = collection(provider);
+            provider.GetRequiredService<SubscriptionRegistry>().Add(source, name, options ?? new(), registration);
+            return source.Subscribe(name, InScope(provider, handler), options);
+        }
     }
 
     private static Func<Change<T>, SubscriptionContext, Task> InScope<T>(

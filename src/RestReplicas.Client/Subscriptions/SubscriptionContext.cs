@@ -5,7 +5,9 @@ namespace RestReplicas.Client;
 /// <param name="Batch">
 /// Takes the writes that must happen exactly once: up to 997. The subscription sends it with its position when the handler returns.
 /// </param>
-/// <param name="CancellationToken">Cancelled when the lease is lost, or the subscription is stopped.</param>
+/// <param name="CancellationToken">
+/// Cancelled when the lease is lost, or a stop has waited for <see cref="SubscriptionOptions.StopTimeout"/>. The change then comes again.
+/// </param>
 public sealed record SubscriptionContext(ReplicaStore Store, ReplicaBatch Batch, CancellationToken CancellationToken)
 {
     /// <summary>

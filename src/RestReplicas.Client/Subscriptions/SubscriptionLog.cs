@@ -11,4 +11,14 @@ internal static partial class SubscriptionLog
     [LoggerMessage(
         61, LogLevel.Warning, "The log has lost the position of the subscription '{Subscription}', which replays all of '{Collection}'.")]
     public static partial void SubscriptionReplays(this ILogger log, string subscription, string collection, Exception? error);
+
+    [LoggerMessage(62, LogLevel.Warning, "The subscription '{Subscription}' to '{Collection}' skips version {Version} of '{Id}'.")]
+    public static partial void SubscriptionSkips(
+        this ILogger log, string subscription, string collection, string version, string id, Exception? error);
+
+    [LoggerMessage(63, LogLevel.Warning, "The subscription '{Subscription}' to '{Collection}' still waits for its handler at '{Id}'.")]
+    public static partial void SubscriptionIsSlow(this ILogger log, string subscription, string collection, string id);
+
+    [LoggerMessage(64, LogLevel.Error, "OnError of the subscription '{Subscription}' to '{Collection}' has failed, so it skips nothing.")]
+    public static partial void SubscriptionCallbackFailed(this ILogger log, string subscription, string collection, Exception error);
 }

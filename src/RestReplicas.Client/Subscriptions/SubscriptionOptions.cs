@@ -1,6 +1,6 @@
 namespace RestReplicas.Client;
 
-/// <summary>Where a <see cref="ReplicaSubscription"/> is stored, and how soon another instance takes over.</summary>
+/// <summary>Where a subscription is stored, how soon another instance takes over, and how it treats failures.</summary>
 public sealed class SubscriptionOptions
 {
     /// <summary>
@@ -14,4 +14,16 @@ public sealed class SubscriptionOptions
 
     /// <summary>The name of this instance, which people can read in the lease's documents. Null to store none.</summary>
     public string? Holder { get; init; }
+
+    /// <summary>
+    /// Gets each failure, and is awaited for up to 30 s. The subscription then tries again, unless the callback has called
+    /// <see cref="SubscriptionException.Skip"/>.
+    /// </summary>
+    public Func<SubscriptionException, Task>? OnError { get; init; }
+
+    /// <summary>How long a stop lets a running handler finish, before it cancels the handler's token: up to a day. Default 5 s.</summary>
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time after which a running handler is reported as an error, but not cancelled: up to a day. Default 1 min.</summary>
+    public TimeSpan SlowHandlerTime { get; init; } = TimeSpan.FromMinutes(1);
 }

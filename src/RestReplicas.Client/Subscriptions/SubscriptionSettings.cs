@@ -6,6 +6,11 @@ namespace RestReplicas.Client.Subscriptions;
 /// <param name="Source">The collection whose changes are handled.</param>
 internal sealed record SubscriptionSettings(string Source, string Name, SubscriptionOptions Options)
 {
+    public static readonly TimeSpan LongestTime = TimeSpan.FromDays(1);
+
+    /// <summary>The beginning of a message.</summary>
+    public string Title => $"The subscription '{Name}' to '{Source}'";
+
     public string LeaseName => $"{Source}.{Name}";
 
     public string ProgressId => $"{LeaseName}.position";
@@ -15,6 +20,10 @@ internal sealed record SubscriptionSettings(string Source, string Name, Subscrip
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ReplicaStore.CheckLeaseLifetime(options.LeaseLifetime);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.StopTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.StopTimeout, LongestTime);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.SlowHandlerTime, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.SlowHandlerTime, LongestTime);
         Names.Check(options.Collection);
         if (options.Collection == source)
         {

@@ -31,6 +31,21 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
         return (answer.Read(WireFormat.Default.ChangePage), answer.Body);
     }
 
+    /// <summary>Returns up to <paramref name="limit"/> log entries after a position, as the handler will get them.</summary>
+    /// <exception cref="PositionLostException">The cluster does not have these changes.</exception>
+    public async Task<ChangePage> PeekChanges(string since, int limit)
+    {
+        var request = new Request(HttpMethod.Get, $"{_path}/_changes")
+        {
+            Query = $"since={Uri.EscapeDataString(since)}&include=document&limit={limit}",
+            IsPlain = true,
+        };
+        var answer = await FromFeed(store.Send(request, cancelled)).ConfigureAwait(false);
+        return answer.Read(WireFormat.Default.ChangePage);
+    }
+
+    public Task<string> ReadPosition() => store.GetPosition(_path, cancelled);
+
     /// <summary>Returns the ids in all changes of a log entry. A feed without documents also has the changes of erased versions.</summary>
     /// <param name="since">A position before the entry.</param>
     /// <exception cref="PositionLostException">The cluster does not have the entry.</exception>

@@ -5,13 +5,14 @@ namespace RestReplicas.Client.Subscriptions;
 /// Beside the fence, each batch requires the version of the progress that it continues. So a batch whose outcome was unknown, and the
 /// batch of the next attempt, are never both applied.
 /// </remarks>
-/// <param name="onSuccess">Called whenever the subscription has advanced, or has found nothing to do.</param>
+/// <param name="interrupted">The handler's token. In a stop, it is cancelled later than <paramref name="cancelled"/>.</param>
 internal sealed class SubscriptionWriter(
     ReplicaStore store,
     SubscriptionSettings settings,
     ReplicaLease lease,
-    Func<PendingChange, SubscriptionContext, Task> handler,
-    Action onSuccess,
+    ChangeHandler handler,
+    SubscriptionFailures failures,
+    CancellationToken interrupted,
     CancellationToken cancelled)
 {
     /// <summary>
@@ -19,57 +20,43 @@ internal sealed class SubscriptionWriter(
     /// </summary>
     private const int MaxLag = 10;
 
-    private readonly ReplicaCollection<Progress> _documents =
-        store.Collection(settings.Options.Collection, ProgressFormat.Default.Progress);
-
+    private readonly ProgressDocument _document = new(store, settings);
     private Document<Progress>? _stored;
 
     /// <summary>The version of the stored progress; null if there is none.</summary>
     public string? Version => _stored?.Version;
 
-    /// <summary>The id in the change that is being handled, or has failed; null between changes.</summary>
-    public string? CurrentId { get; private set; }
-
     /// <summary>Returns the stored progress, or that of a new subscription.</summary>
     public async Task<Progress> Load()
     {
-        CurrentId = null;
-        _stored = await _documents.GetAsync(settings.ProgressId, ReadConsistency.Linearizable, cancelled).ConfigureAwait(false);
-        if (_stored is null)
-        {
-            return Progress.New;
-        }
-
-        if (Sending.Position.Parse(_stored.Value.Position ?? "") is null)
-        {
-            throw new InvalidDataException(
-                $"The document '{settings.ProgressId}' in '{_documents.Name}' has no valid position. Delete it to begin again.");
-        }
-
-        return _stored.Value;
+        _stored = await _document.Read(cancelled).ConfigureAwait(false);
+        return _stored?.Value ?? Progress.New;
     }
 
+    /// <exception cref="SubscriptionException">The change has failed, which is reported, and the program does not skip it.</exception>
     public async Task Handle(PendingChange pending)
     {
         lease.Lost.ThrowIfCancellationRequested();
         cancelled.ThrowIfCancellationRequested();
-        CurrentId = pending.Change.Id;
-        var lent = new ReplicaBatch(store) { IsWithHandler = true };
-        ReplicaBatch batch;
         try
         {
-            await handler(pending, new(store, lent, cancelled) { IsReplay = pending.IsReplay }).ConfigureAwait(false);
+            var batch = await CallHandler(pending).ConfigureAwait(false);
+            await Commit(batch, pending.Progress).ConfigureAwait(false);
         }
-        finally
+        catch (Exception cause) when (!cancelled.IsCancellationRequested && !lease.MayBeOver)
         {
-            batch = lent.TakeBack();
+            var canSkip = !SubscriptionFailures.IsOfCluster(cause) && await IsProgressUnchanged().ConfigureAwait(false);
+            var error = failures.Record(cause, handler.Describe(pending), canSkip);
+            if (!await failures.Report(error, interrupted).ConfigureAwait(false))
+            {
+                throw error;
+            }
+
+            await Store(pending.Progress).ConfigureAwait(false);
+            store.Logger.SubscriptionSkips(settings.Name, settings.Source, pending.Change.Version, pending.Change.Id, cause);
         }
 
-        // A cancelled handler may have returned before its work was done.
-        cancelled.ThrowIfCancellationRequested();
-        await Commit(batch, pending.Progress).ConfigureAwait(false);
-        CurrentId = null;
-        onSuccess();
+        failures.RecoverAt(pending.Change.Id);
     }
 
     /// <summary>Stores a progress that was made without a change, if the stored one lags too far.</summary>
@@ -80,21 +67,48 @@ internal sealed class SubscriptionWriter(
             await Store(progress).ConfigureAwait(false);
         }
 
-        onSuccess();
+        failures.Recover();
     }
 
     public Task Store(Progress progress) => Commit(store.CreateBatch(), progress);
 
+    private async Task<ReplicaBatch> CallHandler(PendingChange pending)
+    {
+        using var slow = new CancellationTokenSource(settings.Options.SlowHandlerTime);
+        using var reporting = slow.Token.Register(() => failures.ReportSlowHandler(handler.Describe(pending)));
+        var lent = new ReplicaBatch(store) { IsWithHandler = true };
+        ReplicaBatch batch;
+        try
+        {
+            await handler.Handle(pending, new(store, lent, interrupted) { IsReplay = pending.IsReplay }).ConfigureAwait(false);
+        }
+        finally
+        {
+            batch = lent.TakeBack();
+        }
+
+        // A cancelled handler may have returned before its work was done.
+        interrupted.ThrowIfCancellationRequested();
+        return batch;
+    }
+
+    /// <summary>False during an outage, and after an earlier batch has arrived late. Any change would fail then.</summary>
+    private async Task<bool> IsProgressUnchanged()
+    {
+        try
+        {
+            var newest = await _document.Read(cancelled).ConfigureAwait(false);
+            return newest?.Version == Version;
+        }
+        catch (ReplicaStoreException)
+        {
+            return false;
+        }
+    }
+
     private async Task Commit(ReplicaBatch batch, Progress progress)
     {
-        if (_stored is null)
-        {
-            batch.Add(_documents, settings.ProgressId, progress);
-        }
-        else
-        {
-            batch.Put(_documents, settings.ProgressId, progress, _stored.Version);
-        }
+        _document.Write(batch, progress, Version);
 
         // A stop does not cancel the batch, because the next instance would repeat the handler's other effects.
         var version = await batch.Check(lease).ExecuteAsync(cancellationToken: lease.Lost).ConfigureAwait(false);

@@ -7,6 +7,9 @@ import { checkLeaseOptions } from '../lease/acquiring.js';
 /** @typedef {(change: api.FeedChange<any>, context: api.SubscriptionContext) => unknown} SubscriptionHandler */
 /** @typedef {ReturnType<typeof subscriptionSettings>} SubscriptionSettings */
 
+/** The defaults, in milliseconds. */
+const SUBSCRIPTION_TIMES = { stopTimeout: 5_000, slowHandlerTime: 60_000 };
+
 /**
  * Returns the checked arguments of a subscription, and the names of its documents, which the .NET client uses too.
  * @param {string} source the collection whose changes are handled
@@ -17,7 +20,7 @@ import { checkLeaseOptions } from '../lease/acquiring.js';
 export function subscriptionSettings(source, givenName, handler, givenOptions) {
   const name = nameText(givenName, "The subscription's name");
   checkFunction(handler, 'The handler');
-  const options = checkLeaseOptions(givenOptions, ['signal', 'onError']);
+  const options = checkLeaseOptions(givenOptions, ['signal', 'onError', 'stopTimeout', 'slowHandlerTime']);
   const { collection = 'subscription-state', onError = console.error } = options;
   if (collection === source) {
     throw new TypeError(`A subscription to '${source}' would get its own writes. Pass another 'collection'.`);
@@ -30,5 +33,6 @@ export function subscriptionSettings(source, givenName, handler, givenOptions) {
     throw invalid("The subscription's name", name, advice);
   }
 
-  return { ...options, source, name, handler, collection, onError, leaseName, progressId };
+  const title = `The subscription '${name}' to '${source}'`;
+  return { ...SUBSCRIPTION_TIMES, ...options, source, title, handler, collection, onError, leaseName, progressId };
 }

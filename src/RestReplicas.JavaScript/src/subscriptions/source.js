@@ -1,5 +1,5 @@
 import { withQuery } from '../arguments/query.js';
-import { readEvents } from '../documents/feed.js';
+import { readEvents, readPosition } from '../documents/feed.js';
 import { PAGE_WORK } from '../documents/pages.js';
 import { logIndexOf } from './progress.js';
 
@@ -61,9 +61,14 @@ export class SubscriptionSource {
   /**
    * Returns a page of the changes after a position, without waiting for any.
    * @param {string} since
+   * @param {number} [limit] the number of log entries
    */
-  readChanges(since) {
-    return this.#readFeed([['since', since], ['include', 'document']], 0);
+  readChanges(since, limit = 100) {
+    return this.#readFeed([['since', since], ['include', 'document'], ['limit', `${limit}`]], 0);
+  }
+
+  readPosition() {
+    return readPosition(this.#connection, this.#path, { signal: this.#signal });
   }
 
   /**

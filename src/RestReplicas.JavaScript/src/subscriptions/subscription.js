@@ -1,7 +1,13 @@
+import { CALL_OPTIONS, checkOptions } from '../arguments/options.js';
+import { invalid } from '../arguments/values.js';
 import { linkSignals, runAsLeader } from '../lease/leading.js';
 import { bindMethods } from '../shared/binding.js';
-import { pause } from '../shared/waiting.js';
+import { ReplicaStoreError } from '../shared/errors.js';
+import { pause, startTimer } from '../shared/waiting.js';
+import { SubscriptionBacklog } from './backlog.js';
+import { SubscriptionFailures } from './failures.js';
 import { PositionLoss } from './loss.js';
+import { isLogPosition } from './progress-document.js';
 import { progressBeforeListing } from './progress.js';
 import { SubscriptionReader } from './reader.js';
 import { subscriptionSettings } from './settings.js';
@@ -12,10 +18,6 @@ import { SubscriptionWriter } from './writer.js';
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { SubscriptionHandler } from './settings.js' */
 
-/** The pause after a failure begins with this many milliseconds, and doubles up to the longest one. */
-const FIRST_FAILURE_PAUSE = 250;
-const LONGEST_FAILURE_PAUSE = 30_000;
-
 /**
  * Handles changes while this instance holds the subscription's lease, and waits for the lease otherwise.
  * @implements {api.Subscription}
@@ -24,7 +26,8 @@ export class Subscription {
   #connection;
   #settings;
   #stopping = new AbortController();
-  #pause = FIRST_FAILURE_PAUSE;
+  #interrupting = new AbortController();
+  #failures;
   #running;
 
   isLeading = false;
@@ -42,13 +45,59 @@ export class Subscription {
   constructor(connection, source, name, handler, options) {
     this.#connection = connection;
     this.#settings = subscriptionSettings(source, name, handler, options);
+    this.#failures = new SubscriptionFailures(this.#settings, error => this.error = error);
     bindMethods(this, Subscription);
     this.#running = this.#run();
   }
 
-  stop() {
+  /** @param {unknown} [options] */
+  getLag(options) {
+    return this.#askBacklog(backlog => backlog.readLag(), 'could not read its lag', options);
+  }
+
+  /**
+   * @param {unknown} position
+   * @param {unknown} [options]
+   */
+  async waitFor(position, options) {
+    if (!isLogPosition(position)) {
+      throw invalid('The position', position, "Pass a write's version, such as '7.48213'.");
+    }
+
+    await this.#askBacklog(backlog => backlog.waitFor(position), `has not reached ${position}`, options);
+  }
+
+  async stop() {
     this.#stopping.abort();
-    return this.#running;
+    await pause(this.#settings.stopTimeout, undefined, this.#running);
+    this.#interrupting.abort();
+    await this.#running;
+  }
+
+  /**
+   * @template T
+   * @param {(backlog: SubscriptionBacklog) => Promise<T>} ask
+   * @param {string} failure
+   * @param {unknown} options
+   */
+  async #askBacklog(ask, failure, options) {
+    const { signal, timeout = this.#connection.timeout } = checkOptions(options, CALL_OPTIONS);
+    const late = new AbortController();
+    const timer = startTimer(() => late.abort(), timeout);
+    const limited = linkSignals([signal, late.signal]);
+    try {
+      return await ask(new SubscriptionBacklog(this.#connection, this.#settings, limited.signal));
+    } catch (cause) {
+      if (!late.signal.aborted) {
+        throw cause;
+      }
+
+      const advice = this.error?.message ?? 'Check the cluster, and the instance that runs the handler.';
+      throw new ReplicaStoreError(`${this.#settings.title} ${failure} in time. ${advice}`, { cause });
+    } finally {
+      clearTimeout(timer);
+      limited.unlink();
+    }
   }
 
   async #run() {
@@ -59,7 +108,7 @@ export class Subscription {
       try {
         await runAsLeader(this.#connection, leaseName, (lease, leading) => this.#lead(lease, leading), options);
       } catch (error) {
-        await this.#pauseAfter(error, undefined, signal);
+        await this.#failures.pauseAfter(error, signal);
         this.error = undefined; // the next attempt may wait for the lease without end
       }
     }
@@ -75,7 +124,11 @@ export class Subscription {
   async #lead(lease, signal) {
     this.isLeading = true;
     const source = new SubscriptionSource(this.#connection, this.#settings.source, signal);
-    const tenure = { lease, signal, onSuccess: () => this.#recover() };
+
+    // The program's signal interrupts immediately, because the handler may watch that signal itself.
+    const ended = new AbortController();
+    const interruption = linkSignals([lease.signal, this.#interrupting.signal, this.#settings.signal, ended.signal]);
+    const tenure = { lease, signal, interrupted: interruption.signal, failures: this.#failures };
     const writer = new SubscriptionWriter(this.#connection, this.#settings, tenure);
     const loss = new PositionLoss();
     while (!signal.aborted) {
@@ -87,48 +140,14 @@ export class Subscription {
         if (error instanceof PositionLostError) {
           loss.record(writer.version);
         } else if (!lease.signal.aborted) {
-          await this.#pauseAfter(error, writer.currentId, signal);
+          await this.#failures.pauseAfter(error, signal);
         }
       }
     }
 
+    ended.abort(); // for work that a handler left running
+    interruption.unlink();
     this.isLeading = false;
-    this.#recover();
-  }
-
-  /**
-   * Reports a failure and waits, unless the signal is its reason.
-   * @param {unknown} cause
-   * @param {string | undefined} id
-   * @param {AbortSignal} signal
-   */
-  async #pauseAfter(cause, id, signal) {
-    if (signal.aborted) {
-      return;
-    }
-
-    const { name, source } = this.#settings;
-    const place = id === undefined ? '' : ` at the document '${id}'`;
-    const reason = Object(cause).message ?? cause;
-    const message = `The subscription '${name}' to '${source}' has failed${place}, and tries again: ${reason}`;
-    this.error = Object.assign(new Error(message), { name: 'SubscriptionError', id, cause });
-    this.#report(this.error);
-    await pause(this.#pause, signal);
-    this.#pause = Math.min(2 * this.#pause, LONGEST_FAILURE_PAUSE);
-  }
-
-  /** @param {api.SubscriptionError} error */
-  async #report(error) {
-    const { onError } = this.#settings;
-    try {
-      await onError(error);
-    } catch (failure) {
-      console.error('The onError of a subscription has failed.', failure);
-    }
-  }
-
-  #recover() {
-    this.error = undefined;
-    this.#pause = FIRST_FAILURE_PAUSE;
+    this.#failures.recover();
   }
 }

@@ -1,9 +1,12 @@
 import { ReplicaBatch } from '../batch.js';
-import { readDocument } from '../documents/reading.js';
+import { startTimer } from '../shared/waiting.js';
+import { isOfCluster } from './failures.js';
+import { readProgress } from './progress-document.js';
 import { logIndexOf, progressBeforeListing } from './progress.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
+/** @import { SubscriptionFailures } from './failures.js' */
 /** @import { Progress } from './progress.js' */
 /** @import { SubscriptionSettings } from './settings.js' */
 
@@ -28,16 +31,10 @@ export class SubscriptionWriter {
   #stored = null;
 
   /**
-   * The id in the change that is being handled, or has failed; undefined between changes.
-   * @type {string | undefined}
-   */
-  currentId;
-
-  /**
    * @param {Connection} connection
    * @param {SubscriptionSettings} settings
-   * @param {{ lease: api.Lease, signal: AbortSignal, onSuccess: () => void }} tenure onSuccess is called whenever the
-   * subscription has advanced, or has found nothing to do
+   * @param {{ lease: api.Lease, signal: AbortSignal, interrupted: AbortSignal, failures: SubscriptionFailures }} tenure
+   * interrupted is the handler's signal, which a stop aborts later than the other one
    */
   constructor(connection, settings, tenure) {
     this.#connection = connection;
@@ -52,42 +49,36 @@ export class SubscriptionWriter {
 
   /** Returns the stored progress, or that of a new subscription. */
   async load() {
-    this.currentId = undefined;
-    const { collection, progressId } = this.#settings;
-    const options = { signal: this.#tenure.signal, consistency: 'linearizable' };
-    const path = `/v1/${encodeURIComponent(collection)}`;
-    this.#stored = (await readDocument(this.#connection, path, progressId, { options })).document;
-    if (!this.#stored) {
-      return progressBeforeListing({});
-    }
-
-    const { position } = this.#stored.value;
-    if (typeof position !== 'string' || !/^\d+\.\d+$/.test(position)) {
-      throw new Error(`'${progressId}' in '${collection}' has no valid position. Delete that document to begin again.`);
-    }
-
-    return this.#stored.value;
+    this.#stored = await readProgress(this.#connection, this.#settings, this.#tenure.signal);
+    return this.#stored?.value ?? progressBeforeListing({});
   }
 
   /**
+   * Reports a failure of the change, and throws it unless the program skips the change.
    * @param {any} change as the feed has it
    * @param {Progress} progress once the change is handled
    * @param {{ isReplay: boolean }} origin
    */
   async handle({ document, ...change }, progress, { isReplay }) {
-    const { lease, signal, onSuccess } = this.#tenure;
+    const { lease, signal, interrupted, failures } = this.#tenure;
     lease.signal.throwIfAborted();
     signal.throwIfAborted();
-    this.currentId = change.id;
-    const { handler } = this.#settings;
     const delivered = { ...change, value: document, position: progress.position };
-    const filled = await ReplicaBatch.fill(this.#connection, batch => handler(delivered, { batch, signal, isReplay }));
+    try {
+      await this.#commit(await this.#callHandler(delivered, isReplay), progress);
+    } catch (cause) {
+      const canSkip = !isOfCluster(cause) && await this.#isProgressUnchanged();
+      lease.signal.throwIfAborted();
+      signal.throwIfAborted();
+      const error = failures.record(cause, delivered, canSkip);
+      if (!await failures.report(error, interrupted)) {
+        throw error;
+      }
 
-    // A handler may return early because of its signal, without the change's effects.
-    signal.throwIfAborted();
-    await this.#commit(filled, progress);
-    this.currentId = undefined;
-    onSuccess();
+      await this.store(progress);
+    }
+
+    failures.recoverAt(change.id);
   }
 
   /**
@@ -99,12 +90,41 @@ export class SubscriptionWriter {
       await this.store(progress);
     }
 
-    this.#tenure.onSuccess();
+    this.#tenure.failures.recover();
   }
 
   /** @param {Progress} progress */
   store(progress) {
     return this.#commit(new ReplicaBatch(this.#connection), progress);
+  }
+
+  /**
+   * @param {api.FeedChange<any>} change
+   * @param {boolean} isReplay
+   */
+  async #callHandler(change, isReplay) {
+    const { handler, slowHandlerTime } = this.#settings;
+    const { interrupted: signal, failures } = this.#tenure;
+    const timer = startTimer(() => failures.reportSlowHandler(change, signal), slowHandlerTime);
+    try {
+      const filled = await ReplicaBatch.fill(this.#connection, batch => handler(change, { batch, signal, isReplay }));
+
+      // A handler may return early because of its signal, without the change's effects.
+      signal.throwIfAborted();
+      return filled;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** False during an outage, and after an earlier batch has arrived late. Any change would fail then. */
+  async #isProgressUnchanged() {
+    try {
+      const newest = await readProgress(this.#connection, this.#settings, this.#tenure.signal);
+      return newest?.version === this.version;
+    } catch {
+      return false;
+    }
   }
 
   /**

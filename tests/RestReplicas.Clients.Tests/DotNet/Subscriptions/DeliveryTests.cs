@@ -25,7 +25,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
     {
         await Put(1, "a");
         var entered = new TaskCompletionSource();
-        await using var first = Items.Subscribe("journal", WaitForStop, Options);
+        await using var first = Items.Subscribe("journal", WaitForStop, new() { StopTimeout = TimeSpan.FromMilliseconds(10) });
         await entered.Task.WaitAsync(Cancelled);
 
         await first.DisposeAsync();

@@ -61,6 +61,40 @@ public sealed class HostedSubscriptionTests(KeyedNode node) : SubscriptionTest(n
     }
 
     [Fact]
+    public async Task A_subscription_that_is_added_twice_stops_the_start_with_its_name()
+    {
+        using var host = BuildHost(services => services
+            .AddSubscription<Item>("journal", $"{Items.Name}-others", AddToJournal)
+            .AddSubscription<Item>("journal", Items.Name, AddToJournal)
+            .AddSubscription<JsonElement>("journal", Items.Name, (_, _) => Task.CompletedTask));
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Cancelled));
+
+        Assert.StartsWith($"The subscription 'journal' to '{Items.Name}' is added twice", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_handler_that_hangs_degrades_the_health_check_until_it_returns()
+    {
+        var position = await Put(1, "a");
+        var mayReturn = new TaskCompletionSource();
+        var options = new SubscriptionOptions { LeaseLifetime = Options.LeaseLifetime, SlowHandlerTime = TimeSpan.FromMilliseconds(10) };
+        using var host = BuildHost(services => services.AddSubscription<Item>("journal", Items.Name, (_, _) => mayReturn.Task, options));
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+        await host.StartAsync(Cancelled);
+        var subscription = host.Services.GetRequiredService<ReplicaStore>().Collection<Item>(Items.Name).GetSubscription("journal");
+
+        var error = await ErrorOf(subscription);
+        var report = await health.CheckHealthAsync(Cancelled);
+        mayReturn.SetResult();
+
+        Assert.Equal((HealthStatus.Degraded, "a", false), (report.Status, error.Id, error.CanSkip));
+        await subscription.WaitForAsync(position, Eventually.Limit, Cancelled);
+        await Eventually.Holds(() => subscription.Error is null);
+        await host.StopAsync(Cancelled);
+    }
+
+    [Fact]
     public async Task A_subscription_without_a_collection_stops_the_start_with_advice()
     {
         using var host = BuildHost(services => services.AddSubscription<Item>("journal", AddToJournal));

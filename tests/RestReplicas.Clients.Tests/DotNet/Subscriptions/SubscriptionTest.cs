@@ -37,9 +37,10 @@ public abstract class SubscriptionTest(ReplicaStore store) : IAsyncDisposable
 
     /// <param name="before">Runs before the change is added to the journal.</param>
     /// <param name="through">The store of the instance; by default the test's.</param>
-    protected ReplicaSubscription Subscribe(Func<Change<Item>, SubscriptionContext, Task>? before = null, ReplicaStore? through = null)
+    protected ReplicaSubscription Subscribe(
+        Func<Change<Item>, SubscriptionContext, Task>? before = null, ReplicaStore? through = null, SubscriptionOptions? options = null)
     {
-        var subscription = (through ?? store).Collection<Item>(_name).Subscribe("journal", Handle, Options);
+        var subscription = (through ?? store).Collection<Item>(_name).Subscribe("journal", Handle, options ?? Options);
         _subscriptions.Add(subscription);
         return subscription;
 
