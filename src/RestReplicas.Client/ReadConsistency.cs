@@ -2,15 +2,16 @@ using RestReplicas.Client.Json;
 
 namespace RestReplicas.Client;
 
-/// <summary>How fresh the data of a read must be. The default is <see cref="Session"/>.</summary>
+/// <summary>How fresh the data of a read must be. <c>default</c> stands for <see cref="ReplicaStoreOptions.Consistency"/>.</summary>
 public readonly struct ReadConsistency
 {
+    /// <summary>Null if no consistency is chosen, and empty for <see cref="Session"/>.</summary>
     private readonly string? _query;
 
     private ReadConsistency(string query) => _query = query;
 
     /// <summary>The data includes everything that this <see cref="ReplicaStore"/> has written or read, on any node.</summary>
-    public static ReadConsistency Session => default;
+    public static ReadConsistency Session { get; } = new("");
 
     /// <summary>The data of the node that answers: the quickest read, which may return older data than the read before.</summary>
     public static ReadConsistency Local { get; } = new("consistency=local");
@@ -20,7 +21,11 @@ public readonly struct ReadConsistency
     /// </summary>
     public static ReadConsistency Linearizable { get; } = new("consistency=linearizable");
 
-    internal bool IsSession => _query is null;
+    internal bool IsUnset => _query is null;
+
+    internal bool IsSession => string.IsNullOrEmpty(_query);
+
+    internal bool IsLinearizable => _query == Linearizable._query;
 
     internal bool IsHistorical => _query?.StartsWith(".at=", StringComparison.Ordinal) == true;
 
@@ -44,6 +49,24 @@ public readonly struct ReadConsistency
     /// <param name="at">A time or a position, in the format of the nodes.</param>
     internal static ReadConsistency AsOf(string at) => new($".at={Uri.EscapeDataString(at)}");
 
+    /// <param name="setting">The name of the text in errors.</param>
+    /// <exception cref="FormatException">The text names no consistency.</exception>
+    internal static ReadConsistency Parse(string text, string setting) => text.Trim().ToUpperInvariant() switch
+    {
+        "SESSION" => Session,
+        "LOCAL" => Local,
+        "LINEARIZABLE" => Linearizable,
+        _ => throw new FormatException($"{setting} must be Session, Linearizable or Local."),
+    };
+
+    /// <summary>Returns this consistency if one is chosen, or else the other.</summary>
+    internal ReadConsistency Or(ReadConsistency other) => IsUnset ? other : this;
+
     /// <param name="minPosition">The position that the data must include for <see cref="Session"/>; null for none.</param>
-    internal string? Query(string? minPosition) => _query ?? (minPosition is null ? null : $"minPosition={minPosition}");
+    internal string? Query(string? minPosition) => minPosition switch
+    {
+        _ when !IsSession => _query,
+        null => null,
+        _ => $"minPosition={minPosition}",
+    };
 }

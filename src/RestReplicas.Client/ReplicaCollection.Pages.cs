@@ -16,7 +16,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="query">
     /// Filters and a sort: <c>"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.
     /// </param>
-    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="consistency">How fresh the data must be. By default, as in <see cref="ReplicaStoreOptions.Consistency"/>.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public IAsyncEnumerable<Document<T>> ListAsync(
         ListQuery query = default, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
@@ -26,7 +26,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="query">
     /// The paths to group by and to add up, and filters: <c>"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.
     /// </param>
-    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="consistency">How fresh the data must be. By default, as in <see cref="ReplicaStoreOptions.Consistency"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>
     /// The groups, in the order of their values. Without <c>group</c>, one group of all documents; none if no document matches.
@@ -55,12 +55,14 @@ public sealed partial class ReplicaCollection<T>
     /// <summary>Sends a request for many documents, with its query in the body if a URL cannot have it.</summary>
     private async Task<Response> SendQuery(Request request, CancellationToken cancelled)
     {
+        request = request with { IsQuery = !request.IsPlain };
         var needsBody = QueryBody.IsNeeded(request);
         try
         {
             return await _store.Send(needsBody ? QueryBody.Convert(request) : request, cancelled).ConfigureAwait(false);
         }
-        catch (ReplicaStoreException refusal) when (needsBody && QueryBody.IsUnknownToNode(refusal))
+        catch (ReplicaStoreException refusal)
+            when ((needsBody && QueryBody.IsUnknownToNode(refusal)) || QueryBody.HasUnknownParameter(request, refusal))
         {
             throw refusal.With(
                 $"A node cannot read this query. Upgrade all nodes before the programs that use them. The node says: {refusal.Message}",
@@ -107,11 +109,5 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    private void LogHint(Request request, string? hint)
-    {
-        if (hint is not null && !HintLog.IsAboutOwnTest(hint, request.Query))
-        {
-            _store.Logger.Hint(request.Method, request.Path, hint);
-        }
-    }
+    private void LogHint(Request request, string? hint) => _store.Logger.HintOf(request, hint);
 }

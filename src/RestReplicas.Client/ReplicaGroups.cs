@@ -3,7 +3,7 @@ using RestReplicas.Client.Aggregations;
 
 namespace RestReplicas.Client;
 
-/// <summary>Groups of documents or elements with equal keys. Each method returns all groups, in the order of their keys.</summary>
+/// <summary>Groups of documents or elements with equal keys. Except for top groups, they come in the order of their keys.</summary>
 public sealed class ReplicaGroups<TKey, TRow>
 {
     private readonly Aggregation _aggregation;
@@ -24,6 +24,26 @@ public sealed class ReplicaGroups<TKey, TRow>
     public Task<IReadOnlyList<KeyValuePair<TKey, Totals>>> SummarizeAsync<TNumber>(
         Expression<Func<TRow, TNumber>> number, CancellationToken cancellationToken = default) =>
         Run(_aggregation.Of(number), totals => totals, cancellationToken);
+
+    /// <summary>Returns the largest groups with their sizes, the largest first. Equal ones come in the order of their keys.</summary>
+    /// <param name="count">The most groups to return.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<IReadOnlyList<KeyValuePair<TKey, long>>> TopAsync(int count, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        return Run(_aggregation with { Top = count }, totals => totals.Count, cancellationToken);
+    }
+
+    /// <summary>Returns the groups with the greatest sums, the greatest first. Equal ones come in the order of their keys.</summary>
+    /// <param name="count">The most groups to return.</param>
+    /// <param name="number">The property to add up: <c>o =&gt; o.Total</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<IReadOnlyList<KeyValuePair<TKey, decimal>>> TopAsync<TNumber>(
+        int count, Expression<Func<TRow, TNumber>> number, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        return Run(_aggregation.Of(number) with { Top = count }, totals => totals.Sum, cancellationToken);
+    }
 
     private static async Task<IReadOnlyList<KeyValuePair<TKey, TValue>>> Run<TValue>(
         Aggregation aggregation, Func<Totals, TValue> select, CancellationToken cancelled)

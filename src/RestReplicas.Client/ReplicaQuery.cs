@@ -12,13 +12,14 @@ namespace RestReplicas.Client;
 /// expression that the cluster cannot evaluate throws a <see cref="NotSupportedException"/> at that time. A missing field counts
 /// as the value that it reads as. If that value is not constant, a query that meets such a document throws when it runs.
 /// </remarks>
-public sealed partial class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
+public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
     where T : notnull
 {
     private readonly ReplicaCollection<T> _collection;
     private readonly QueryParts _parts;
 
     internal ReplicaQuery(ReplicaCollection<T> collection, QueryParts parts)
+        : base(collection, parts, window: default)
     {
         _collection = collection;
         _parts = parts;
@@ -73,8 +74,31 @@ public sealed partial class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     }
 
     /// <summary>Returns a query that reads with another consistency, or reads history.</summary>
-    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="consistency">How fresh the data must be. By default, as in <see cref="ReplicaStoreOptions.Consistency"/>.</param>
     public ReplicaQuery<T> WithConsistency(ReadConsistency consistency) => new(_collection, _parts with { Consistency = consistency });
+
+    /// <summary>
+    /// Returns a query that does not transfer a property, which then has its initial value. Do not write such a document back with
+    /// <c>PutAsync</c>: that would erase the stored value. Filters, sorts, totals and changes still see the whole document.
+    /// </summary>
+    /// <param name="property">The property: <c>a =&gt; a.Body</c>.</param>
+    /// <exception cref="NotSupportedException">The expression is not a property, or the property is required.</exception>
+    public ReplicaQuery<T> Omit<TValue>(Expression<Func<T, TValue>> property)
+    {
+        ArgumentNullException.ThrowIfNull(property);
+        return new(_collection, _parts.Omit(property));
+    }
+
+    /// <summary>Returns a page by its number, and the exact total. Writes between two calls can move a document to another page.</summary>
+    /// <param name="pageNumber">From 1.</param>
+    /// <param name="pageSize">The number of documents on a full page.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<NumberedPage<T>> GetNumberedPageAsync(int pageNumber, int pageSize, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(pageNumber);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(pageSize);
+        return _collection.GetNumberedPage(_parts, pageNumber, pageSize, cancellationToken);
+    }
 
     /// <summary>Returns a page. Each document that does not change meanwhile is on exactly one page.</summary>
     /// <param name="pageSize">The number of documents. It may differ from page to page.</param>
@@ -89,7 +113,7 @@ public sealed partial class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
 
     /// <summary>Returns the exact number of matching documents. The cluster counts them; they are not transferred.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<long> CountAsync(CancellationToken cancellationToken = default) => Rows.CountAsync(cancellationToken);
+    public new Task<long> CountAsync(CancellationToken cancellationToken = default) => Rows.CountAsync(cancellationToken);
 
     /// <inheritdoc cref="ReplicaRows{TRow}.SumAsync"/>
     public Task<decimal> SumAsync<TNumber>(Expression<Func<T, TNumber>> number, CancellationToken cancellationToken = default) =>
@@ -130,11 +154,6 @@ public sealed partial class ReplicaQuery<T> : IAsyncEnumerable<Document<T>>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<long> DeleteAsync(bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.Delete(_parts, all, idempotencyKey, cancellationToken);
-
-    /// <summary>Enumerates the matching documents. Each document that does not change meanwhile is returned exactly once.</summary>
-    /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public IAsyncEnumerator<Document<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-        _collection.List(_parts, cancellationToken).GetAsyncEnumerator(cancellationToken);
 
     /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>
     /// <remarks>The string also works in a URL, unless a condition needs JSON. It then has <c>.where=</c>, which nodes refuse.</remarks>

@@ -13,7 +13,7 @@ public sealed class ReplicaRows<TRow>
     /// <summary>Returns the groups with equal keys.</summary>
     /// <param name="key">
     /// A property, the <c>Date</c>, <c>Year</c> or <c>Month</c> of a time, or several of these from up to three properties:
-    /// <c>o =&gt; new { o.Shop, o.At.Year, o.At.Month }</c>.
+    /// <c>o =&gt; new { o.Shop, o.At.Year, o.At.Month }</c>. For weeks, use <c>ISOWeek.GetYear</c> and <c>ISOWeek.GetWeekOfYear</c>.
     /// </param>
     public ReplicaGroups<TKey, TRow> GroupBy<TKey>(Expression<Func<TRow, TKey>> key) => new(_aggregation.GroupBy(key));
 

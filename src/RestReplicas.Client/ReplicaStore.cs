@@ -167,6 +167,11 @@ public sealed partial class ReplicaStore : IDisposable
 
     internal Action<UnreadableDocumentException>? OnUnreadable => _options.OnUnreadable;
 
+    internal ReadConsistency Consistency => _options.Consistency;
+
+    /// <summary>The consistency of the client's own checks before a write, which a weak default must not weaken.</summary>
+    internal ReadConsistency CheckConsistency => Consistency.IsLinearizable ? Consistency : ReadConsistency.Session;
+
     internal UpdateQueue Updates { get; }
 
     internal ILogger Logger { get; }
@@ -182,6 +187,11 @@ public sealed partial class ReplicaStore : IDisposable
         if (request.IsWrite && (_actor ?? _options.Actor) is { } actor)
         {
             request = request with { Actor = actor };
+        }
+
+        if (!Consistency.IsSession && request.LacksConsistency)
+        {
+            request = request with { Consistency = request.PrefersLeader ? CheckConsistency : Consistency };
         }
 
         return _sender.Send(request, deadline, cancelled);

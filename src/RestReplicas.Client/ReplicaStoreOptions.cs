@@ -30,9 +30,20 @@ public sealed class ReplicaStoreOptions
 
     /// <summary>
     /// How long a node may be silent before another one is asked. Default 1 s. Requests with large bodies have a second more for each
-    /// megabyte. After a timeout, the next attempt has twice the time.
+    /// megabyte. After a timeout, the next attempt has twice the time. A long query gets the rest of <see cref="Timeout"/>, as long as
+    /// its node responds to probes within this time.
     /// </summary>
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How fresh the data of a read must be, unless its call names a consistency. By default, that of a session.</summary>
+    /// <exception cref="ArgumentException">The consistency reads the history.</exception>
+    public ReadConsistency Consistency
+    {
+        get => field.Or(ReadConsistency.Session);
+        set => field = value.IsHistorical
+            ? throw new ArgumentException("A store cannot read the history by default. Pass AsOf to each read.", nameof(value))
+            : value;
+    }
 
     /// <summary>
     /// Called for each document in a list or a change that cannot be converted to its type; the enumeration then continues after it. If

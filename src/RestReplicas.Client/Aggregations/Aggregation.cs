@@ -19,6 +19,12 @@ internal sealed record Aggregation(
     Func<QueryParts, string, CancellationToken, Task<IReadOnlyList<DocumentGroup>>> Summarize,
     Func<QueryParts, CancellationToken, IAsyncEnumerable<object>> Read)
 {
+    /// <summary>The most top groups that a node returns.</summary>
+    private const int MaxTop = 1000;
+
+    /// <summary>The number of groups to return, those with the greatest sum or count first; null for all, by their keys.</summary>
+    public int? Top { get; init; }
+
     public GroupKey Key { get; private init; } = GroupKey.None;
 
     /// <summary>The list whose elements are the rows; null if the documents are.</summary>
@@ -37,13 +43,13 @@ internal sealed record Aggregation(
     public Aggregation GroupBy(LambdaExpression key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return this with { Key = GroupKey.Of(key, Row) };
+        return this with { Key = GroupKey.Of(Inliner.Inline(key), Row) };
     }
 
     public Aggregation Of(LambdaExpression number)
     {
         ArgumentNullException.ThrowIfNull(number);
-        return MemberFinder.Find(number, Row) is { IsPlainNumber: true } member
+        return MemberFinder.Find(Inliner.Inline(number), Row) is { IsPlainNumber: true } member
             ? this with { Number = member }
             : throw Unsupported.Because(number, "The property is not stored as a number. Read the documents, and add up their values.");
     }
@@ -61,12 +67,15 @@ internal sealed record Aggregation(
             }
         }
 
-        foreach (var group in await Summarize(ofCluster, Parameters(), cancelled).ConfigureAwait(false))
+        // Rows that were read here can lift any group to the top, so all groups are needed then.
+        var parameters = FilterText.Query(Parameters(), groups.Count == 0 ? TopParameters() : null);
+        foreach (var group in await Summarize(ofCluster, parameters, cancelled).ConfigureAwait(false))
         {
             Add([.. Key.Parts.Select(part => part.Read(group.By[PathOf(part.Member)]))], TotalsOfGroup(group));
         }
 
-        return [.. groups.Select(group => (group.Key, group.Value))];
+        var all = groups.Select(group => (group.Key, Totals: group.Value));
+        return Top is { } count ? [.. all.OrderByDescending(group => SizeOf(group.Totals)).Take(count)] : [.. all];
 
         void Add(object?[] key, Totals totals) => groups[key] = groups.GetValueOrDefault(key, Totals.None).Add(totals);
     }
@@ -103,6 +112,20 @@ internal sealed record Aggregation(
         var isNeeded = Number is not null || (List is not null && group is null);
         return FilterText.Query(group, isNeeded ? $"sum={number}&min={number}&max={number}" : null);
     }
+
+    /// <summary>Returns null if the cluster cannot choose the top groups.</summary>
+    private string? TopParameters()
+    {
+        if (Top is null or > MaxTop || !Key.Parts.All(part => part.IsGroupedAsStored))
+        {
+            return null;
+        }
+
+        var size = Number is null ? "count" : $"sum.{FilterText.Encode(PathOf(Number))}";
+        return string.Create(CultureInfo.InvariantCulture, $".sort=-{size}&.limit={Top}");
+    }
+
+    private decimal SizeOf(Totals totals) => Number is null ? totals.Count : totals.Sum;
 
     private Totals TotalsOfRow(object? row)
     {

@@ -29,9 +29,15 @@ internal sealed record GroupKey(IReadOnlyList<KeyPart> Parts, ConstructorInfo? C
 /// <param name="Date">Null if the key has the member's whole value.</param>
 internal sealed record KeyPart(StoredMember Member, DatePart? Date)
 {
+    /// <summary>Whether the cluster's groups are final. The client merges days into months, and an enum's numbers with its names.</summary>
+    public bool IsGroupedAsStored =>
+        Member.IsText
+        || Member.IsPlainNumber
+        || (!Member.HasOwnConverter && (Member.ValueType == typeof(Guid) || Member.ValueType == typeof(bool)));
+
     public static KeyPart Of(Expression expression, MemberFinder members)
     {
-        if (DatePart.Find(expression, members) is { } date)
+        if ((DatePart.Find(expression, members) ?? DatePart.FindWeek(expression, members)) is { } date)
         {
             return new(date.Time, date);
         }

@@ -6,10 +6,13 @@ namespace RestReplicas.Client.Filters;
 internal static class Matches
 {
     /// <summary>The documents that match whatever the <see cref="Undecided"/> comparisons yield.</summary>
-    public static Condition Certain(Condition condition) => Reduce(condition, includesUndecided: false);
+    public static Condition Certain(Condition condition) => Reduce(condition, isNegated: false, includesErrors: false);
 
-    /// <summary>The documents that match for some result of the <see cref="Undecided"/> comparisons.</summary>
-    public static Condition Possible(Condition condition) => Reduce(condition, includesUndecided: true);
+    /// <summary>
+    /// The documents that match for some result of the <see cref="Undecided"/> comparisons that have an error. The other undecided ones
+    /// select no document anyway, and a test for them would keep the cluster from using an index.
+    /// </summary>
+    public static Condition Possible(Condition condition) => Reduce(condition, isNegated: false, includesErrors: true);
 
     /// <summary>Returns the undecided comparisons that have an error, with paths that begin at the document.</summary>
     public static IEnumerable<Undecided> FindErrors(Condition condition) => condition.Leaves().SelectMany(leaf => leaf switch
@@ -28,14 +31,18 @@ internal static class Matches
         _ => [],
     });
 
-    /// <remarks>A negation turns the possible matches of its operand into the certain ones of the whole.</remarks>
-    private static Condition Reduce(Condition condition, bool includesUndecided) => condition.Replace(ReduceLeaf, includesUndecided);
+    private static Condition Reduce(Condition condition, bool isNegated, bool includesErrors) =>
+        condition.Replace((leaf, isLeafNegated) => ReduceLeaf(leaf, isLeafNegated, includesErrors), isNegated);
 
-    private static Condition ReduceLeaf(Condition leaf, bool includesUndecided) => leaf switch
+    private static Condition ReduceLeaf(Condition leaf, bool isNegated, bool includesErrors) => leaf switch
     {
-        Comparison comparison => Reduce(comparison.Meaning, includesUndecided),
-        Undecided undecided => includesUndecided ? Possible(undecided.Documents) : False,
-        AnyElement any => ElementMatch.Of(any.Path, Reduce(any.Element, includesUndecided)),
+        Comparison comparison => Reduce(comparison.Meaning, isNegated, includesErrors),
+        Undecided undecided => Decide(undecided, isNegated, isSelected: includesErrors && undecided.Error is not null),
+        AnyElement any => ElementMatch.Of(any.Path, Reduce(any.Element, isNegated, includesErrors)),
         _ => leaf,
     };
+
+    /// <remarks>Below a negation, documents are left out by a condition that holds for them.</remarks>
+    private static Condition Decide(Undecided undecided, bool isNegated, bool isSelected) =>
+        isSelected == isNegated ? False : Reduce(undecided.Documents, isNegated: true, includesErrors: false);
 }

@@ -9,7 +9,7 @@ internal static class ConfigurationReader
     private static readonly string[] Settings =
     [
         nameof(ReplicaStoreOptions.Nodes), nameof(ReplicaStoreOptions.ApiKey), nameof(ReplicaStoreOptions.Actor),
-        nameof(ReplicaStoreOptions.Timeout), nameof(ReplicaStoreOptions.NodeTimeout),
+        nameof(ReplicaStoreOptions.Timeout), nameof(ReplicaStoreOptions.NodeTimeout), nameof(ReplicaStoreOptions.Consistency),
     ];
 
     /// <summary>Reads the store's section, and then its connection string, which wins as in Aspire's integrations.</summary>
@@ -27,6 +27,10 @@ internal static class ConfigurationReader
         options.Actor = section[nameof(options.Actor)] ?? options.Actor;
         options.Timeout = ReadTime(section.GetSection(nameof(options.Timeout))) ?? options.Timeout;
         options.NodeTimeout = ReadTime(section.GetSection(nameof(options.NodeTimeout))) ?? options.NodeTimeout;
+        if (section.GetSection(nameof(options.Consistency)) is { Value: { Length: > 0 } consistency, Path: var path })
+        {
+            options.Consistency = ReadConsistency.Parse(consistency, path);
+        }
 
         if (connectionName is null && !string.IsNullOrWhiteSpace(options.Nodes))
         {

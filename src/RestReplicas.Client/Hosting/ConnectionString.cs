@@ -10,7 +10,8 @@ namespace RestReplicas.Client.Hosting;
 /// </summary>
 internal static class ConnectionString
 {
-    private const string Form = "Write 'Endpoint=http://n1:8081,http://n2:8081;Key=…', optionally with Timeout and NodeTimeout.";
+    private const string Form =
+        "Write 'Endpoint=http://n1:8081,http://n2:8081;Key=…', optionally with Timeout, NodeTimeout and Consistency.";
 
     /// <summary>Whether the text is more than a list of addresses, whose URLs may contain an equals sign too.</summary>
     public static bool HasKeywords(string text)
@@ -64,6 +65,9 @@ internal static class ConnectionString
                 break;
             case "NODETIMEOUT":
                 options.NodeTimeout = ReadTime(value, $"{setting}: NodeTimeout");
+                break;
+            case "CONSISTENCY":
+                options.Consistency = ReadConsistency.Parse(value, $"{setting}: Consistency");
                 break;
             default:
                 var named = keyword.All(char.IsAsciiLetter) ? $"the unknown keyword '{keyword}'" : "a part without a known keyword";

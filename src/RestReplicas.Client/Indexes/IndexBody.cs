@@ -4,6 +4,7 @@ using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Members;
 using RestReplicas.Client.Queries;
+using RestReplicas.Client.UrlForms;
 
 namespace RestReplicas.Client.Indexes;
 
@@ -11,9 +12,6 @@ namespace RestReplicas.Client.Indexes;
 /// <param name="Earlier">The definition that released clients write, if its meaning differs; otherwise null.</param>
 internal sealed record IndexBody(string Json, string? Earlier = null)
 {
-    private const int MaxFilterConditions = 16;
-    private const int MaxFilterLength = 2048;
-
     public static IndexBody Of(
         StoredMember document, IEnumerable<LambdaExpression> selectors, bool isUnique, bool ignoresCase, LambdaExpression? where)
     {
@@ -38,16 +36,10 @@ internal sealed record IndexBody(string Json, string? Earlier = null)
             $$"""{{{fields}},"unique":true,"ignoreCase":{{(ignoresCase ? "true" : "false")}},"{{name}}":{{json}}}""";
     }
 
-    /// <summary>
-    /// Adds the earlier condition as an alternative, if it is not too wide and fits. A node then sees that the index enforces the earlier
-    /// definition too, and accepts that definition from a released client.
-    /// </summary>
     private static string FilterOf(Condition condition, UrlCondition? earlier)
     {
         var exact = Matches.Certain(condition);
-        var both = earlier is { SelectsTooMany: false } ? Condition.Or(exact, earlier.ToCondition()) : exact;
-        var fits = both.Leaves().Count() <= MaxFilterConditions && WhereJson.Write(both).Length <= MaxFilterLength;
-        return WhereJson.Write(fits ? both : exact);
+        return WhereJson.Write(earlier?.AddTo(exact) ?? exact);
     }
 
     /// <summary>Returns the path of <c>s =&gt; s.Room</c>, or those of <c>s =&gt; new { s.Room, s.Nights }</c>.</summary>

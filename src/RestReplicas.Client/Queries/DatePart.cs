@@ -18,6 +18,24 @@ internal sealed record DatePart(StoredMember Time, string Name)
             ? new(time, part.Member.Name)
             : null;
 
+    /// <summary>Finds <c>ISOWeek.GetYear</c> and <c>GetWeekOfYear</c>, which only a group's key can have; otherwise null.</summary>
+    public static DatePart? FindWeek(Expression expression, MemberFinder members)
+    {
+        if (Evaluator.WithoutLifting(expression) is not MethodCallExpression { Arguments: [var day] } call
+            || call.Method.DeclaringType != typeof(ISOWeek)
+            || !Times.Contains(day.Type))
+        {
+            return null;
+        }
+
+        while (day is MemberExpression { Member.Name: "Date" or "DateTime", Expression: { } owner } && Times.Contains(owner.Type))
+        {
+            day = owner;
+        }
+
+        return members.Find(day) is { HasOwnConverter: false } time ? new(time, call.Method.Name) : null;
+    }
+
     /// <summary>Returns the part of a time.</summary>
     public object? Of(object? time) => time switch
     {
@@ -25,6 +43,8 @@ internal sealed record DatePart(StoredMember Time, string Name)
         DateOnly day => Of(day.ToDateTime(TimeOnly.MinValue)),
         DateTime clock when Name == "Year" => clock.Year,
         DateTime clock when Name == "Month" => clock.Month,
+        DateTime clock when Name == nameof(ISOWeek.GetYear) => ISOWeek.GetYear(clock),
+        DateTime clock when Name == nameof(ISOWeek.GetWeekOfYear) => ISOWeek.GetWeekOfYear(clock),
         DateTime clock => clock.Date,
         _ => null,
     };

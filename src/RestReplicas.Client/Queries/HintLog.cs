@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Queries;
 
@@ -7,6 +8,15 @@ internal static partial class HintLog
 {
     [LoggerMessage(100, LogLevel.Warning, "{Method} {Path} was answered with a hint: {Hint}")]
     public static partial void Hint(this ILogger log, HttpMethod method, string path, string hint);
+
+    /// <param name="hint">Null if the response has none.</param>
+    public static void HintOf(this ILogger log, Request request, string? hint)
+    {
+        if (hint is not null && !IsAboutOwnTest(hint, request.Query))
+        {
+            log.Hint(request.Method, request.Path, hint);
+        }
+    }
 
     /// <summary>
     /// Whether the hint misses a field that the client has asked for on its own: a spelling, or <c>$type</c>. A hint names it first.

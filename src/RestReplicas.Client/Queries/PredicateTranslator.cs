@@ -10,7 +10,7 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
 {
     /// <exception cref="NotSupportedException">The cluster has no filter for the predicate.</exception>
     public static Condition Translate(LambdaExpression predicate, StoredMember document) =>
-        new PredicateTranslator(new(predicate, document)).Translate(predicate.Body);
+        new PredicateTranslator(new(predicate, document)).Translate(Inliner.Inline(predicate).Body);
 
     private Condition Translate(Expression expression)
     {

@@ -8,7 +8,11 @@ namespace RestReplicas.Client.Queries;
 internal static class QueryBody
 {
     private static readonly string[] InUrl = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
-    private static readonly string[] Fields = ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until"];
+
+    /// <summary>The parameters that nodes of 1.0.1785 and earlier refuse.</summary>
+    private static readonly string[] Newer = [".offset", ".omit", ".sort", ".limit"];
+
+    private static readonly string[] Fields = ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until", .. Newer];
     private static readonly string[] SummaryFields = [.. Fields, "group", "sum", "min", "max", ".avg", ".zone"];
 
     public static bool IsWhere(string parameter) => FilterText.NameOf(parameter) == WhereJson.Parameter;
@@ -19,6 +23,12 @@ internal static class QueryBody
     public static bool IsUnknownToNode(ReplicaStoreException refusal) =>
         refusal.StatusCode == HttpStatusCode.MethodNotAllowed
         || refusal.Message.Contains("Give a time before the mistake", StringComparison.Ordinal);
+
+    /// <summary>A node of an earlier release takes a newer parameter for a path in a URL, and for an unknown field in a body.</summary>
+    public static bool HasUnknownParameter(Request request, ReplicaStoreException refusal) =>
+        refusal.StatusCode == HttpStatusCode.BadRequest
+        && Newer.Where(request.Has).Any(name =>
+            refusal.Details?.Path == $"/{name[1..]}" || refusal.Message.Contains("begins with a dot", StringComparison.Ordinal));
 
     /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
     public static Request Convert(Request request)
@@ -72,7 +82,7 @@ internal static class QueryBody
 
     private static void WriteField(Utf8JsonWriter json, string name, string value)
     {
-        if (name == "limit" && long.TryParse(value, CultureInfo.InvariantCulture, out var number))
+        if (name is "limit" or "offset" && long.TryParse(value, CultureInfo.InvariantCulture, out var number))
         {
             json.WriteNumber(name, number);
         }

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
+using RestReplicas.Client.UrlForms;
 
 namespace RestReplicas.Client.Queries;
 
@@ -27,11 +28,14 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>The filters that the program wrote as strings.</summary>
     public IReadOnlyList<string> Given { get; init; } = [];
 
+    /// <summary>The paths of the fields that the program does not want to read.</summary>
+    public IReadOnlyList<string> Omitted { get; init; } = [];
+
     /// <inheritdoc cref="QueryWriter.Ambiguity"/>
     public string? Ambiguity { get; private init; }
 
     /// <summary>All filters, as in a URL; empty if all documents match.</summary>
-    public string Filters => UrlForm.Write(Predicate, Given);
+    public string Filters => UrlQuery.Write(Predicate, Given);
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;
@@ -81,6 +85,13 @@ internal sealed record QueryParts(StoredMember Document)
         ? !name.StartsWith(".id", StringComparison.Ordinal)
         : name.Split('[', ']', ',').Any(part => FilterText.IsWithin(part, path, StringComparison.OrdinalIgnoreCase)));
 
+    public QueryParts Omit(LambdaExpression property) => MemberFinder.Find(Inliner.Inline(property), Document) switch
+    {
+        { Property: null } => throw Unsupported.Because(property, "Only a property can be omitted."),
+        { Property.IsRequired: true } => throw Unsupported.Because(property, "A document cannot be read without a required property."),
+        var member => this with { Omitted = [.. Omitted.Union([member.Path])] },
+    };
+
     public QueryParts WithoutOrder() => this with { Order = [], KeysOfLastOrder = 0 };
 
     /// <summary>As in LINQ, an earlier order still decides between equal keys.</summary>
@@ -103,7 +114,7 @@ internal sealed record QueryParts(StoredMember Document)
 
     private SortKey KeyOf(LambdaExpression key, bool isDescending)
     {
-        var member = MemberFinder.Find(key, Document);
+        var member = MemberFinder.Find(Inliner.Inline(key), Document);
         if (!member.IsOrdered)
         {
             throw Unsupported.Because(

@@ -8,8 +8,8 @@ internal sealed record Request(HttpMethod Method, string Path)
 
     private const int BytesPerSecond = 1 << 20;
 
-    /// <summary>The longest timeout that nodes accept by default, in milliseconds.</summary>
-    private const int LongestTimeout = 60_000;
+    /// <summary>The longest timeout that nodes accept by default.</summary>
+    public static TimeSpan LongestTimeout { get; } = TimeSpan.FromMinutes(1);
 
     public string Query { get; init; } = "";
 
@@ -48,8 +48,21 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>True for writes, and for a read that precedes a write: the leader has the newest state.</summary>
     public bool PrefersLeader { get => IsWrite || field; init; }
 
-    /// <summary>Whether a query always has a timeout. Without one, a node responds in part within a second.</summary>
-    public bool WantsWholeAnswer { get; init; }
+    /// <summary>Whether the node may read many documents. It then always gets a timeout, so that it responds before it is left.</summary>
+    public bool IsQuery { get; init; }
+
+    /// <summary>Whether the attempt has the rest of the call's time, of which the node then gets nearly all.</summary>
+    public bool IsLong { get; init; }
+
+    /// <summary>Whether the response to a list must have the number of all matches.</summary>
+    public bool WantsCount { get; init; }
+
+    /// <summary>Whether the program has written a timeout into its query string.</summary>
+    public bool HasOwnTimeout => Has("timeout");
+
+    /// <summary>Whether the request is a read for which neither the call nor its query string names a consistency.</summary>
+    public bool LacksConsistency =>
+        ReadsOwnWrites && Consistency.IsUnset && !(Has("consistency") || Has("maxStaleness") || Has("minPosition") || Has(".at"));
 
     public bool ReadsOwnWrites => !IsWrite && !IsPlain && Consistency.IsSession;
 
@@ -60,6 +73,9 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <param name="cursor">The member <c>next</c> of the answer.</param>
     public Request? After(string? cursor) =>
         cursor is null ? null : this with { Query = $"cursor={Uri.EscapeDataString(cursor)}&{Query}".TrimEnd('&') };
+
+    /// <summary>Whether the query string has a parameter.</summary>
+    public bool Has(string name) => Query.Length > 0 && $"&{Query}".Contains($"&{name}=", StringComparison.Ordinal);
 
     /// <param name="timeout">The timeout for a small request.</param>
     public TimeSpan TimeoutOf(TimeSpan timeout) => timeout + Wait + TimeSpan.FromSeconds((double)Body.Length / BytesPerSecond);
@@ -74,6 +90,11 @@ internal sealed record Request(HttpMethod Method, string Path)
         if (apiKey is not null)
         {
             message.Headers.TryAddWithoutValidation(ApiKeyHeader, apiKey);
+        }
+
+        if (WantsCount)
+        {
+            message.Headers.TryAddWithoutValidation("Prefer", "count=exact");
         }
 
         if (IsWrite || !Body.IsEmpty)
@@ -116,12 +137,12 @@ internal sealed record Request(HttpMethod Method, string Path)
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
         var consistency = IsWrite || IsPlain ? null : Consistency.Query(minPosition);
-        if (!IsWrite && !WantsWholeAnswer && consistency is null)
+        if (!IsWrite && consistency is null && (!IsQuery || HasOwnTimeout))
         {
             return Query.Length == 0 ? "" : $"?{Query}";
         }
 
-        var timeout = Math.Clamp((long)(limit.TotalMilliseconds * 0.8), 1, LongestTimeout);
+        var timeout = (long)Math.Clamp(limit.TotalMilliseconds * (IsLong ? 0.95 : 0.8), 1, LongestTimeout.TotalMilliseconds);
         var beforeConsistency = consistency is null ? "" : "&";
         var beforeQuery = Query.Length == 0 ? "" : "&";
         return string.Create(CultureInfo.InvariantCulture, $"?timeout={timeout}{beforeConsistency}{consistency}{beforeQuery}{Query}");

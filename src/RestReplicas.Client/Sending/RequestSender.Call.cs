@@ -24,7 +24,14 @@ internal sealed partial class RequestSender
             {
                 // The position is sent only if the node is not known to have it: checking it costs the node as much as the read.
                 var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
-                var attempt = await sender.Ask(_node, request, minPosition, deadline.AtMost(_timeout), cancelled).ConfigureAwait(false);
+                var limit = deadline.AtMost(_timeout);
+                var attempt = await sender.Ask(_node, request, minPosition, limit, cancelled).ConfigureAwait(false);
+                if (NeedsMoreTime(request, attempt.Response))
+                {
+                    attempt = await sender.AskLong(_node, request, minPosition, limit, deadline, cancelled).ConfigureAwait(false)
+                        ?? attempt;
+                }
+
                 if (attempt.Response is { IsTemporary: false } answer)
                 {
                     if (TryAccept(answer, hasSentPosition: minPosition is not null))

@@ -140,7 +140,7 @@ internal sealed class StateReader(
     {
         var consistency = at is null ? ReadConsistency.Session : ReadConsistency.AsOf(at);
         var first = new Request(HttpMethod.Get, $"/v1/{name}") { Query = $"limit={PageSize}", Consistency = consistency };
-        return await store.Send((first.After(cursor) ?? first) with { WantsWholeAnswer = true }, CancellationToken.None);
+        return await store.Send((first.After(cursor) ?? first) with { IsQuery = true }, CancellationToken.None);
     }
 
     private async Task<Response> Find(string name, byte[] query)
@@ -148,7 +148,7 @@ internal sealed class StateReader(
         try
         {
             var request = new Request(HttpMethod.Post, $"/v1/{name}/_find") { Body = query, Consistency = ReadConsistency.Session };
-            return await store.Send(request with { WantsWholeAnswer = true }, CancellationToken.None);
+            return await store.Send(request with { IsQuery = true }, CancellationToken.None);
         }
         catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.MethodNotAllowed)
         {

@@ -2,7 +2,7 @@ using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
 using RestReplicas.Client.Queries;
 
-namespace RestReplicas.Client.Indexes;
+namespace RestReplicas.Client.UrlForms;
 
 /// <summary>One comparison in a <see cref="UrlCondition"/>. Its filters look for what the serializer writes today.</summary>
 internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegated)
@@ -25,12 +25,10 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
     /// <summary>Returns the term for "this or the other"; null unless both compare one field with values.</summary>
     public UrlTerm? Union(UrlTerm other)
     {
-        if (Test.Stored is FieldTest { Operator: "$eq" or "$in" } one
-            && other.Test.Stored is FieldTest { Operator: "$eq" or "$in" } two
-            && (Values, IsNegated, other.IsNegated) is (null, false, false)
-            && one.Path == two.Path)
+        if ((Values, IsNegated, other.IsNegated) is (null, false, false)
+            && UrlFilter.Either(UrlFilter.Of(Test.Stored), UrlFilter.Of(other.Test.Stored)) is { Operator: "in", Paths: [_] } either)
         {
-            var types = FieldTest.In(one.Path, [.. one.Operands(), .. two.Operands()]);
+            var types = FieldTest.In(either.Path, either.Values);
             return this with { Test = new(types, value => Test.Holds(value) || other.Test.Holds(value)) };
         }
 
@@ -50,12 +48,11 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
     }
 
     /// <summary>Returns null if a unique index has no URL filters for the comparison.</summary>
-    public List<UrlFilter>? Filters() => Test switch
+    public List<UrlFilter>? Filters() => UrlFilter.Of(Test.Stored) switch
     {
-        { Values: { } values } => IsNegated ? Excluding(values) : Including(values),
-        { Stored: FieldTest { Operator: "$exists" } test } => [UrlFilter.Exists(test.Path, !IsNegated)],
-        { Stored: FieldTest { Operator: "$eq" or "$in" } test } =>
-            IsNegated ? UrlFilter.NoneOf(test.Path, test.Operands()) : [UrlFilter.OneOf(test.Path, test.Operands())],
+        _ when Values is { } values => IsNegated ? Excluding(values) : Including(values),
+        { Operator: "exists" } filter => [UrlFilter.Exists(filter.Path, !IsNegated)],
+        { Operator: "in" } filter => IsNegated ? UrlFilter.NoneOf(filter.Path, filter.Values) : [filter],
         _ => null,
     };
 

@@ -3,7 +3,7 @@ using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
 using RestReplicas.Client.Queries;
 
-namespace RestReplicas.Client.Indexes;
+namespace RestReplicas.Client.UrlForms;
 
 /// <summary>
 /// The condition of a unique index as URL filters. Released programs have stored these, and the cluster refuses another definition under
@@ -11,13 +11,16 @@ namespace RestReplicas.Client.Indexes;
 /// </summary>
 internal sealed class UrlCondition(List<UrlTerm> allTerms)
 {
+    private const int MaxFilterConditions = 16;
+    private const int MaxFilterLength = 2048;
+
     public string Text => FilterText.Query(AllFilters.Select(filter => filter.Text));
 
     /// <summary>Whether the filters agree with the lambda about null and missing fields.</summary>
     public bool IsExact => allTerms.TrueForAll(IsExactFor);
 
     /// <summary>Whether the filters select documents that lack a field, although the lambda is false for them.</summary>
-    public bool SelectsTooMany => allTerms.Exists(term =>
+    private bool SelectsTooMany => allTerms.Exists(term =>
         term.MatchesMissing && Absence.AllOf(term.Member).Any(absence => absence.IsKnown && !term.HoldsFor(absence)));
 
     private IEnumerable<UrlFilter> AllFilters => allTerms.SelectMany(term => term.Filters()!);
@@ -37,8 +40,16 @@ internal sealed class UrlCondition(List<UrlTerm> allTerms)
         return hasAlternatives ? null : new(needed);
     }
 
-    /// <summary>Returns a condition in JSON that holds for every document that the filters select.</summary>
-    public Condition ToCondition() => Condition.And(AllFilters.Select(filter => filter.ToCondition()));
+    /// <summary>
+    /// Adds these filters to the exact condition as an alternative, if they are not too wide and fit. A node then sees that the index
+    /// enforces the earlier definition too, and accepts that definition from a released client.
+    /// </summary>
+    public Condition AddTo(Condition exact)
+    {
+        var both = SelectsTooMany ? exact : Condition.Or(exact, Condition.And(AllFilters.Select(filter => filter.ToCondition())));
+        var fits = both.Leaves().Count() <= MaxFilterConditions && WhereJson.Write(both).Length <= MaxFilterLength;
+        return fits ? both : exact;
+    }
 
     private static bool IsExactFor(UrlTerm term) =>
         !(term is { IsNegated: false, Values: { } values } && values.Any(value => value is null || term.Member.Omits(value)))

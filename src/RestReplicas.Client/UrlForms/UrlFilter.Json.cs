@@ -1,28 +1,12 @@
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
-using RestReplicas.Client.Members;
-using RestReplicas.Client.Queries;
 using static RestReplicas.Client.Filters.Condition;
 
-namespace RestReplicas.Client.Indexes;
+namespace RestReplicas.Client.UrlForms;
 
-/// <summary>One filter in the <c>where</c> of a unique index.</summary>
-/// <param name="Values">As JSON. Only <c>in</c> has more than one.</param>
-internal sealed partial record UrlFilter(string Path, string Operator, params string[] Values)
+// Translates a filter of a unique index back to JSON.
+internal sealed partial record UrlFilter
 {
-    public string Name => $"{FilterText.Encode(Path)}[{Operator}]";
-
-    public string Text => FilterText.Query(
-        Values.Select(Uri.EscapeDataString).Chunk(FilterText.MaxValues).Select(some => $"{Name}={string.Join(',', some)}"));
-
-    public static UrlFilter Exists(string path, bool exists) => new(path, "exists", exists ? "true" : "false");
-
-    public static UrlFilter OneOf(string path, string[] values) => new(path, values is [_] ? "eq" : "in", values);
-
-    public static List<UrlFilter> NoneOf(string path, string[] values) => [.. values.Select(value => new UrlFilter(path, "ne", value))];
-
-    public bool IsInside(StoredMember member) => Path.StartsWith($"{member.Path}.", StringComparison.Ordinal);
-
     /// <summary>Returns a condition in JSON that holds for every document that this filter selects.</summary>
     /// <remarks>A URL filter does not look into arrays, so its negation holds for every array.</remarks>
     public Condition ToCondition() => (Operator, Values) switch

@@ -1,0 +1,83 @@
+using System.Runtime.CompilerServices;
+using RestReplicas.Client.Queries;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Reads the matches of a typed query. A node ends a page early when its time is over, so each call asks for the rest.
+public sealed partial class ReplicaCollection<T>
+{
+    internal async IAsyncEnumerable<Document<T>> List(QueryParts query, Window window, [EnumeratorCancellation] CancellationToken cancelled)
+    {
+        if (window.Length == 0 || !await MayMatch(query, cancelled).ConfigureAwait(false))
+        {
+            yield break;
+        }
+
+        var reader = ReaderOf(query, window.Offset, cancelled);
+        var wanted = window.Length;
+        while (reader.HasMore && wanted is null or > 0)
+        {
+            var (page, answer) = await reader.Read(wanted).ConfigureAwait(false);
+            foreach (var document in DocumentsOf(page, answer, id: null))
+            {
+                wanted--;
+                yield return document;
+            }
+        }
+    }
+
+    internal async Task<Page<T>> GetPage(QueryParts query, int size, string? cursor, CancellationToken cancelled)
+    {
+        var mayMatch = cursor is null ? await MayMatch(query, cancelled).ConfigureAwait(false) : !query.IsEmpty;
+        if (!mayMatch)
+        {
+            return new([], ContinuationToken: null);
+        }
+
+        var documents = new List<Document<T>>();
+        var reader = ReaderOf(query, offset: 0, cancelled);
+        reader.Cursor = cursor;
+        while (reader.HasMore && documents.Count < size)
+        {
+            var (page, answer) = await reader.Read(size - documents.Count).ConfigureAwait(false);
+            documents.AddRange(DocumentsOf(page, answer, id: null));
+        }
+
+        return new(documents, reader.Cursor);
+    }
+
+    internal async Task<NumberedPage<T>> GetNumberedPage(QueryParts query, int number, int size, CancellationToken cancelled)
+    {
+        if (!await MayMatch(query, cancelled).ConfigureAwait(false))
+        {
+            return new([], TotalCount: 0, number, size);
+        }
+
+        var documents = new List<Document<T>>();
+        var offset = (number - 1L) * size;
+        var reader = ReaderOf(query, offset, cancelled);
+        var wanted = size;
+        long? total = null;
+        do
+        {
+            var (page, answer) = await reader.Read(wanted, wantsCount: total is null).ConfigureAwait(false);
+            total ??= MatchCount.Of(answer).Exact(Name);
+            documents.AddRange(DocumentsOf(page, answer, id: null));
+            wanted -= page.Items.Count; // also unreadable ones, so that pages do not overlap
+        }
+        while (reader.HasMore && wanted > 0 && offset < total);
+
+        return new(documents, total.Value, number, size);
+    }
+
+    private PageReader ReaderOf(QueryParts query, long offset, CancellationToken cancelled) =>
+        new(RequestFor(query), query.Omitted, offset, request => SendQuery(request, cancelled), _store.Logger);
+
+    /// <summary>Checks a query before it is read. Returns false if it is known to select nothing.</summary>
+    private async Task<bool> MayMatch(QueryParts query, CancellationToken cancelled)
+    {
+        await CheckUndecided(query with { Consistency = query.Consistency.Or(_store.Consistency) }, cancelled).ConfigureAwait(false);
+        return !query.IsEmpty;
+    }
+}
