@@ -12,6 +12,8 @@ export interface ReplicaStoreOptions {
   fetch?: typeof globalThis.fetch;
   /** The user for whom this store writes, unless a call names another one. */
   actor?: string;
+  /** How fresh reads are, unless a call names its own freshness. Default 'session'. watch, fetch and read do not use it. */
+  consistency?: ReadOptions['consistency'];
   /** Gets the hints of nodes, such as "no document has a field 'auther'". They are for people, and may change. Its errors are only logged. */
   onHint?: (hint: string) => void;
 }
@@ -25,8 +27,11 @@ export interface CallOptions {
 
 /** How fresh the data must be. By default it includes everything that this store has written or read, on any node. */
 export interface ReadOptions extends CallOptions {
-  /** 'local': the data of the node that responds; 'linearizable': includes every write that was acknowledged before the read began. */
-  consistency?: 'local' | 'linearizable';
+  /**
+   * 'session': includes what this store has written or read; 'local': the data of the node that responds; 'linearizable': includes every
+   * write that was acknowledged before the read began.
+   */
+  consistency?: 'session' | 'local' | 'linearizable';
   /** Includes every write that was acknowledged at least this many milliseconds before the read began. */
   maxStaleness?: number;
   /** Includes the write that made this version, and all earlier ones. Use it to read another program's writes. */
@@ -58,7 +63,19 @@ export interface PutOptions extends WriteOptions {
   expires?: string | Date;
 }
 
+export interface ModifyOptions extends ChangeOptions, Expiry, Upsert {
+  /** The version that the document must have. Otherwise the call fails with the status 412. */
+  ifVersion?: string;
+}
+
+export interface ModifyFirstOptions<T> extends ChangeOptions, Expiry, Upsert {
+  /** Decides which match is the first. By default, the ids decide. */
+  sort?: SortKey<T> | readonly SortKey<T>[];
+}
+
 export interface PageOptions extends ReadOptions {
+  /** For a numbered page, in place of cursor: the number of matches to skip. The page is full and its count exact, or the call fails. */
+  offset?: number;
   /** `next` of the page before, which had the same filters and sort; null or undefined for the first page. */
   cursor?: string | null;
   /** Whether the page has `count`. */
@@ -67,12 +84,16 @@ export interface PageOptions extends ReadOptions {
 
 /** Each takes paths, in an array or separated by commas. */
 export interface SummaryOptions extends ReadOptions {
-  /** Documents with the same values are one group. 'date[month]' groups times by their month; so do [year] and [day]. */
+  /** Documents with the same values are one group. 'date[month]' groups times by their month; so do [year], [week], [day] and [hour]. */
   group?: string | readonly string[];
   sum?: string | readonly string[];
   min?: string | readonly string[];
   max?: string | readonly string[];
   avg?: string | readonly string[];
+  /** The order of the groups: '-count', '-sum.total', 'by.status'. */
+  sort?: string | readonly string[];
+  /** The number of groups, at most 1,000. */
+  limit?: number;
   /** The time zone whose days, months and years group times: 'Europe/Berlin'. */
   zone?: string;
 }
@@ -108,17 +129,21 @@ export interface LeadOptions extends Omit<LeaseOptions, 'timeout' | 'signal'> {
 export interface SubscriptionOptions extends Pick<LeaseOptions, 'ttl' | 'holder'> {
   /** The collection for the subscription's position and lease. Default 'subscription-state'. */
   collection?: string;
-  /** Stops the subscription, as stop() does. */
+  /** Stops the subscription, and aborts the handler's signal immediately. */
   signal?: AbortSignal;
-  /** Gets each failure, after which the subscription tries again. By default, console.error gets them. */
-  onError?: (error: SubscriptionError) => void;
+  /** For how many milliseconds stop() lets a running handler finish, before it aborts the handler's signal. Default 5,000. */
+  stopTimeout?: number;
+  /** After how many milliseconds a running handler is reported as an error. It is not aborted. Default 60,000. */
+  slowHandlerTime?: number;
+  /** Gets each failure, and is awaited for up to 30 s. The subscription then tries again, unless error.skip() was called. Default console.error. */
+  onError?: (error: SubscriptionFailure) => void;
 }
 
 /** What the handler of a subscription gets beside the change. */
 export interface SubscriptionContext {
   /** Takes the writes that must happen exactly once: up to 997. The subscription sends it with its position when the handler returns. */
   readonly batch: Omit<TypedBatch, 'execute'>;
-  /** Aborts when the lease is lost, or the subscription is stopped. The change then comes again. */
+  /** Aborts when the lease is lost, or a stop does not wait any longer. The change then comes again. */
   readonly signal: AbortSignal;
   /** Whether the document is delivered because the subscription's position was lost, so that the handler may have seen it before. */
   readonly isReplay: boolean;
@@ -132,13 +157,40 @@ export interface SubscriptionError extends Error {
   readonly cause: unknown;
 }
 
+/** The error that onError gets. */
+export interface SubscriptionFailure extends SubscriptionError {
+  /** The change that has failed; undefined if the failure concerns no change. */
+  readonly change?: FeedChange<any>;
+  /** How often the change has failed in this instance. Only failures with canSkip count. */
+  readonly attempts: number;
+  /** False if the change is not at fault, as in an outage of the cluster, or if its handler is still running. */
+  readonly canSkip: boolean;
+  /** Continues after the change, without its batch, when onError has returned. It has no effect unless canSkip. */
+  skip(): void;
+}
+
+/** How far a subscription is behind. */
+export interface SubscriptionLag {
+  /** The number of changes that wait for the handler, counted up to 1,000. */
+  changes: number;
+  /** The age of the oldest of them in milliseconds; 0 if there is none. */
+  age: number;
+  /** Whether the subscription still has to deliver the existing documents. Nothing is counted until then. */
+  isListing: boolean;
+  isCaughtUp: boolean;
+}
+
 /** This instance's part in a subscription. No failure ends it, and it keeps the process running until it is stopped. */
 export interface Subscription {
   /** Whether this instance holds the lease, and so is the one that handles changes. */
   readonly isLeading: boolean;
   /** The failure that keeps this instance from advancing, for a health check; undefined if there is none. */
   readonly error: SubscriptionError | undefined;
-  /** Aborts the handler's signal, waits for the handler or for a batch that is under way, and releases the lease. The position stays stored. */
+  /** Returns how far the subscription is behind, whichever instance leads. */
+  getLag(options?: CallOptions): Promise<SubscriptionLag>;
+  /** Waits until any instance has handled or skipped all changes up to a position, such as the version of a write. */
+  waitFor(position: string, options?: CallOptions): Promise<void>;
+  /** Waits for a running handler, commits it if it returns within stopTimeout, and releases the lease. In the handler, do not await it. */
   stop(): Promise<void>;
 }
 
@@ -177,7 +229,7 @@ export interface Page<T> {
   next: string | null;
   /** With the option count: the number of matching documents on all pages. */
   count?: number;
-  /** False if there may be more than `count`, because a node reads a limited number of documents to count them. */
+  /** False if there may be more than `count`, because the node has stopped counting. Never false with offset. */
   countIsExact?: boolean;
   /** Why the page may be empty or in an unexpected order. */
   hint?: string;
@@ -189,7 +241,7 @@ export interface CountedPage<T> extends Page<T> {
 }
 
 export interface Summary {
-  /** The groups, in the order of their values; none if no document matches. */
+  /** The groups, in the order of `sort`, or of their values; none if no document matches. */
   items: Group[];
   hint?: string;
 }
@@ -412,6 +464,8 @@ export interface ReplicaCollection<T> {
   readonly path: string;
   /** Returns the document, or null if there is none. */
   get(id: Id, options?: ReadOptions): Promise<Document<T> | null>;
+  /** Returns the documents with these ids, each once and in the order of the ids. Ids without a document are left out. */
+  getMany(ids: Iterable<Id> & object, options?: ReadOptions): Promise<Document<T>[]>;
   /** Stores the document, or replaces the existing one. */
   put(id: Id, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document under a generated id. That id is also the `idempotencyKey`; if you pass a key, it becomes the id. */
@@ -419,13 +473,18 @@ export interface ReplicaCollection<T> {
   /** Stores a new document. Fails with the status 412 if the id is taken. */
   add(id: Id, document: T | string, options?: PutOptions): Promise<Document<T>>;
   /**
+   * Changes fields atomically, in one request, and returns the new document: { bio: null, 'votes.ann': 2, views: inc(1) }. Without upsert,
+   * it fails with the status 404 if there is no document.
+   */
+  modify(id: Id, update: Update<any>, options?: ModifyOptions): Promise<Document<T>>;
+  /**
    * Reads the document, changes it and writes what is different. Starts again if somebody else has written it meanwhile, so no change is lost, and
    * each is made once.
    * @param change returns the new content, or changes its argument and returns nothing. May be called several times. If it changes its
    * argument and returns another object, that object must have the changes.
    */
   update(id: Id, change: (value: T) => T | void | Promise<T | void>, options?: Omit<PutOptions, 'ifVersion' | 'idempotencyKey'>): Promise<Document<T>>;
-  /** Changes parts of the document. Returns its new version. */
+  /** Applies a merge patch, in which null removes a field and keys are not paths, or a JSON Patch. Returns the new version. */
   patch(id: Id, patch: Patch, options?: PutOptions): Promise<string>;
   /**
    * Adds to numbers of an existing document, in one request, and without waiting for other callers.
@@ -444,11 +503,11 @@ export interface ReplicaCollection<T> {
    * Returns all documents that match the query; `limit` only says how many are fetched at a time. Each document that does not change meanwhile is
    * returned exactly once, also when nodes fail.
    */
-  list<Q extends object>(query?: QueryOf<Q>, options?: ReadOptions): AsyncGenerator<Document<T>, void>;
+  list<Q extends object>(query?: QueryOf<Q>, options?: ReadOptions & Omission<string>): AsyncGenerator<Document<T>, void>;
   /** Returns up to `limit` documents that match the query, the cursor for the next ones, and the number of all. */
-  page<Q extends object>(query: QueryOf<Q> | undefined, options: PageOptions & { count: true }): Promise<CountedPage<T>>;
+  page<Q extends object>(query: QueryOf<Q> | undefined, options: PageOptions & Omission<string> & { count: true }): Promise<CountedPage<T>>;
   /** Returns up to `limit` documents that match the query, and the cursor for the next ones. */
-  page<Q extends object>(query?: QueryOf<Q>, options?: PageOptions): Promise<Page<T>>;
+  page<Q extends object>(query?: QueryOf<Q>, options?: PageOptions & Omission<string>): Promise<Page<T>>;
   /** Counts the documents that match the query, and adds up their numbers, by group. */
   summarize<Q extends object>(query?: QueryOf<Q>, options?: SummaryOptions): Promise<Summary>;
   /** Deletes all documents that match the filters, in steps. If the call fails after a step, the error's outcome is 'unknown'. */
@@ -466,8 +525,9 @@ export interface ReplicaCollection<T> {
   restore<Q extends object>(at: string | Date, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
   /**
    * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another. return() ends it at any time.
-   * @param options since: the position of the last change that was processed; by default, changes from now on. If the cluster does not have them any
-   * more, it fails with the status 410: then call getPosition(), read all documents again, and continue from that position.
+   * @param options since: the position of the last change that was processed; by default, the feed begins when the loop first asks for a change.
+   * If the cluster does not have them any more, it fails with the status 410: then call getPosition(), read all documents again, and continue
+   * from that position.
    */
   changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<FeedChange<T>, void>;
   /**
@@ -513,12 +573,18 @@ export interface ReplicaBatch {
 
 /** The calls of ReplicaBatch, which also take typed collections, and check their documents and patches. */
 export interface TypedBatch {
-  put<T>(collection: Typed<T>, id: Id, document: Written<Fixed<T>>, options?: OperationOptions): this;
+  put<T>(collection: Typed<T>, id: Id, document: Fixed<T> | Written<Fixed<T>>, options?: OperationOptions): this;
   put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
-  add<T>(collection: Typed<T>, id: Id, document: Written<Fixed<T>>, options?: Expiry): this;
+  add<T>(collection: Typed<T>, id: Id, document: Fixed<T> | Written<Fixed<T>>, options?: Expiry): this;
   /** If the id is taken, the whole batch fails with the status 412. */
   add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
+  /** Without upsert, the whole batch fails with the status 404 if there is no document. */
+  modify<T>(collection: Typed<T>, id: Id, update: UpdateArgument<Fixed<T>>, options?: OperationOptions & Upsert): this;
+  modify(collection: Untyped, id: Id, update: Update<any>, options?: OperationOptions & Upsert): this;
+  /** Updates the document that the filter names by the values of a unique index, or creates it. */
+  upsert<T>(collection: Typed<T>, filter: FilterArgument<Fixed<T>>, update: UpdateArgument<Fixed<T>>, options?: Expiry): this;
+  upsert(collection: Untyped, filter: Filter<any>, update: Update<any>, options?: Expiry): this;
   patch<T>(collection: Typed<T>, id: Id, patch: PatchOf<Fixed<T>>, options?: OperationOptions): this;
   patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
   increment<T>(collection: Typed<T>, id: Id, amounts: AmountsOf<Fixed<T>>, options?: OperationOptions): this;
@@ -546,6 +612,16 @@ interface Expiry {
   expires?: string | Date;
 }
 
+interface Upsert {
+  /** Creates a missing document from the update, and from the filter's equalities. A filter must name the values of a unique index. */
+  upsert?: boolean;
+}
+
+interface Omission<O> {
+  /** In place of fields: the fields that the documents should not have. */
+  omit?: O | readonly O[];
+}
+
 interface OperationOptions extends Expiry {
   ifVersion?: string;
 }
@@ -555,29 +631,33 @@ interface OperationOptions extends Expiry {
 // The annotation keeps a collection of a subtype assignable to one of its base type. The compiler cannot prove it.
 // @ts-ignore
 export interface Where<out T> {
-  (filter: Filter<T>): ReplicaQuery<T>;
+  (filter: FilterArgument<T>): ReplicaQuery<T>;
 }
 
 /** The documents that match a filter. A query never changes, and each of its calls asks the cluster again. */
 export interface ReplicaQuery<T> {
   /** Returns a query for the documents that also match this filter. */
-  where(filter: Filter<T>): ReplicaQuery<T>;
+  where(filter: FilterArgument<T>): ReplicaQuery<T>;
   /** Returns up to `limit` documents, the cursor for the next ones, and the number of all. */
-  page<F extends FieldPath<T> = never>(
-    options: PageOptions & PageShape<T, F> & { count: true }
-  ): Promise<CountedPage<Selected<T, F>>>;
+  page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    options: PageOptions & PageShape<T, F> & Omission<O> & { count: true }
+  ): Promise<CountedPage<Selected<T, F, O>>>;
   /** Returns up to `limit` documents, and the cursor for the next ones. */
-  page<F extends FieldPath<T> = never>(options?: PageOptions & PageShape<T, F>): Promise<Page<Selected<T, F>>>;
+  page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    options?: PageOptions & PageShape<T, F> & Omission<O>
+  ): Promise<Page<Selected<T, F, O>>>;
   /** Returns all documents; `limit` only says how many are fetched at a time. */
-  list<F extends FieldPath<T> = never>(
-    options?: ReadOptions & PageShape<T, F>
-  ): AsyncGenerator<Document<Selected<T, F>>, void>;
+  list<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    options?: ReadOptions & PageShape<T, F> & Omission<O>
+  ): AsyncGenerator<Document<Selected<T, F, O>>, void>;
   /** Returns all documents in an array. */
-  all<F extends FieldPath<T> = never>(options?: ReadOptions & ListShape<T, F>): Promise<Document<Selected<T, F>>[]>;
+  all<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    options?: ReadOptions & ListShape<T, F> & Omission<O>
+  ): Promise<Document<Selected<T, F, O>>[]>;
   /** Returns the first document, or null if there is none. */
-  first<F extends FieldPath<T> = never>(
-    options?: ReadOptions & ListShape<T, F>
-  ): Promise<Document<Selected<T, F>> | null>;
+  first<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    options?: ReadOptions & ListShape<T, F> & Omission<O>
+  ): Promise<Document<Selected<T, F, O>> | null>;
   /** Returns the exact number of documents. */
   count(options?: ReadOptions): Promise<number>;
   /** Counts the documents, and adds up their numbers, by group. With a path into an array, each element is a row. */
@@ -588,18 +668,24 @@ export interface ReplicaQuery<T> {
   /** Like watch without `count`; a change of the count is a change of the page, too. */
   watch<F extends FieldPath<T> = never>(
     options: WatchOptions & PageShape<T, F> & { count: true }
-  ): AsyncGenerator<CountedPage<Selected<T, F>>, void>;
+  ): Watch<CountedPage<Selected<T, F>>>;
   /**
    * Returns the current page, and again whenever it has changed, at most five times a second. It outlasts failovers and
    * outages; `timeout` bounds only the first page. return() ends it at any time.
    */
   watch<F extends FieldPath<T> = never>(
     options?: WatchOptions & PageShape<T, F>
-  ): AsyncGenerator<Page<Selected<T, F>>, void>;
+  ): Watch<Page<Selected<T, F>>>;
   /** Patches all documents, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
   patch(
     patch: PatchOf<T>, options?: SelectionOptions & Expiry
   ): Promise<{ patched: number; unfit: number } & Undo>;
+  /** Updates all documents, in steps. unfit counts those to which the update cannot be applied, which stay unchanged. */
+  modify(update: UpdateArgument<T>, options?: SelectionOptions & Expiry): Promise<{ patched: number; unfit: number } & Undo>;
+  /** Updates the document that the filter names by the values of a unique index, or creates it. Returns the new document. */
+  modifyFirst(update: UpdateArgument<T>, options: ModifyFirstOptions<T> & { upsert: true }): Promise<Document<Stored<T>>>;
+  /** Updates the first document atomically, while it still matches. Returns the new document, or null if nothing matches. */
+  modifyFirst(update: UpdateArgument<T>, options?: ModifyFirstOptions<T>): Promise<Document<Stored<T>> | null>;
   /** Deletes all documents, in steps. The indexes stay. If it fails after a step, the error's outcome is 'unknown'. */
   delete(options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
@@ -619,7 +705,17 @@ export interface PageShape<T, F> extends ListShape<T, F> {
   limit?: number;
 }
 
-export interface WatchOptions extends CallOptions, Pick<PageOptions, 'cursor' | 'count'> {}
+export interface WatchOptions extends CallOptions, Pick<PageOptions, 'cursor' | 'count'> {
+  /** Gets each new status. */
+  onStatus?: (status: WatchStatus) => void;
+}
+
+/** 'connecting' lasts until the first page. With 'reconnecting', the last page may be out of date. */
+export type WatchStatus = 'connecting' | 'live' | 'reconnecting' | 'ended';
+
+export interface Watch<P> extends AsyncGenerator<P, void> {
+  readonly status: WatchStatus;
+}
 
 export interface PreviewOptions extends RestoreOptions {
   preview: true;
@@ -628,12 +724,16 @@ export interface PreviewOptions extends RestoreOptions {
 }
 
 export interface TotalsOptions<By, Sum, Min, Max, Avg> extends ReadOptions {
-  /** Rows with the same values are one group. 'date[month]' groups times by their month; so do [year] and [day]. */
+  /** Rows with the same values are one group. 'date[month]' groups times by their month; so do [year], [week], [day] and [hour]. */
   group?: By | readonly By[];
   sum?: Sum | readonly Sum[];
   min?: Min | readonly Min[];
   max?: Max | readonly Max[];
   avg?: Avg | readonly Avg[];
+  /** The order of the groups: '-count', '-sum.total', 'by.status'. */
+  sort?: GroupOrder<By, Sum, Min, Max, Avg> | readonly GroupOrder<By, Sum, Min, Max, Avg>[];
+  /** The number of groups, at most 1,000. */
+  limit?: number;
   /** The time zone whose days, months and years group times: 'Europe/Berlin'. */
   zone?: string;
 }
@@ -715,26 +815,69 @@ export interface ElementTest<C> { readonly '~element': C }
 export interface ArrayTest<V> { readonly '~array': V }
 export interface JsonFilter { readonly '~json': true }
 
+// Updates
+
+/** New values or operators, by path. In a path, $[] stands for all elements, and $ for the first one that the filter has matched. */
+export type Update<T> = {
+  [Entry in Entries<T, AtPosition | '.$' | '.$[]'> as Entry[0]]?:
+    FieldUpdate<Entry[1]> | ({} extends Record<Entry[0], 0> ? Removal : never); // a key of a Record may be missing
+};
+
+/** Removes the field. */
+export function unset(): Removal;
+/** Sets the field only in the new document of an upsert. */
+export function setOnInsert<V = any>(value: Fixed<V>): Insertion<V>;
+/** Moves the value at an earlier path here, if there is one. */
+export function renameFrom(path: string): Renaming;
+/** Adds to a number. A missing field counts as 0. */
+export function inc(amount: number): Increment;
+/** Keeps the smaller of the stored value and this one. */
+export function min<V extends number | string | Date>(value: V): Extreme<V>;
+/** Keeps the larger of the stored value and this one. */
+export function max<V extends number | string | Date>(value: V): Extreme<V>;
+/** Appends the elements. A missing field becomes an array. */
+export function push<E = any>(...elements: Fixed<E>[]): ElementUpdate<E>;
+/** Appends those of the elements that the array does not have. */
+export function addToSet<E = any>(...elements: Fixed<E>[]): ElementUpdate<E>;
+/** Removes all elements that equal the whole value. */
+export function pull<E = any>(element: Fixed<E>): ElementUpdate<E>;
+/** Removes all elements that meet a filter, pullWhere({ sku }), or a condition, pullWhere(lt(5)). */
+export function pullWhere<C = any>(condition: Fixed<C>): ElementRemoval<C>;
+
+// The results of these operators. Their fields exist only for the compiler.
+export interface Removal { readonly '~unset': true }
+export interface Insertion<V> { readonly '~insert': V }
+export interface Renaming { readonly '~rename': true }
+export interface Increment { readonly '~inc': true }
+export interface Extreme<V> { readonly '~extreme': V }
+export interface ElementUpdate<E> { readonly '~elements': E }
+export interface ElementRemoval<C> { readonly '~pull': C }
+
 // Typed collections
 
 /** The calls of ReplicaCollection, checked against the document's type. For JSON text, use ReplicaCollection. */
 export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, CheckedCalls>, Typed<T> {
   /** Returns a query for the documents that match a filter; {} selects all. */
-  readonly where: Where<T>;
+  readonly where: Where<T> & WhereOfConstraint<T, T>;
   /** Stores the document, or replaces the existing one. The result's value is the argument. */
+  put(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
   put(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document under a generated id. */
+  add(document: T, options?: PutOptions): Promise<Document<T>>;
   add(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
+  add(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
   add(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  /** Changes fields atomically, in one request, and returns the new document. Without upsert, the document must exist. */
+  modify(id: Id, update: UpdateArgument<T>, options?: ModifyOptions): Promise<Document<Stored<T>>>;
   /** Reads the document, changes it and writes what is different. Starts again if somebody else was faster. */
   update(
     id: Id,
-    change: (value: Stored<T>) => Written<T> | void | Promise<Written<T> | void>,
+    change: (value: Stored<T>) => T | Written<T> | void | Promise<T | Written<T> | void>,
     options?: Omit<PutOptions, 'ifVersion' | 'idempotencyKey'>
   ): Promise<Document<Stored<T>>>;
-  /** Changes parts of the document. Returns its new version. */
-  patch(id: Id, patch: PatchOf<T>, options?: PutOptions): Promise<string>;
+  /** Applies a merge patch, in which null removes a field and keys are not paths, or a JSON Patch. Returns the new version. */
+  patch(id: Id, patch: PatchOf<T> | Partial<T>, options?: PutOptions): Promise<string>;
   /** Adds to numbers of an existing document, in one request. value is undefined if the node cannot return it. */
   increment(
     id: Id, amounts: AmountsOf<T>, options?: PutOptions
@@ -743,30 +886,30 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   delete(id: Id, options: ChangeOptions & { undoable: true; ifVersion?: string }): Promise<{ deleted: boolean } & Undo>;
   /** Deletes the document. Returns whether there was one. */
   delete(id: Id, options?: WriteOptions): Promise<boolean>;
-  list<F extends FieldPath<T> = never>(
-    query?: UrlFilters<T> & PageShape<T, F>, options?: ReadOptions
-  ): AsyncGenerator<Document<Selected<T, F>>, void>;
-  page<F extends FieldPath<T> = never>(
-    query: (UrlFilters<T> & PageShape<T, F>) | undefined, options: PageOptions & { count: true }
-  ): Promise<CountedPage<Selected<T, F>>>;
-  page<F extends FieldPath<T> = never>(
-    query?: UrlFilters<T> & PageShape<T, F>, options?: PageOptions
-  ): Promise<Page<Selected<T, F>>>;
+  list<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    query?: UrlQuery<T, F>, options?: ReadOptions & Omission<O>
+  ): AsyncGenerator<Document<Selected<T, F, O>>, void>;
+  page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    query: UrlQuery<T, F> | undefined, options: PageOptions & Omission<O> & { count: true }
+  ): Promise<CountedPage<Selected<T, F, O>>>;
+  page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
+    query?: UrlQuery<T, F>, options?: PageOptions & Omission<O>
+  ): Promise<Page<Selected<T, F, O>>>;
   summarize<
     By extends GroupPath<T> = never, Sum extends TotalPath<T> = never, Min extends TotalPath<T> = never,
     Max extends TotalPath<T> = never, Avg extends TotalPath<T> = never,
-  >(query?: UrlFilters<T>, options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
-  deleteWhere(query: UrlFilters<T>, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
+  >(query?: OrComputed<UrlFilters<T>>, options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
+  deleteWhere(query: OrComputed<UrlFilters<T>>, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   patchWhere(
-    query: UrlFilters<T>, patch: PatchOf<T>, options?: SelectionOptions
+    query: OrComputed<UrlFilters<T>>, patch: PatchOf<T>, options?: SelectionOptions
   ): Promise<{ patched: number; unfit: number } & Undo>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(
-    at: string | Date, query: UrlFilters<T> | undefined, options: PreviewOptions
+    at: string | Date, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions
   ): Promise<RestorePreview<Stored<T>>>;
   /** Restores documents that existed at a time and were deleted since; with until, it also undoes changes. */
   restore(
-    at: string | Date, query?: UrlFilters<T>, options?: RestoreOptions & { preview?: false }
+    at: string | Date, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
   ): Promise<RestoreCounts>;
   /** Creates an index. For a unique one, it waits until the stored documents are checked. */
   putIndex(
@@ -802,8 +945,9 @@ export type Written<T> =
   : T extends object ? { [K in keyof T as DataKey<T, K>]: Written<T[K]> }
   : T;
 
-/** A stored document with only the paths F; the whole document if there are none. */
-export type Selected<T, F extends string> = [F] extends [never] ? Stored<T> : Picked<Stored<T>, F>;
+/** A stored document with only the paths F, or without the paths O; the whole document if there are none. */
+export type Selected<T, F extends string, O extends string = never> =
+  [F] extends [never] ? ([O] extends [never] ? Stored<T> : Omitted<Stored<T>, O>) : Picked<Stored<T>, F>;
 
 /** An object to merge, in which null removes an optional field, or a JSON Patch. */
 export type PatchOf<T> = unknown extends T ? Patch : MergePatch<T> | readonly PatchOperation<T>[];
@@ -834,14 +978,16 @@ export {};
  */
 interface Typed<T> { readonly '~document': T }
 
+type Untyped = string | { readonly name: string; readonly path: string; readonly '~document'?: never };
+
 type CheckedCalls =
   | 'where' | 'put' | 'add' | 'update' | 'patch' | 'increment' | 'delete' | 'list' | 'page' | 'summarize'
-  | 'deleteWhere' | 'patchWhere' | 'restore' | 'putIndex';
+  | 'deleteWhere' | 'patchWhere' | 'restore' | 'putIndex' | 'modify';
 
 type Scalar = string | number | bigint | boolean | Date;
 type Value = Scalar | object;
 type Leaf = Scalar | { toJSON(...parameters: any): unknown } | null | undefined;
-type Period = 'year' | 'month' | 'day';
+type Period = 'year' | 'month' | 'week' | 'day' | 'hour';
 
 /** Keeps T from being inferred at this place, as NoInfer does from TypeScript 5.4 on. */
 type Fixed<T> = [T][T extends unknown ? 0 : never];
@@ -908,6 +1054,34 @@ type OrderedPath<T, Step extends string> =
 type FieldConditions<T> = { [Entry in Entries<T, '' | AtEach | AtPosition> as Entry[0]]?: Condition<Entry[1]> };
 type MetadataConditions = { [Entry in MetadataEntries as Entry[0]]?: Condition<Entry[1]> } & { '.valid'?: boolean };
 
+/**
+ * Also allows a computed key, { [`votes.${user}`]: 1 }. The compiler takes that for any string, so its value would have to fit all
+ * patterns, such as `tags.${number}`. The second alternative has no patterns.
+ */
+type OrComputed<ByPath> = ByPath | { [Path in keyof ByPath as {} extends Record<Path, 0> ? never : Path]: ByPath[Path] };
+
+// Calls take more than Filter and Update, whose variables would lose their fields in such a union. MetadataConditions and Partial fit a T
+// that is a type parameter.
+type FilterArgument<T> = OrComputed<FieldConditions<T> & MetadataConditions> | MetadataConditions | Logic<FilterArgument<T>> | JsonFilter;
+type UpdateArgument<T> = OrComputed<Update<T>> | Partial<T>;
+
+/** In a function with `T extends Owned`, the compiler resolves this type with Owned as Known, so that a filter can name its fields. */
+type WhereOfConstraint<Known, T> = Known extends unknown ? WhereOfFields<Known, T> : never;
+
+// @ts-ignore: the annotations are needed as for Where.
+interface WhereOfFields<out Known, out T> {
+  (filter: FilterArgument<Known>): ReplicaQuery<T>;
+}
+
+type FieldUpdate<V> = Written<V> | Insertion<Written<V>> | Renaming | UpdateByType<V>;
+
+type UpdateByType<V> =
+  V extends undefined ? Removal
+  : V extends number ? Increment | Extreme<V>
+  : V extends string | Date ? Extreme<string | Date>
+  : V extends readonly (infer E)[] ? ElementUpdate<Written<E>> | ElementRemoval<ElementCondition<E>>
+  : never;
+
 /** What a field of the type V is compared with. */
 type Operand<V> = unknown extends V ? Value : V extends null | undefined ? never : Written<V> | LongNumber<V>;
 type LongNumber<V> = number extends V ? bigint : never;
@@ -930,7 +1104,7 @@ type OperatorByType<V> =
 type ElementCondition<E> =
   unknown extends E ? any
   : [E] extends [Leaf | readonly unknown[]] ? Condition<E>
-  : ElementFilter<Exclude<E, Leaf>> | Equality<Operand<E>> | Presence | Extract<Operand<E>, Scalar>;
+  : ElementFilter<Exclude<E, Leaf>> | OrComputed<FieldConditions<Exclude<E, Leaf>>> | Equality<Operand<E>> | Presence | Extract<Operand<E>, Scalar>;
 
 /** The entries whose paths may go on with anything, so also with an operator. */
 type OpenEntries<Entry> = Entry extends [infer Path extends string, unknown]
@@ -945,6 +1119,9 @@ type UrlFiltersOf<All extends [string, unknown]> =
   & { [Path in PathTo<All, string | Date> as `${Path}[prefix]`]?: string }
   & { [Path in PathTo<All, string | readonly string[]> as `${Path}[like]`]?: string | readonly string[] }
   & { [Entry in All as `${Entry[0]}[exists]`]?: boolean };
+
+/** The shape alone fits a T that is a type parameter. */
+type UrlQuery<T, F> = (OrComputed<UrlFilters<T>> & PageShape<T, F>) | PageShape<T, F>;
 
 type UrlValue<V> = unknown extends V ? FilterValue : Extract<Operand<V> | V, FilterValue>;
 type UrlPart<V> =
@@ -973,6 +1150,13 @@ type Picked<V, F extends string> =
   : string extends keyof V ? Partial<V>
   : { [K in keyof V as K extends FirstName<F> ? K : never]: K extends F ? V[K] : Picked<V[K], PathBelow<F, K>> };
 
+type Omitted<V, O extends string> =
+  [O] extends [never] ? V
+  : unknown extends V ? V
+  : V extends readonly (infer E)[] ? Omitted<E, O>[]
+  : V extends Leaf ? V
+  : { [K in keyof V as K extends O ? never : K]: Omitted<V[K], PathBelow<O, K>> };
+
 type FirstName<Path> = Path extends `${infer Name}.${string}` ? Name : Path;
 type PathBelow<Path, Name> = Path extends `${Name & string}.${infer Rest}` ? Rest : never;
 
@@ -981,6 +1165,11 @@ type ResultKey<Path extends string> =
   Path extends `${infer Time}[${Period}]` ? ResultKey<Time>
   : Path extends `${infer Start}-${infer Rest}` ? `${Start}\\-${ResultKey<Rest>}`
   : Path;
+
+type GroupOrder<By, Sum, Min, Max, Avg> =
+  | 'count' | '-count' | OrderBy<'by', By> | OrderBy<'sum', Sum> | OrderBy<'min', Min> | OrderBy<'max', Max> | OrderBy<'avg', Avg>;
+
+type OrderBy<Name extends string, Path> = Path extends string ? `${'' | '-'}${Name}.${ResultKey<Fixed<Path>>}` : never;
 
 /** Rows without a plain value at the path are in the group null, also if an optional field above it is missing. */
 type GroupValue<T, Path, Entry = RowEntries<T>> = Entry extends [infer Known, infer V]

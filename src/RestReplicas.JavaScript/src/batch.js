@@ -1,12 +1,15 @@
 import { checkVersion } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { nameText } from './arguments/names.js';
-import { CALL_OPTIONS, checkOptions, forNewDocument, WRITE_OPTIONS } from './arguments/options.js';
+import { CALL_OPTIONS, checkOptions, forModification, forNewDocument, WRITE_OPTIONS } from './arguments/options.js';
+import { explainBatchRefusal } from './documents/earlier-releases.js';
 import { incrementPatch } from './documents/increment.js';
 import { writeRequest } from './documents/writing.js';
 import { fenceOf } from './lease/fence.js';
+import { filterText } from './queries/filters.js';
 import { bindMethods } from './shared/binding.js';
 import { hasStatus, ReplicaStoreError } from './shared/errors.js';
+import { updateText } from './updates/translation.js';
 
 /** @import * as api from '../restreplicas.js' */
 /** @import { OptionNames } from './arguments/options.js' */
@@ -78,7 +81,21 @@ export class ReplicaBatch {
   /** @param {OperationArguments} given */
   patch(...[collection, id, patch, options]) {
     const checked = checkOptions(options, [...OPERATION_OPTIONS, 'expires']);
-    return this.#append(operationText('patch', collection, id, checked, `"patch":${patchText(patch)}`));
+    const content = `"patch":${patchText(patch, this.#connection)}`;
+    return this.#append(operationText('patch', collection, id, checked, content));
+  }
+
+  /** @param {OperationArguments} given */
+  modify(...[collection, id, update, options]) {
+    const checked = forModification(checkOptions(options, [...OPERATION_OPTIONS, 'expires', 'upsert']));
+    return this.#append(operationText('patch', collection, id, checked, `"update":${updateText(update)}`));
+  }
+
+  /** @param {[collection: unknown, filter: unknown, update: unknown, options?: unknown]} given */
+  upsert(...[collection, filter, update, options]) {
+    const { expires } = checkOptions(options, [...CALL_OPTIONS, 'expires']);
+    const head = JSON.stringify({ op: 'patch', collection: nameOfCollection(collection), upsert: true, expires });
+    return this.#append(`${head.slice(0, -1)},"where":${filterText(filter)},"update":${updateText(update)}}`);
   }
 
   /** @param {OperationArguments} given */
@@ -121,7 +138,8 @@ export class ReplicaBatch {
       { fence, text: operationText('check', fence.collection, id, { ifVersion }) })));
     const body = `{"operations":[${[...own, ...checks.map(({ text }) => text)].join(',')}]}`;
     try {
-      const reply = await this.#connection.send(writeRequest('POST', '/v1/_batch', body, checked));
+      const request = writeRequest('POST', '/v1/_batch', body, checked);
+      const reply = await this.#connection.send({ ...request, explain: problem => explainBatchRefusal(own, problem) });
       const result = reply.json();
       this.#connection.reportHint(result);
       return checked.undoable ? { position: result.position, ...reply.undo } : result.position;
@@ -158,17 +176,23 @@ export class ReplicaBatch {
  * @param {Options} options
  * @param {string} [content] a further member, as JSON text
  */
-function operationText(op, collection, id, { ifVersion, expires }, content) {
-  const isCollection = typeof Object(collection).path === 'string';
+function operationText(op, collection, id, { ifVersion, expires, upsert }, content) {
   const head = JSON.stringify({
     op,
-    collection: nameText(isCollection ? Object(collection).name : collection, 'The collection'),
+    collection: nameOfCollection(collection),
     id: nameText(id, 'The id'),
     ifMatch: ifVersion ?? undefined,
     ifNoneMatch: ifVersion === null ? '*' : undefined,
     expires,
+    upsert: upsert || undefined,
   });
   return content === undefined ? head : `${head.slice(0, -1)},${content}}`;
+}
+
+/** @param {unknown} collection a collection, or its name */
+function nameOfCollection(collection) {
+  const isCollection = typeof Object(collection).path === 'string';
+  return nameText(isCollection ? Object(collection).name : collection, 'The collection');
 }
 
 /**

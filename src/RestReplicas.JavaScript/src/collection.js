@@ -1,25 +1,31 @@
 import { checkFunction } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { createName, documentPath, idOfResult, nameText } from './arguments/names.js';
-import { checkOptions, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS } from './arguments/options.js';
+import {
+  checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS,
+} from './arguments/options.js';
 import { readQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
 import { deleteDefinition } from './definitions/missing.js';
-import { readSchema, schemaText, writeSchema } from './definitions/schema.js';
+import { prepareSchema, readSchema, writeSchema } from './definitions/schema.js';
 import { followChanges } from './documents/feed.js';
 import { incrementPatch, patchAndRead } from './documents/increment.js';
+import { readMany } from './documents/many.js';
+import { readNumberedPage } from './documents/numbered-pages.js';
 import { readAll, readPage } from './documents/pages.js';
 import { readDocument } from './documents/reading.js';
 import { urlRoute } from './documents/routes.js';
 import {
   changeSelection, deleteUndoably, previewRestore, restoreParameters, selectionParameters,
 } from './documents/selections.js';
-import { readSummary } from './documents/sums.js';
+import { readSummary, summaryParameters } from './documents/sums.js';
 import { deleteDocument, writeRequest, writtenVersion } from './documents/writing.js';
 import { whereText } from './queries/filters.js';
 import { ReplicaQuery } from './queries/query.js';
 import { bindMethods } from './shared/binding.js';
 import { Subscription } from './subscriptions/subscription.js';
+import { modifyById } from './updates/modifying.js';
+import { updateText } from './updates/translation.js';
 
 /** @import * as api from '../restreplicas.js' */
 /** @import { OptionNames } from './arguments/options.js' */
@@ -30,11 +36,12 @@ import { Subscription } from './subscriptions/subscription.js';
 /** @satisfies {Record<string, OptionNames>} */
 const OPTIONS_OF = {
   put: [...WRITE_OPTIONS, 'ifVersion', 'expires'],
+  modify: [...WRITE_OPTIONS, 'ifVersion', 'expires', 'upsert'],
   delete: [...WRITE_OPTIONS, 'ifVersion', 'undoable'],
   update: [...FRESHNESS_OPTIONS, 'acks', 'actor', 'expires'],
-  list: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor'],
-  page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'cursor', 'count'],
-  summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone'],
+  list: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'omit', 'cursor'],
+  page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'omit', 'cursor', 'offset', 'count'],
+  summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
   where: [...WRITE_OPTIONS, 'all'],
   versions: [...FRESHNESS_OPTIONS, 'limit'],
   restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
@@ -65,8 +72,13 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['get']} */
   async get(id, options) {
-    const how = { options: checkOptions(options, READ_OPTIONS) };
+    const how = { options: this.#readOptions(options, READ_OPTIONS) };
     return (await readDocument(this.#connection, this.path, id, how)).document;
+  }
+
+  /** @type {api.ReplicaCollection<any>['getMany']} */
+  async getMany(ids, options) {
+    return readMany(this.#connection, this.path, ids, this.#readOptions(options, READ_OPTIONS));
   }
 
   /** @type {api.ReplicaCollection<any>['put']} */
@@ -88,6 +100,12 @@ export class ReplicaCollection {
     return this.#put(idempotencyKey, document, { ...checked, idempotencyKey });
   }
 
+  /** @type {api.ReplicaCollection<any>['modify']} */
+  async modify(id, update, options) {
+    const checked = forModification(checkOptions(options, OPTIONS_OF.modify));
+    return modifyById(this.#connection, this, id, updateText(update), checked);
+  }
+
   /** @type {api.ReplicaCollection<any>['update']} */
   async update(id, change, options) {
     checkFunction(change, 'The change');
@@ -100,7 +118,7 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['patch']} */
   async patch(id, patch, options) {
     const checked = checkOptions(options, OPTIONS_OF.put);
-    const request = writeRequest('PATCH', documentPath(this.path, id), patchText(patch), checked);
+    const request = writeRequest('PATCH', documentPath(this.path, id), patchText(patch, this.#connection), checked);
     return writtenVersion(await this.#connection.send(request));
   }
 
@@ -132,7 +150,7 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['list']} */
   list(query, options) {
-    const checked = checkOptions(options, OPTIONS_OF.list);
+    const checked = this.#readOptions(options, OPTIONS_OF.list);
     return readAll(this.#connection, urlRoute('GET', this.path), listParameters(query, checked), checked);
   }
 
@@ -142,15 +160,15 @@ export class ReplicaCollection {
    * @returns {Promise<any>}
    */
   async page(query, options) {
-    const checked = checkOptions(options, OPTIONS_OF.page);
-    return readPage(this.#connection, urlRoute('GET', this.path), listParameters(query, checked), checked);
+    const checked = this.#readOptions(options, OPTIONS_OF.page);
+    const read = checked.offset === undefined ? readPage : readNumberedPage;
+    return read(this.#connection, urlRoute('GET', this.path), listParameters(query, checked), checked);
   }
 
   /** @type {api.ReplicaCollection<any>['summarize']} */
   async summarize(query, options) {
-    const checked = checkOptions(options, OPTIONS_OF.summarize);
-    const { group, sum, min, max, avg, zone } = checked;
-    const parameters = withParameters(readQuery(query), { group, sum, min, max, '.avg': avg, '.zone': zone });
+    const checked = this.#readOptions(options, OPTIONS_OF.summarize);
+    const parameters = withParameters(readQuery(query), summaryParameters(checked));
     return readSummary(this.#connection, urlRoute('GET', `${this.path}/_summary`), parameters, checked);
   }
 
@@ -161,12 +179,12 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['patchWhere']} */
   async patchWhere(query, patch, options) {
-    return (await this.#changeWhere('PATCH', query, patchText(patch), options)).ofPatch();
+    return (await this.#changeWhere('PATCH', query, patchText(patch, this.#connection), options)).ofPatch();
   }
 
   /** @type {api.ReplicaCollection<any>['versions']} */
   versions(id, options) {
-    const checked = checkOptions(options, OPTIONS_OF.versions);
+    const checked = this.#readOptions(options, OPTIONS_OF.versions);
     const route = urlRoute('GET', `${documentPath(this.path, id)}/_versions`);
     return readAll(this.#connection, route, listParameters(undefined, checked), checked);
   }
@@ -211,7 +229,7 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['getIndexes']} */
   async getIndexes(options) {
-    return readIndexes(this.#connection, this.path, checkOptions(options, FRESHNESS_OPTIONS));
+    return readIndexes(this.#connection, this.path, this.#readOptions(options, FRESHNESS_OPTIONS));
   }
 
   /** @type {api.ReplicaCollection<any>['deleteIndex']} */
@@ -222,17 +240,25 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['putSchema']} */
   async putSchema(schema, options) {
     const checked = checkOptions(options, OPTIONS_OF.schema);
-    return writeSchema(this.#connection, `${this.path}/_schema`, schemaText(schema), checked);
+    return writeSchema(this.#connection, `${this.path}/_schema`, prepareSchema(schema), checked);
   }
 
   /** @type {api.ReplicaCollection<any>['getSchema']} */
   async getSchema(options) {
-    return readSchema(this.#connection, `${this.path}/_schema`, checkOptions(options, FRESHNESS_OPTIONS));
+    return readSchema(this.#connection, `${this.path}/_schema`, this.#readOptions(options, FRESHNESS_OPTIONS));
   }
 
   /** @type {api.ReplicaCollection<any>['deleteSchema']} */
   async deleteSchema(options) {
     return deleteDefinition(this.#connection, `${this.path}/_schema`, checkOptions(options, OPTIONS_OF.schema));
+  }
+
+  /**
+   * @param {unknown} options
+   * @param {OptionNames} names
+   */
+  #readOptions(options, names) {
+    return this.#connection.withConsistency(checkOptions(options, names));
   }
 
   /**
@@ -262,6 +288,6 @@ export class ReplicaCollection {
  * @param {unknown} query
  * @param {Options} options
  */
-function listParameters(query, { limit, sort, fields, cursor }) {
-  return withParameters(readQuery(query), { limit, sort, fields, cursor });
+function listParameters(query, { limit, sort, fields, omit, cursor }) {
+  return withParameters(readQuery(query), { limit, sort, fields, '.omit': omit, cursor });
 }

@@ -12,6 +12,11 @@ export type Parameter = [name: string, value: string];
 
 /** The options of all calls, after checkOptions. */
 export interface Options {
+  stopTimeout?: number;
+  slowHandlerTime?: number;
+  onStatus?: (status: import('../restreplicas.js').WatchStatus) => void;
+  /** Tells a watch whether its call reaches a node that is up to date. Programs cannot pass it. */
+  onContact?: (hasContact: boolean) => void;
   signal?: AbortSignal;
   timeout?: number;
   consistency?: string;
@@ -26,6 +31,8 @@ export interface Options {
   limit?: string;
   sort?: string;
   fields?: string;
+  omit?: string;
+  offset?: string;
   cursor?: string;
   count?: boolean;
   group?: string;
@@ -37,6 +44,7 @@ export interface Options {
   until?: string;
   preview?: boolean;
   all?: boolean;
+  upsert?: boolean;
   undoable?: boolean;
   since?: string;
   include?: string;
@@ -65,6 +73,8 @@ export interface StoreRequest {
   body?: string | Uint8Array<ArrayBuffer>;
   /** The time that a node may need for the request, in addition to nodeTimeout. */
   wait?: number;
+  /** Whether the request is a list or an aggregation, on which a node works until its timeout. */
+  isQuery?: boolean;
   /** Whether the request is a read that the leader should answer, whatever its method. */
   readsFromLeader?: boolean;
   /** Whether later reads go to another node if this one answers with a state that may be old. */
@@ -76,7 +86,7 @@ export interface StoreRequest {
   /** How to learn whether the write happened, if repeating the call with its idempotencyKey is not possible. */
   advice?: string;
   /** Returns a message for a refusal whose own detail would mislead. */
-  explain?: (status: number, problem: Problem) => string | undefined;
+  explain?: (problem: Problem) => string | undefined;
 }
 
 /** A route that takes a query. */

@@ -1,8 +1,10 @@
-import { checkMergePatch } from './patches.js';
+import { checkMergePatch, dottedKeyHint } from './patches.js';
 import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
 
 /** Deeper than any document that a node accepts. A value that contains itself gets this deep. */
 const MAX_DEPTH = 1_024;
+
+const FIELD_ADVICE = 'JSON cannot store that: use a finite number, a string, null, an array or a plain object.';
 
 /**
  * Returns a document as JSON text. A text is sent unchanged, because it may have more digits than a number.
@@ -21,14 +23,16 @@ export function documentText(document, subject = 'The document') {
 /**
  * Returns a merge patch or a JSON Patch as JSON text.
  * @param {unknown} patch
+ * @param {{ reportHint(body: { hint?: string }): unknown }} connection
  */
-export function patchText(patch) {
+export function patchText(patch, connection) {
   const content = contentOf(patch, 'The patch');
   if (typeof content !== 'object' || content === null) {
     throw invalid('The patch', patch, 'Pass an object to merge, an array of JSON Patch operations, or its JSON text.');
   }
 
   checkMergePatch(content);
+  connection.reportHint({ hint: dottedKeyHint(content) });
   return typeof patch === 'string' ? patch : JSON.stringify(content);
 }
 
@@ -37,10 +41,12 @@ export function patchText(patch) {
  * becomes null and then removes a member. Members that are undefined are left out, and toJSON is used.
  * @param {unknown} value
  * @param {string} subject
- * @param {{ keepsInfinity?: boolean }} [options] for stored documents, in which 1e999 is parsed as Infinity
+ * @param {object} [options]
+ * @param {boolean} [options.keepsInfinity] for stored documents, in which 1e999 is parsed as Infinity
+ * @param {boolean} [options.isField] whether the value is that of a field, and so need not be an object
  * @returns {any}
  */
-export function jsonCopy(value, subject, { keepsInfinity = false } = {}) {
+export function jsonCopy(value, subject, { keepsInfinity = false, isField = false } = {}) {
   /** @type {(string | number)[]} */
   const path = [];
   return copy(afterToJson(value));
@@ -67,12 +73,16 @@ export function jsonCopy(value, subject, { keepsInfinity = false } = {}) {
       return copyMembers(part);
     }
 
-    if (path.length === 0) {
-      throw invalid(subject, part, 'JSON cannot store that: use a plain object.');
+    throw notStorable(part);
+  }
+
+  /** @param {unknown} part */
+  function notStorable(part) {
+    if (path.length > 0) {
+      return invalid(`${subject}'s field '${path.join('.')}'`, part, FIELD_ADVICE);
     }
 
-    const advice = 'JSON cannot store that: use a finite number, a string, null, an array or a plain object.';
-    throw invalid(`${subject}'s field '${path.join('.')}'`, part, advice);
+    return invalid(subject, part, isField ? FIELD_ADVICE : 'JSON cannot store that: use a plain object.');
   }
 
   /** @param {Record<string, unknown>} record */

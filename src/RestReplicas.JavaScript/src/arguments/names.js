@@ -22,6 +22,15 @@ export function nameText(name, subject) {
 }
 
 /**
+ * Returns an id as a string, or undefined if no document can have it.
+ * @param {unknown} id
+ */
+export function possibleId(id) {
+  const text = typeof id === 'string' ? id : nameText(id, 'An id');
+  return /^[\w.~-]{1,128}$/.test(text) && !ROUTE_NAMES.some(pattern => pattern.test(text)) ? text : undefined;
+}
+
+/**
  * Returns the path of a document.
  * @param {string} collectionPath
  * @param {unknown} id

@@ -22,13 +22,13 @@ export const READ_OPTIONS = [...FRESHNESS_OPTIONS, '.at'];
 export const WRITE_OPTIONS = [...CALL_OPTIONS, 'idempotencyKey', 'acks', 'actor'];
 
 /** @type {OptionNames} */
-const STORE_OPTIONS = ['apiKey', 'timeout', 'nodeTimeout', 'fetch', 'actor', 'onHint'];
+const STORE_OPTIONS = ['apiKey', 'timeout', 'nodeTimeout', 'fetch', 'actor', 'onHint', 'consistency'];
 
 /** @type {Record<keyof Options, Check>} */
 const OPTION_CHECKS = {
   signal: orNull(checkSignal),
   timeout: milliseconds(1),
-  consistency: among('local', 'leader', 'linearizable'),
+  consistency: among('session', 'local', 'leader', 'linearizable'),
   maxStaleness: milliseconds(0),
   minPosition: checkVersion,
   '.at': checkMoment,
@@ -40,6 +40,8 @@ const OPTION_CHECKS = {
   limit: checkCount,
   sort: checkPaths,
   fields: checkPaths,
+  omit: checkPaths,
+  offset: checkCount,
   cursor: orNull(checkText),
   count: among(true, false),
   group: checkPaths,
@@ -51,6 +53,7 @@ const OPTION_CHECKS = {
   until: checkMoment,
   preview: among(true, false),
   all: among(true, false),
+  upsert: among(true, false),
   undoable: among(true, false),
   since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
   include: checkText,
@@ -62,6 +65,10 @@ const OPTION_CHECKS = {
   collection: nameText,
   holder: checkText,
   onError: checkFunction,
+  stopTimeout: milliseconds(0),
+  slowHandlerTime: milliseconds(1),
+  onStatus: checkFunction,
+  onContact: checkFunction,
   apiKey: checkApiKey,
   nodeTimeout: milliseconds(1),
   fetch: checkFunction,
@@ -118,6 +125,19 @@ export function forNewDocument(options) {
   }
 
   return { ...options, ifVersion: null };
+}
+
+/**
+ * Returns the options of modify. A document that must have a version is never created.
+ * @param {Options} options
+ * @returns {Options}
+ */
+export function forModification(options) {
+  if (options.ifVersion === null) {
+    throw new TypeError("modify takes no 'ifVersion: null'. To store only a new document, use add.");
+  }
+
+  return { ...options, upsert: options.upsert && options.ifVersion === undefined };
 }
 
 /** @param {unknown} given */

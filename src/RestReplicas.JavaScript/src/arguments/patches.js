@@ -1,7 +1,7 @@
 import { isRecord } from './values.js';
 
 /** Other names that begin with $, such as $type, are ordinary fields. */
-const UPDATE_OPERATORS = [
+export const UPDATE_OPERATORS = [
   '$set', '$unset', '$inc', '$mul', '$min', '$max', '$rename', '$currentDate', '$setOnInsert', '$push', '$pop', '$pull',
   '$pullAll', '$addToSet', '$bit',
 ];
@@ -29,8 +29,19 @@ export function checkMergePatch(patch) {
     throw new TypeError(
       `A patch has no operators of MongoDB, and would store ${stored} as a field. `
       + "Write the new values, nested as in the document, and null to remove one: { customer: { name: 'Ann' } }. "
-      + "To add to a number or an array, use a JSON Patch: [{ op: 'increment', path: '/total', value: 1 }].");
+      + "To add to a number or an array, use modify(id, { total: inc(1) }), "
+      + "or a JSON Patch: [{ op: 'increment', path: '/total', value: 1 }].");
   }
+}
+
+/**
+ * Returns a hint if a key of a merge patch looks like a path. Keys further down are often addresses or file names.
+ * @param {object} patch parsed JSON
+ */
+export function dottedKeyHint(patch) {
+  const key = Object.keys(patch).find(name => name.includes('.'));
+  return key && `A patch takes '${key}' for the name of one field, with the dot. `
+    + `To change a nested field, use modify(id, { '${key}': … }).`;
 }
 
 /** @param {Record<string, unknown>} patch */

@@ -1,7 +1,8 @@
 import { ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
 import { attempt } from './attempt.js';
-import { isSessionRead, isWriteRequest, pathOfAttempt } from './parameters.js';
+import { needsMoreTime, sendWhileAlive, sendWithLongestTimeout } from './long-attempts.js';
+import { isSessionRead, isWriteRequest, NODE_SHARE, pathOfAttempt } from './parameters.js';
 import { Reply } from './reply.js';
 import { clusterOf } from './session.js';
 import { isRedirect, isTemporary, setbackOfFailure, setbackOfReply } from './setbacks.js';
@@ -36,6 +37,7 @@ export class Call {
 
   /** How long a node may be silent. */
   #limit;
+  #probeInterval;
   #failures = 0;
   #crashes = 0;
   #redirects = 0;
@@ -61,6 +63,7 @@ export class Call {
     this.#deadline = new Deadline(request.options.timeout ?? connection.timeout);
     this.#isSessionRead = isSessionRead(request);
     this.#limit = connection.nodeTimeout + (request.wait ?? 0) + (request.body?.length ?? 0) / BYTES_PER_MILLISECOND;
+    this.#probeInterval = connection.nodeTimeout;
   }
 
   /** The request, for messages. */
@@ -76,15 +79,11 @@ export class Call {
       if ('error' in result) {
         this.#checkIsOfNetwork(result);
         node = await this.#recover(node, setbackOfFailure(result, this.#connection.nodeTimeout));
-        continue;
-      }
-
-      const reply = new Reply(result.response, result.body, this);
-      if (isTemporary(reply)) {
-        node = this.#leaderNamedBy(node, reply) ?? await this.#recover(node, setbackOfReply(reply));
-      } else if (this.#satisfiesSession(reply)) {
-        this.#learnFrom(node, reply);
-        return this.#accept(reply);
+      } else if (isTemporary(result)) {
+        node = this.#leaderNamedBy(node, result) ?? await this.#recover(node, setbackOfReply(result));
+      } else if (this.#satisfiesSession(result)) {
+        this.#learnFrom(this.#responder(node, result), result);
+        return this.#accept(result);
       }
     }
   }
@@ -95,16 +94,58 @@ export class Call {
     return this.isWrite || this.#request.readsFromLeader || readsOwnWrite ? nodes.forWrite() : nodes.forRead();
   }
 
-  /** @param {KnownNode} node */
-  #ask({ address }) {
-    const { method, body, wantsBytes, options } = this.#request;
-    const limit = Math.max(1, Math.min(this.#limit, this.#deadline.left));
-    const path = pathOfAttempt(this.#request, limit, this.#sessionPosition);
+  /**
+   * Makes a short attempt, and then a long one if the node needs more time.
+   * @param {KnownNode} node
+   */
+  async #ask(node) {
+    const { signal } = this.#request.options;
+    const shortLimit = Math.max(1, Math.min(this.#limit, this.#deadline.left));
+    const short = await this.#send(node.address, shortLimit, NODE_SHARE * shortLimit, signal);
+    if ('error' in short || !needsMoreTime(this.#request, short) || this.#missedPosition(short)) {
+      return short;
+    }
+
+    const { address } = this.#responder(node, short);
+    const probes = { transport: this.#connection.transport, address, interval: this.#probeInterval };
+    const long = await sendWithLongestTimeout(this.#deadline.left, shortLimit, (limit, timeout) => (
+      sendWhileAlive(probes, signal, alive => this.#send(address, limit, timeout, alive))));
+    return long ?? short;
+  }
+
+  /**
+   * @param {string} address
+   * @param {number} limit how long the node may be silent
+   * @param {number} timeout how long the node may work or wait
+   * @param {AbortSignal | undefined} signal
+   */
+  async #send(address, limit, timeout, signal) {
+    const { method, body, wantsBytes } = this.#request;
+    const path = pathOfAttempt(this.#request, timeout, this.#sessionPosition);
     const message = { address, path, method, headers: this.#headers, body };
 
     /** @type {(response: HttpResponse) => Promise<string | ArrayBuffer>} */
     const readBody = response => wantsBytes ? response.arrayBuffer() : response.text();
-    return attempt(this.#connection.transport, message, readBody, limit, options.signal);
+    const result = await attempt(this.#connection.transport, message, readBody, limit, signal);
+    return 'error' in result ? result : new Reply(result.response, result.body, this);
+  }
+
+  /**
+   * Returns the node that has responded. It is not the asked one if the runtime has followed a redirect.
+   * @param {KnownNode} asked
+   * @param {Reply} reply
+   */
+  #responder(asked, { redirectedTo }) {
+    return (redirectedTo && this.#connection.nodes.followRedirect(asked, redirectedTo, this.#request.path)) || asked;
+  }
+
+  /**
+   * Returns the session's position if the node is behind it, and was not yet asked to wait for it.
+   * @param {Reply} reply
+   */
+  #missedPosition(reply) {
+    const mayMiss = this.#isSessionRead && this.#sessionPosition === undefined;
+    return mayMiss ? this.#connection.session.missedBy(reply) : undefined;
   }
 
   /**
@@ -135,6 +176,11 @@ export class Call {
     this.#redirects = 0;
     if (setback.isSilence && this.#limit < MAX_SILENCE) {
       this.#limit *= 2;
+      this.#probeInterval *= 2;
+    }
+
+    if (setback.isSilence || this.#failures > 1) { // after one quick failure, the next node usually responds
+      this.#request.options.onContact?.(false);
     }
 
     failed.backAt = performance.now() + setback.rest;
@@ -160,7 +206,7 @@ export class Call {
     }
 
     if (this.#sessionPosition === undefined) {
-      this.#sessionPosition = this.#connection.session.missedBy(reply);
+      this.#sessionPosition = this.#missedPosition(reply);
       return this.#sessionPosition === undefined;
     }
 
@@ -174,14 +220,13 @@ export class Call {
   }
 
   /**
-   * @param {KnownNode} asked
+   * @param {KnownNode} node
    * @param {Reply} reply a final one
    */
-  #learnFrom(asked, reply) {
+  #learnFrom(node, reply) {
     const { nodes, session, discovery } = this.#connection;
-    const { redirectedTo } = reply;
-    const node = (redirectedTo && nodes.followRedirect(asked, redirectedTo, this.#request.path)) || asked;
     session.record(reply);
+    this.#request.options.onContact?.(!reply.isStale);
     if (this.isWrite && reply.ok) {
       session.recordWrite();
       nodes.leader = node;
@@ -210,7 +255,7 @@ export class Call {
     // A refusal says nothing about earlier attempts, unless it went through the log, which knows their key.
     this.#isInDoubt &&= reply.position === undefined;
     const { problem } = reply;
-    const detail = this.#request.explain?.(reply.status, problem)
+    const detail = this.#request.explain?.(problem)
       ?? problem.detail
       ?? `${this.title} got the status ${reply.status}, but not from a node of RestReplicas.`;
     throw this.#error(this.#isInDoubt ? `${detail} An earlier attempt may have happened.` : detail, {

@@ -33,6 +33,17 @@ export class Connection {
   }
 
   /**
+   * Returns the options of a program's read with the store's consistency, unless they name a freshness or a time.
+   * The client's own reads do not use it.
+   * @param {Options} options
+   * @returns {Options}
+   */
+  withConsistency(options) {
+    const own = options.consistency ?? options.maxStaleness ?? options.minPosition ?? options['.at'];
+    return own === undefined ? { ...options, consistency: this.#options.consistency } : options;
+  }
+
+  /**
    * Returns the final reply to a request. Throws a ReplicaStoreError if that is a refusal, or there is none in time.
    * @param {StoreRequest} request
    */

@@ -1,13 +1,13 @@
 /** @import { StoreRequest } from '../types.js' */
 
 /** The options that are parameters of the same name. */
-const PARAMETER_OPTIONS = /** @type {const} */ (['consistency', 'maxStaleness', '.at', 'acks', 'expires']);
+const PARAMETER_OPTIONS = /** @type {const} */ (['maxStaleness', '.at', 'acks', 'expires']);
 
 /** Nodes refuse to wait for more milliseconds. */
-const MAX_NODE_WAIT = 60_000;
+export const MAX_NODE_WAIT = 60_000;
 
 /** A node answers after this share of an attempt's time, even if it waits for others. So a silent one has failed. */
-const NODE_SHARE = 0.8;
+export const NODE_SHARE = 0.8;
 
 /** The routes that only read, although they take a POST. */
 const READING_POSTS = /^\/v1\/[^/?]+\/_(find|summary|validate)(\?|$)/i;
@@ -28,7 +28,7 @@ function isReadRequest({ method, path }) {
  */
 export function isSessionRead(request) {
   const { path, options } = request;
-  const statesFreshness = (options.consistency ?? options.maxStaleness ?? options.minPosition) !== undefined;
+  const statesFreshness = (consistencyParameter(request) ?? options.maxStaleness ?? options.minPosition) !== undefined;
   return isReadRequest(request)
     && !statesFreshness
     && /^\/v1(?!\w)/.test(path)
@@ -36,21 +36,29 @@ export function isSessionRead(request) {
 }
 
 /**
+ * Nodes do not know 'session': the client keeps that promise.
+ * @param {StoreRequest} request
+ */
+function consistencyParameter({ options: { consistency } }) {
+  return consistency === 'session' ? undefined : consistency;
+}
+
+/**
  * Returns the path with the parameters of one attempt.
  * @param {StoreRequest} request
- * @param {number} limit how long the node may be silent, in milliseconds
+ * @param {number} timeout how long the node may work or wait, in milliseconds
  * @param {string | undefined} sessionPosition
  */
-export function pathOfAttempt(request, limit, sessionPosition) {
+export function pathOfAttempt(request, timeout, sessionPosition) {
   const { options } = request;
-  let { path } = request;
+  let path = withDefault(request.path, 'consistency', consistencyParameter(request));
   for (const name of PARAMETER_OPTIONS) {
     path = withDefault(path, name, options[name]);
   }
 
   path = withDefault(path, 'minPosition', sessionPosition ?? options.minPosition);
-  const mayWait = path !== request.path || isWriteRequest(request);
-  return mayWait ? withDefault(path, 'timeout', Math.ceil(Math.min(NODE_SHARE * limit, MAX_NODE_WAIT))) : path;
+  const mayWait = path !== request.path || request.isQuery || isWriteRequest(request);
+  return mayWait ? withDefault(path, 'timeout', Math.ceil(Math.min(timeout, MAX_NODE_WAIT))) : path;
 }
 
 /**
@@ -60,9 +68,17 @@ export function pathOfAttempt(request, limit, sessionPosition) {
  * @param {string | number | undefined} value
  */
 function withDefault(path, name, value) {
-  if (value === undefined || path.includes(`?${name}=`) || path.includes(`&${name}=`)) {
+  if (value === undefined || hasParameter(path, name)) {
     return path;
   }
 
   return `${path}${path.includes('?') ? '&' : '?'}${name}=${encodeURIComponent(value)}`;
+}
+
+/**
+ * @param {string} path
+ * @param {string} name
+ */
+export function hasParameter(path, name) {
+  return path.includes(`?${name}=`) || path.includes(`&${name}=`);
 }

@@ -29,7 +29,7 @@ export class Session {
    */
   missedBy(reply) {
     const seen = this.#seen.get(clusterOf(reply));
-    const showsState = reply.ok || reply.status === 404;
+    const showsState = reply.ok || reply.status === 404 || (reply.status === 422 && reply.position !== undefined);
     return showsState && isBefore(reply.position, seen) ? seen : undefined;
   }
 

@@ -2,6 +2,7 @@ import { documentText } from '../arguments/json.js';
 import { isReadResult } from '../arguments/values.js';
 import { writeRequest, writtenVersion } from '../documents/writing.js';
 import { sendUnlessMissing } from './missing.js';
+import { defaultsHint, flagsHint } from './schema-hints.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options } from '../types.js' */
@@ -10,22 +11,23 @@ const CONVERSION_ADVICE = 'Convert it to JSON Schema first: with z.toJSONSchema(
   + 'or with the package zod-to-json-schema for Zod 3.';
 
 /**
- * Returns a schema as JSON text.
+ * Returns a schema as JSON text, with hints about what nodes will do differently.
  * @param {unknown} schema
  */
-export function schemaText(schema) {
+export function prepareSchema(schema) {
   if (isReadResult(schema)) {
     throw new TypeError("The schema is a result of getSchema, which would allow any document. Pass its 'value'.");
   }
 
-  const converted = isValidator(schema) ? convertValidator(schema) : schema;
-  if (containsValidator(converted)) {
+  const { converted, hint } = isValidator(schema) ? convertValidator(schema) : { converted: schema };
+  if (partsOfSchema(converted).some(isValidator)) {
     throw new TypeError(
       'The schema contains a validator of a library, which a node would not understand. '
       + 'Pass one validator for the whole document, or the result of z.toJSONSchema(schema).');
   }
 
-  return documentText(converted, 'The schema');
+  const text = documentText(converted, 'The schema');
+  return { text, hints: [defaultsHint(partsOfSchema(JSON.parse(text))), hint] };
 }
 
 /**
@@ -43,20 +45,19 @@ function isValidator(value) {
   return '~standard' in candidate || typeof candidate.safeParse === 'function';
 }
 
-/** @param {unknown} schema */
-function containsValidator(schema) {
+/**
+ * Returns a schema and all values in it, except those inside validators.
+ * @param {unknown} schema
+ */
+function partsOfSchema(schema) {
   const parts = new Set([schema]);
   for (const part of parts) { // also visits what is added meanwhile
-    if (isValidator(part)) {
-      return true;
-    }
-
-    if (typeof part === 'object' && part !== null) {
+    if (typeof part === 'object' && part !== null && !isValidator(part)) {
       Object.values(part).forEach(inner => parts.add(inner));
     }
   }
 
-  return false;
+  return [...parts];
 }
 
 /**
@@ -69,8 +70,13 @@ function convertValidator(validator) {
     throw new TypeError(`The schema is a validator that does not offer Standard JSON Schema. ${CONVERSION_ADVICE}`);
   }
 
+  /** @type {unknown[]} */
+  const zodParts = [];
+  const override = (/** @type {{ zodSchema: unknown }} */ { zodSchema }) => zodParts.push(zodSchema);
+  const forZod = validator['~standard'].vendor === 'zod' && { libraryOptions: { override } };
   try {
-    return converter.output({ target: 'draft-2020-12' });
+    const converted = converter.output({ target: 'draft-2020-12', ...forZod });
+    return { converted, hint: flagsHint(zodParts) };
   } catch (cause) {
     const message = `The schema cannot be converted to JSON Schema (${Object(cause).message}). `
       + 'Describe the document as it is stored, such as a time with z.iso.datetime(), '
@@ -92,11 +98,11 @@ export async function readSchema(connection, path, options) {
 /**
  * @param {Connection} connection
  * @param {string} path the schema's
- * @param {string} text
+ * @param {ReturnType<typeof prepareSchema>} schema
  * @param {Options} options
  */
-export async function writeSchema(connection, path, text, options) {
+export async function writeSchema(connection, path, { text, hints }, options) {
   const reply = await connection.send(writeRequest('PUT', path, text, options));
-  const hint = connection.reportHint(reply.json());
+  const hint = connection.reportHint({ hint: [reply.json()?.hint, ...hints].filter(Boolean).join(' ') });
   return { version: writtenVersion(reply), ...hint && { hint } };
 }

@@ -7,8 +7,23 @@ import { documentOfItem } from './reading.js';
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options, Parameter, QueryRoute } from '../types.js' */
 
-/** A node works on a page for about this many milliseconds at most, so it is not given up before. */
+/** A node gets this many milliseconds for its work on a page, in addition to nodeTimeout. */
 export const PAGE_WORK = 1_000;
+
+/** As many documents as a node returns in one response. */
+export const MAX_PAGE_SIZE = 1_000;
+
+/**
+ * Returns the request for one page of a list or of sums.
+ * @param {QueryRoute} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
+ */
+export function pageRequest(route, parameters, options) {
+  const request = route.request(parameters, options);
+  const headers = options.count ? { ...request.headers, prefer: 'count=exact' } : request.headers;
+  return { ...request, headers, wait: PAGE_WORK, isQuery: true };
+}
 
 /**
  * Returns all pages of a list or of sums, each with its JSON text.
@@ -21,7 +36,7 @@ export const PAGE_WORK = 1_000;
 export async function* readPages(connection, route, parameters, options) {
   let query = parameters;
   for (;;) {
-    const reply = await connection.send({ ...route.request(query, options), wait: PAGE_WORK });
+    const reply = await connection.send(pageRequest(route, query, options));
     const page = reply.json();
     connection.reportHint(page);
     yield { page, text: reply.text };
@@ -62,17 +77,14 @@ export async function* readAll(connection, route, parameters, options) {
 export async function readPage(connection, route, parameters, options) {
   const timeout = options.timeout ?? connection.timeout;
   const deadline = new Deadline(timeout);
-  const request = route.request(parameters, options);
-  const headers = options.count ? { ...request.headers, prefer: 'count=exact' } : request.headers;
-  const page = await connection.read({ ...request, headers, wait: PAGE_WORK });
+  const page = await connection.read(pageRequest(route, parameters, options));
   page.items = page.items.map(documentOfItem);
 
   const limit = valueOf(parameters, 'limit');
   while (page.next && page.items.length < Number(limit ?? 1) && deadline.left >= timeout / 2) {
     const missing = limit && String(Number(limit) - page.items.length);
     const query = replaceParameter(replaceParameter(parameters, 'limit', missing), 'cursor', page.next);
-    const following = route.request(query, { ...options, timeout: deadline.left });
-    const more = await connection.read({ ...following, wait: PAGE_WORK });
+    const more = await connection.read(pageRequest(route, query, { ...options, count: false, timeout: deadline.left }));
     if (page.items.length === 0 && more.items.length > 0) {
       delete page.hint; // it explains why nothing was found
     }

@@ -8,6 +8,14 @@ import { readPages } from './pages.js';
 /** @typedef {Omit<api.Group, 'sum' | 'avg'> & { sum: Record<string, Decimal> }} ExactGroup */
 
 /**
+ * Returns the options of summarize by the names of their parameters.
+ * @param {Options} options
+ */
+export function summaryParameters({ group, sum, min, max, avg, zone, sort, limit }) {
+  return { group, sum, min, max, '.avg': avg, '.zone': zone, '.sort': sort, '.limit': limit };
+}
+
+/**
  * Reads all pages of sums, and adds up their groups. The averages of pages cannot be added, so they are computed from
  * the sums.
  * @param {Connection} connection
@@ -19,7 +27,8 @@ import { readPages } from './pages.js';
 export async function readSummary(connection, route, parameters, options) {
   const summed = splitPaths(valueOf(parameters, 'sum'));
   const averaged = splitPaths(valueOf(parameters, '.avg'));
-  const query = averaged.length === 0 ? parameters : withSums(parameters, [...summed, ...averaged]);
+  const isSorted = valueOf(parameters, '.sort') !== undefined; // perhaps by an average, which the node then needs
+  const query = averaged.length === 0 || isSorted ? parameters : withSums(parameters, [...summed, ...averaged]);
 
   /** @type {Map<string, ExactGroup>} */
   const groups = new Map();

@@ -1,5 +1,5 @@
 import { documentPath, idOfResult } from '../arguments/names.js';
-import { checkNotAborted, hasStatus, ReplicaStoreError } from '../shared/errors.js';
+import { checkNotAborted, hasStatus, missingDocument, ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
 import { edit } from './edit.js';
 import { readDocument } from './reading.js';
@@ -8,6 +8,7 @@ import { writeRequest, writtenVersion } from './writing.js';
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options } from '../types.js' */
+/** @typedef {(freshness: Options) => ReturnType<typeof readDocument>} DocumentReader */
 
 /** Reads, changes and writes documents, and starts again when somebody else was faster. */
 export class Updater {
@@ -56,17 +57,25 @@ export class Updater {
    * @returns {Promise<api.Document<any>>}
    */
   async #run(collection, id, change, options, deadline) {
+    /** @type {DocumentReader} */
+    const read = freshness => {
+      const how = { readsFromLeader: true, options: { ...freshness, signal: options.signal, timeout: deadline.left } };
+      return readDocument(this.#connection, collection.path, id, how);
+    };
+
+    /** @param {Awaited<ReturnType<DocumentReader>>} stored */
+    const prepare = async ({ document, text }) => {
+      if (!document) {
+        throw missingDocument(collection.name, id);
+      }
+
+      return { document, ...await edit(document.value, text, change) };
+    };
+
     /** @type {string | undefined} */
     let minPosition;
     for (;;) {
-      const how = { readsFromLeader: true, options: { minPosition, signal: options.signal, timeout: deadline.left } };
-      const { document, text } = await readDocument(this.#connection, collection.path, id, how);
-      if (!document) {
-        const message = `There is no document '${id}' in '${collection.name}', so nothing was changed.`;
-        throw new ReplicaStoreError(message, { statusCode: 404, problem: 'not-found' });
-      }
-
-      const { value, patch } = await edit(document.value, text, change);
+      const { document, value, patch } = await prepareOrConfirm(read, minPosition, prepare, deadline);
       if (deadline.left <= 0) {
         throw new ReplicaStoreError(`The update of '${id}' in '${collection.name}' did not happen: its time is over.`);
       }
@@ -90,6 +99,34 @@ export class Updater {
 }
 
 /**
+ * Reads a document, and prepares its write. The write's condition detects an outdated version. A failure leads to no
+ * write, so it is reported only after a linearizable read.
+ * @template T
+ * @param {DocumentReader} read
+ * @param {string | undefined} minPosition
+ * @param {(stored: Awaited<ReturnType<DocumentReader>>) => Promise<T>} prepare
+ * @param {Deadline} deadline
+ */
+async function prepareOrConfirm(read, minPosition, prepare, deadline) {
+  const stored = await read({ minPosition });
+  try {
+    return await prepare(stored);
+  } catch (error) {
+    if (deadline.left <= 0) {
+      const message = 'The update did not happen: it has failed, and no time was left to look for a newer version.';
+      throw new ReplicaStoreError(message, { cause: error });
+    }
+
+    const newest = await read({ consistency: 'linearizable' });
+    if (newest.document?.version === stored.document?.version) {
+      throw error;
+    }
+
+    return prepare(newest);
+  }
+}
+
+/**
  * @param {Promise<void> | undefined} previous the end of the update before this one
  * @param {string} path
  * @param {Deadline} deadline
@@ -105,6 +142,6 @@ async function waitForTurn(previous, path, deadline, signal) {
   if (deadline.left <= 0) {
     throw new ReplicaStoreError(
       `The update of ${path} did not happen: earlier updates of the document in this program took all its time. `
-      + 'Raise timeout, or use increment or patch, which do not wait for each other.');
+      + 'Raise timeout, or use modify, increment or patch, which do not wait for each other.');
   }
 }

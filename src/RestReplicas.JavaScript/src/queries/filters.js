@@ -221,12 +221,16 @@ function testText(path, test) {
  * @returns {ValueTest}
  */
 function elementTest(operand, path) {
-  if (namesFields(operand)) {
-    return testWith('$elemMatch', filterText(operand));
-  }
+  return { logic: 'or', parts: elementFilters(operand, path).map(text => testWith('$elemMatch', text)) };
+}
 
-  const alternatives = elementMatches(readTest(operand, path), path);
-  return { logic: 'or', parts: alternatives.map(text => testWith('$elemMatch', text)) };
+/**
+ * Returns conditions for an element of an array as JSON texts, of which any must hold.
+ * @param {unknown} operand that of some() or pullWhere()
+ * @param {string} path
+ */
+export function elementFilters(operand, path) {
+  return namesFields(operand) ? [filterText(operand)] : elementMatches(readTest(operand, path), path);
 }
 
 /**

@@ -2,11 +2,14 @@ import { checkMoment } from '../arguments/checks.js';
 import { patchText } from '../arguments/json.js';
 import { CALL_OPTIONS, checkOptions, READ_OPTIONS, WRITE_OPTIONS } from '../arguments/options.js';
 import { withParameters } from '../arguments/query.js';
+import { readNumberedPage } from '../documents/numbered-pages.js';
 import { readAll, readPage } from '../documents/pages.js';
 import { bodyRoute } from '../documents/routes.js';
 import { changeSelection, previewRestore } from '../documents/selections.js';
-import { readSummary } from '../documents/sums.js';
+import { readSummary, summaryParameters } from '../documents/sums.js';
 import { bindMethods } from '../shared/binding.js';
+import { modifyFirstMatch } from '../updates/modifying.js';
+import { updateText } from '../updates/translation.js';
 import { EMPTY_CONDITION, logicText, whereText } from './filters.js';
 import { watchPage } from './watch.js';
 
@@ -17,12 +20,13 @@ import { watchPage } from './watch.js';
 
 /** @satisfies {Record<string, OptionNames>} */
 const QUERY_OPTIONS_OF = {
-  page: [...READ_OPTIONS, 'sort', 'fields', 'limit', 'cursor', 'count'],
-  list: [...READ_OPTIONS, 'sort', 'fields', 'limit', 'cursor'],
-  all: [...READ_OPTIONS, 'sort', 'fields'],
-  watch: [...CALL_OPTIONS, 'sort', 'fields', 'limit', 'cursor', 'count'],
-  summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone'],
+  page: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor', 'offset', 'count'],
+  list: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor'],
+  all: [...READ_OPTIONS, 'sort', 'fields', 'omit'],
+  watch: [...CALL_OPTIONS, 'onStatus', 'sort', 'fields', 'limit', 'cursor', 'count'],
+  summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
   patch: [...WRITE_OPTIONS, 'all', 'expires'],
+  modifyFirst: [...WRITE_OPTIONS, 'sort', 'upsert', 'expires'],
   delete: [...WRITE_OPTIONS, 'all'],
   restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
 };
@@ -61,18 +65,18 @@ export class ReplicaQuery {
    * @returns {Promise<any>}
    */
   async page(options) {
-    return this.#page(checkOptions(options, QUERY_OPTIONS_OF.page));
+    return this.#page(this.#readOptions(options, QUERY_OPTIONS_OF.page));
   }
 
   /** @param {unknown} [options] */
   list(options) {
-    return this.#list(checkOptions(options, QUERY_OPTIONS_OF.list));
+    return this.#list(this.#readOptions(options, QUERY_OPTIONS_OF.list));
   }
 
   /** @param {unknown} [options] */
   async all(options) {
     const documents = [];
-    for await (const document of this.#list(checkOptions(options, QUERY_OPTIONS_OF.all))) {
+    for await (const document of this.#list(this.#readOptions(options, QUERY_OPTIONS_OF.all))) {
       documents.push(document);
     }
 
@@ -81,7 +85,7 @@ export class ReplicaQuery {
 
   /** @param {unknown} [options] */
   async first(options) {
-    for await (const document of this.#list({ ...checkOptions(options, QUERY_OPTIONS_OF.all), limit: '1' })) {
+    for await (const document of this.#list({ ...this.#readOptions(options, QUERY_OPTIONS_OF.all), limit: '1' })) {
       return document;
     }
 
@@ -91,7 +95,7 @@ export class ReplicaQuery {
   /** @param {unknown} [options] */
   async count(options) {
     // The count of a page may be only a lower bound.
-    const { items } = await this.#summarize(checkOptions(options, READ_OPTIONS));
+    const { items } = await this.#summarize(this.#readOptions(options, READ_OPTIONS));
     return items[0]?.count ?? 0;
   }
 
@@ -100,16 +104,36 @@ export class ReplicaQuery {
    * @returns {Promise<any>}
    */
   async summarize(options) {
-    return this.#summarize(checkOptions(options, QUERY_OPTIONS_OF.summarize));
+    return this.#summarize(this.#readOptions(options, QUERY_OPTIONS_OF.summarize));
   }
 
   /**
    * @param {unknown} [options]
-   * @returns {AsyncGenerator<any, void>}
+   * @returns {api.Watch<any>}
    */
   watch(options) {
     const checked = checkOptions(options, QUERY_OPTIONS_OF.watch);
-    return watchPage(this.#connection, this.#path, checked, each => this.#page(each));
+    return watchPage(this.#connection, this.#path, checked, each => this.#page(each), this.#filters);
+  }
+
+  /**
+   * @param {unknown} update
+   * @param {unknown} [options]
+   */
+  async modify(update, options) {
+    const checked = checkOptions(options, QUERY_OPTIONS_OF.patch);
+    return (await this.#change('_patch', { update: updateText(update) }, checked)).ofPatch();
+  }
+
+  /**
+   * @param {unknown} update
+   * @param {unknown} [options]
+   * @returns {Promise<any>}
+   */
+  async modifyFirst(update, options) {
+    const checked = checkOptions(options, QUERY_OPTIONS_OF.modifyFirst);
+    const texts = { where: this.#where() ?? '{}', update: updateText(update) };
+    return modifyFirstMatch(this.#connection, this.#path, texts, checked);
   }
 
   /**
@@ -118,7 +142,7 @@ export class ReplicaQuery {
    */
   async patch(patch, options) {
     const checked = checkOptions(options, QUERY_OPTIONS_OF.patch);
-    return (await this.#change('_patch', { patch: patchText(patch) }, checked)).ofPatch();
+    return (await this.#change('_patch', { patch: patchText(patch, this.#connection) }, checked)).ofPatch();
   }
 
   /** @param {unknown} [options] */
@@ -143,9 +167,18 @@ export class ReplicaQuery {
     return (await changeSelection(this.#connection, this.#route('_restore'), parameters, checked)).ofRestore();
   }
 
+  /**
+   * @param {unknown} options
+   * @param {OptionNames} names
+   */
+  #readOptions(options, names) {
+    return this.#connection.withConsistency(checkOptions(options, names));
+  }
+
   /** @param {Options} options */
   #page(options) {
-    return readPage(this.#connection, this.#route('_find'), this.#listParameters(options), options);
+    const read = options.offset === undefined ? readPage : readNumberedPage;
+    return read(this.#connection, this.#route('_find'), this.#listParameters(options), options);
   }
 
   /** @param {Options} options */
@@ -155,14 +188,13 @@ export class ReplicaQuery {
 
   /** @param {Options} options */
   #summarize(options) {
-    const { group, sum, min, max, avg, zone } = options;
-    const parameters = this.#parameters({ group, sum, min, max, '.avg': avg, '.zone': zone });
+    const parameters = this.#parameters(summaryParameters(options));
     return readSummary(this.#connection, this.#route('_summary'), parameters, options);
   }
 
   /**
    * @param {'_patch' | '_delete'} name
-   * @param {{ patch?: string }} more
+   * @param {{ patch?: string, update?: string }} more
    * @param {Options} options
    */
   #change(name, more, options) {
@@ -186,14 +218,17 @@ export class ReplicaQuery {
   }
 
   /** @param {Options} options */
-  #listParameters({ sort, fields, limit, cursor }) {
-    return this.#parameters({ sort, fields, limit, cursor });
+  #listParameters({ sort, fields, omit, limit, cursor }) {
+    return this.#parameters({ sort, fields, '.omit': omit, limit, cursor });
   }
 
   /** @param {Record<string, string | undefined>} more */
   #parameters(more) {
-    const where = this.#filters.length === 0 ? undefined : logicText('and', this.#filters);
-    return withParameters([], { where, ...more });
+    return withParameters([], { where: this.#where(), ...more });
+  }
+
+  #where() {
+    return this.#filters.length === 0 ? undefined : logicText('and', this.#filters);
   }
 }
 

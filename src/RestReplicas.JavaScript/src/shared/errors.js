@@ -20,6 +20,16 @@ export class ReplicaStoreError extends Error {
 }
 
 /**
+ * Returns the error of a change whose document does not exist.
+ * @param {string} collection its name
+ * @param {api.Id} id
+ */
+export function missingDocument(collection, id) {
+  const message = `There is no document '${id}' in '${collection}', so nothing was changed.`;
+  return new ReplicaStoreError(message, { statusCode: 404, problem: 'not-found' });
+}
+
+/**
  * @param {unknown} error
  * @param {string[]} problems
  */

@@ -129,7 +129,7 @@ async function check({ call, arrives }, value, title) {
   try {
     await call(books, store, value);
   } catch (error) {
-    const isOnlyReadOfUpdate = String(call).includes('update') && sent.length === 1;
+    const isOnlyReadOfUpdate = String(call).includes('update') && sent.every(({ method }) => method === 'GET');
     if (error instanceof TypeError && (sent.length === 0 || isOnlyReadOfUpdate)) {
       return 'refused';
     }

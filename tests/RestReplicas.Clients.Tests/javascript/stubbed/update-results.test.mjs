@@ -43,7 +43,7 @@ for (const [result, change] of Object.entries(REFUSED)) {
   test(`update throws a TypeError and writes nothing if its function returns ${result}`, async () => {
     const { books, sent } = stubbed();
     const error = await refused(books.update('a', change));
-    same([error.name, sent.map(({ method }) => method)], ['TypeError', ['GET']], error.message);
+    same([error.name, sent.map(({ method }) => method)], ['TypeError', ['GET', 'GET']], error.message);
   });
 }
 

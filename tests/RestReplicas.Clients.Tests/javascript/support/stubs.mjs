@@ -8,6 +8,7 @@ import { DOCUMENT_HEADERS, json } from './responses.mjs';
  * @property {number} number From 1.
  * @property {string} method
  * @property {URL} url Without the parameter timeout.
+ * @property {number} timeout That parameter, or 0.
  * @property {string} target The URL's path after /v1/books, and its query; decoded.
  * @property {Record<string, string>} headers
  * @property {string} [body]
@@ -61,9 +62,10 @@ export function stubbed(respond = agree, { nodes = 'http://n1', servers = [], ..
       return listServers(url.host);
     }
 
+    const timeout = Number(url.searchParams.get('timeout'));
     url.searchParams.delete('timeout');
     const target = decodeURIComponent(url.pathname.replace(/^\/v1\/books/, '') + url.search.replaceAll('+', ' '));
-    sent.push({ ...Object(init), number: sent.length + 1, url, target });
+    sent.push({ ...Object(init), number: sent.length + 1, url, target, timeout });
     return respond(sent[sent.length - 1]);
   };
 
