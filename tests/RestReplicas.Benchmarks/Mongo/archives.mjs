@@ -1,4 +1,5 @@
 // The same large collection of orders on RestReplicas and on MongoDB, with the queries that need much of it.
+import { gte } from 'restreplicas';
 
 /** @import { Db } from 'mongodb' */
 /** @import { ReplicaStore } from 'restreplicas' */
@@ -21,15 +22,6 @@
 
 const COLLECTION = 'archive';
 
-/** The longest timeout that nodes accept, in milliseconds. */
-const TIMEOUT = 60_000;
-
-/** Without `wait`, the client leaves a node after a second. */
-const CLIENT_TIMES = { wait: TIMEOUT, timeout: TIMEOUT + 5_000 };
-
-/** A bulk change that needs more requests fails the benchmark. */
-const MAX_REQUESTS = 1_000;
-
 /**
  * @param {ReplicaStore} store
  * @returns {Archive}
@@ -38,52 +30,12 @@ export function ourArchive(store) {
   const orders = store.collection(COLLECTION);
 
   /**
-   * @param {string} route
-   * @param {object} query
-   * @param {Record<string, string>} [moreHeaders]
-   */
-  function post(route, query, moreHeaders) {
-    const headers = { 'content-type': 'application/json', ...moreHeaders };
-    const options = { method: 'POST', headers, body: JSON.stringify(query), ...CLIENT_TIMES };
-    return store.read(`/v1/${COLLECTION}/${route}?timeout=${TIMEOUT}`, options);
-  }
-
-  /** @param {{ where?: object, sort?: string, limit?: number }} query */
-  async function findIds(query) {
-    /** @type {{ items: { id: string }[], next: string | null, hint?: string }} */
-    const { items, next, hint } = await post('_find', query);
-    checkWhole(!next || items.length === query.limit, hint);
-    return items.map(item => item.id);
-  }
-
-  /**
-   * @param {{ group: string, sum: string, sort?: string, limit?: number }} query
+   * @param {{ group: string, sum: string, sort?: string, limit?: number }} options
    * @returns {Promise<Group[]>}
    */
-  async function aggregate(query) {
-    const page = await post('_summary', query);
-    checkWhole(!page.next, page.hint);
-
-    /** @type {{ by: Record<string, string>, count: number, sum: Record<string, number> }[]} */
-    const groups = page.items;
-    return groups.map(({ by, count, sum }) => [by[query.group], count, sum[query.sum]]);
-  }
-
-  /**
-   * @param {string} route
-   * @param {object} query
-   * @param {string} field of the response, with the number of changed orders
-   */
-  async function changeAll(route, query, field) {
-    let response = await post(route, query);
-    let changed = response[field];
-    for (let requests = 1; response.next && requests < MAX_REQUESTS; requests++) {
-      response = await post(route, { ...query, cursor: response.next });
-      changed += response[field];
-    }
-
-    checkWhole(!response.next, response.hint);
-    return changed;
+  async function aggregate(options) {
+    const { items } = await orders.summarize({}, options);
+    return items.map(({ by, count, sum }) => [String(by[options.group]), count, sum[options.sum]]);
   }
 
   return {
@@ -92,29 +44,15 @@ export function ourArchive(store) {
       await orders.putIndex('at', 'at');
     },
     load: some => some.reduce((batch, [id, order]) => batch.add(orders, id, order), store.batch()).execute(),
-    async count(status) {
-      const page = await post('_find', { where: { status }, limit: 1 }, { prefer: 'count=exact' });
-      checkWhole(page.countIsExact, page.hint);
-      return page.count;
-    },
-    largest: limit => findIds({ sort: '-total', limit }),
-    withName: name => findIds({ where: { name } }),
+    count: async status => (await orders.where({ status }).page({ offset: 0, limit: 1, count: true })).count,
+    largest: async limit => (await orders.where({}).page({ sort: '-total', limit })).items.map(({ id }) => id),
+    withName: async name => (await orders.where({ name }).all()).map(({ id }) => id),
     totalsByCustomer: () => aggregate({ group: 'customer', sum: 'total' }),
     totalsByProduct: () => aggregate({ group: 'lines[].sku', sum: 'lines[].cents' }),
     topCustomers: limit => aggregate({ group: 'customer', sum: 'total', sort: '-sum.total', limit }),
-    setReminders: (status, reminders) => changeAll('_patch', { where: { status }, patch: { reminders } }, 'patched'),
-    deleteSince: time => changeAll('_delete', { where: { at: { $gte: time } } }, 'deleted'),
+    setReminders: async (status, reminders) => (await orders.where({ status }).modify({ reminders })).patched,
+    deleteSince: async time => (await orders.where({ at: gte(time) }).delete()).deleted,
   };
-}
-
-/**
- * @param {boolean} isWhole
- * @param {string} [hint]
- */
-function checkWhole(isWhole, hint = '') {
-  if (!isWhole) {
-    throw new Error(`The response has only a part of the answer. ${hint}`);
-  }
 }
 
 /**

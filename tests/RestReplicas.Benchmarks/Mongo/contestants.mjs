@@ -1,9 +1,10 @@
 // The same shop on RestReplicas and on MongoDB, each written as its documentation recommends.
 import { MongoClient } from 'mongodb';
+import { or } from 'restreplicas';
 import { mongoArchive, ourArchive } from './archives.mjs';
 import { mongoWorkshop, ourWorkshop } from './workers.mjs';
 
-/** @import { ReplicaStore } from 'restreplicas' */
+/** @import { Document, ReplicaQuery, ReplicaStore } from 'restreplicas' */
 /** @import { Archive } from './archives.mjs' */
 /** @import { Workshop } from './workers.mjs' */
 /** @typedef {{ customer: string, name: string, status: string, total: number, at: string, note: string }} Order */
@@ -46,19 +47,11 @@ export function ourShop(store) {
   const withLines = store.collection('orders-with-lines');
   const counters = store.collection('counters');
 
-  /**
-   * @param {string} collection
-   * @param {object} where
-   * @returns {Promise<Entry[]>}
-   */
-  async function find(collection, where) {
-    const body = JSON.stringify({ where, limit: PAGE_SIZE });
-    const headers = { 'content-type': 'application/json' };
+  /** @type {(documents: Document<Order>[]) => Entry[]} */
+  const entriesOf = documents => documents.map(({ id, value }) => [id, value]);
 
-    /** @type {{ items: { id: string, document: Order }[] }} */
-    const page = await store.read(`/v1/${collection}/_find`, { method: 'POST', headers, body });
-    return page.items.map(item => [item.id, item.document]);
-  }
+  /** @param {ReplicaQuery<any>} query */
+  const find = async query => entriesOf((await query.page({ limit: PAGE_SIZE })).items);
 
   return {
     async createIndexes() {
@@ -76,9 +69,9 @@ export function ourShop(store) {
     ofCustomer: async (customer, limit) => (await orders.page({ customer, limit })).items,
     newest: async (status, limit) => (await orders.page({ status, sort: '-at', limit })).items,
     search: async (part, limit) => (await orders.page({ 'name[like]': part, limit })).items,
-    ofCustomerOrName: (customer, name) => find(orders.name, { $or: [{ customer }, { name }] }),
-    withIds: ids => find(orders.name, { '.id': { $in: ids } }),
-    withProduct: sku => find(withLines.name, { 'lines.sku': sku }),
+    ofCustomerOrName: (customer, name) => find(orders.where(or({ customer }, { name }))),
+    withIds: async ids => entriesOf(await orders.getMany(ids)),
+    withProduct: sku => find(withLines.where({ 'lines.sku': sku })),
     async salesByProduct() {
       const { items } = await withLines.summarize({}, { group: 'lines[].sku', sum: 'lines[].cents' });
       return items.map(({ by, count, sum }) =>

@@ -1,5 +1,6 @@
 // A job queue, and counters that create themselves, on RestReplicas and on MongoDB.
 import { deepStrictEqual } from 'node:assert';
+import { inc } from 'restreplicas';
 
 /** @import { Db } from 'mongodb' */
 /** @import { ReplicaStore } from 'restreplicas' */
@@ -68,24 +69,18 @@ async function measure(call, callers) {
  */
 export function ourWorkshop(store) {
   const jobs = store.collection('jobs');
-
-  /**
-   * @param {string} collection
-   * @param {object} query
-   */
-  async function update(collection, query) {
-    const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(query) };
-    return (await store.read(`/v1/${collection}/_update`, options)).document;
-  }
-
+  const tallies = store.collection('tallies');
   return {
     async createIndexes() {
       await jobs.putIndex('next', ['state', 'priority']);
-      await store.collection('tallies').putIndex('name', { paths: ['name'], unique: true });
+      await tallies.putIndex('name', { paths: ['name'], unique: true });
     },
     add: some => some.reduce((batch, job) => batch.add(jobs, crypto.randomUUID(), job), store.batch()).execute(),
-    claim: async () => (await update('jobs', { where: WAITING, sort: '-priority', update: START })).number,
-    count: async name => (await update('tallies', { where: { name }, update: ADD_ONE, upsert: true })).n,
+    async claim() {
+      const job = await jobs.where(WAITING).modifyFirst({ state: 'running', tries: inc(1) }, { sort: '-priority' });
+      return job?.value.number;
+    },
+    count: async name => (await tallies.where({ name }).modifyFirst({ n: inc(1) }, { upsert: true })).value.n,
   };
 }
 
