@@ -29,9 +29,9 @@ public sealed class PatchBuilder<T>
     /// <param name="value">The new value. If the serializer would leave it out, the field is removed.</param>
     public PatchBuilder<T> Set<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
-        var target = Find(member);
-        var stored = Fit(value, target, member);
-        var isLeftOut = target.Omits(stored) && Absence.Of(target, target).Meets(initial => Equals(initial, stored));
+        var target = Targets.Find(member, _document);
+        var stored = Targets.Fit(value, target, member);
+        var isLeftOut = Targets.IsLeftOut(stored, target);
         var put = PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored));
         string[] putAndRemove = [put, PatchStep.Operation("remove", target.Pointer)]; // "remove" alone fails for a missing field
         var withoutOther = target.OtherPointer is { } other ? PatchStep.Discard(other) : [];
@@ -58,21 +58,17 @@ public sealed class PatchBuilder<T>
     /// <param name="element">The new element.</param>
     public PatchBuilder<T> Append<TElement>(Expression<Func<T, IEnumerable<TElement>?>> list, TElement element)
     {
-        ArgumentNullException.ThrowIfNull(list);
-        var array = Writable(new MemberFinder(list, _document).FindArray(list.Body), list);
-
-        // The compiler infers the type of the element, which may be a base type of the list's own.
-        var declared = StoredMember.ItemTypeOf(array.ValueType);
-        var end = array.Item(declared?.IsAssignableTo(typeof(TElement)) == true ? declared : typeof(TElement), "-");
+        var end = Targets.FindEnd(list, _document, typeof(TElement));
+        var array = end.Parent!;
         Prepare(array);
-        return Add(array, PatchStep.Operation("add", end.Pointer, end.Write(Fit(element, end, list))));
+        return Add(array, PatchStep.Operation("add", end.Pointer, end.Write(Targets.Fit(element, end, list))));
     }
 
     /// <summary>Removes an existing entry of a dictionary, or an element of a list. To clear a property, set it to null.</summary>
     /// <param name="item">The entry or element: <c>p =&gt; p.Stock["north"]</c>, <c>p =&gt; p.Tags[0]</c>.</param>
     public PatchBuilder<T> Remove<TValue>(Expression<Func<T, TValue>> item)
     {
-        var target = Find(item);
+        var target = Targets.Find(item, _document);
         if (target.Property is not null)
         {
             throw Unsupported.Because(item, "Only entries of dictionaries and elements of lists can be removed. Set a property to null.");
@@ -91,53 +87,13 @@ public sealed class PatchBuilder<T>
         return builder._steps;
     }
 
-    /// <summary>The compiler accepts a value of a wider type, but a document with it could not be read again.</summary>
-    private static object? Fit(object? value, StoredMember target, Expression member)
-    {
-        if (value is null && target.CanBeNull)
-        {
-            return null;
-        }
-
-        var nearest = value is null ? null : Numbers.Fit(value, target.ValueType);
-        return nearest is { IsExact: true }
-            ? nearest.Value
-            : throw new ArgumentException($"The value does not fit '{member}', whose type is {target.ValueType.Name}.", nameof(value));
-    }
-
-    private static StoredMember Writable(StoredMember target, Expression source)
-    {
-        if (target.Fields.FirstOrDefault(field => field.IsComputed) is { } computed)
-        {
-            throw Unsupported.Because(
-                source, $"Reading ignores the stored '{computed.Path}'. Change what it is computed from, or give it a public setter.");
-        }
-
-        return target.Parent!.HasOwnConverter ? throw Unsupported.Because(source, "Set the whole id, without Value.") : target;
-    }
-
-    private StoredMember Find(LambdaExpression member)
-    {
-        ArgumentNullException.ThrowIfNull(member);
-        return Writable(MemberFinder.Find(member, _document), member);
-    }
-
     private PatchBuilder<T> AddIncrement<TNumber>(LambdaExpression member, TNumber amount)
         where TNumber : INumber<TNumber>
     {
-        var target = Find(member);
-        if (!target.IsPlainNumber)
-        {
-            throw Unsupported.Because(member, "The property is not stored as a plain number. Change it with UpdateAsync.");
-        }
-
-        if (!TNumber.IsFinite(amount) || (Numbers.IsInteger(target.ValueType) && !Numbers.IsInteger(typeof(TNumber))))
-        {
-            throw new ArgumentException($"The amount does not fit '{target.Path}', whose type is {target.ValueType.Name}.", nameof(amount));
-        }
-
+        var target = Targets.Find(member, _document);
+        var json = Targets.WriteAmount(amount, target, member);
         Prepare(target, isCounter: true);
-        return Add(target, PatchStep.Operation("increment", target.Pointer, amount.ToString(null, CultureInfo.InvariantCulture)));
+        return Add(target, PatchStep.Operation("increment", target.Pointer, json));
     }
 
     private void Prepare(StoredMember member, bool isCounter = false)

@@ -7,8 +7,10 @@ using RestReplicas.Client.Sending;
 namespace RestReplicas.Client;
 
 /// <summary>Changes of up to 1,000 documents that are applied atomically. Each document may occur once.</summary>
-public sealed class ReplicaBatch
+public sealed partial class ReplicaBatch
 {
+    internal const string Path = "/v1/_batch";
+
     private readonly ReplicaStore _store;
     private readonly ArrayBufferWriter<byte> _operations;
     private readonly LeaseFences _fences;
@@ -121,8 +123,8 @@ public sealed class ReplicaBatch
                 "A subscription sends this batch with its position when the handler returns. Remove the call of ExecuteAsync.");
         }
 
-        var request = new Request(HttpMethod.Post, "/v1/_batch") { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var attempts = _patches.ToDictionary(patch => patch.Operation, patch => new PatchAttempt(patch.Steps, patch.IfVersion));
+        var request = new Request(HttpMethod.Post, Path) { IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var attempts = _patches.ToDictionary(patch => patch.Operation, patch => patch.Begin());
         Request Create() => request with { Body = CreateBody(attempts) };
         try
         {
@@ -166,7 +168,7 @@ public sealed class ReplicaBatch
         }
         else if (lifetime is { } duration)
         {
-            json.WriteString("expires", string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling(duration.TotalSeconds):F0}s"));
+            json.WriteString("expires", WireFormat.Write(duration));
         }
 
         if (operation is "put" or "patch")
@@ -179,11 +181,11 @@ public sealed class ReplicaBatch
         return this;
     }
 
-    internal ReplicaBatch AddPatch(string collection, string id, IReadOnlyList<PatchStep> steps, string? ifVersion)
+    internal ReplicaBatch AddPatch(string collection, Func<IAttempt> begin)
     {
         ThrowIfTakenBack();
         BeginOperation();
-        _patches.Add(new(_count - 1, _operations.WrittenCount, collection, id, steps, ifVersion));
+        _patches.Add(new(_count - 1, _operations.WrittenCount, collection, begin));
         return this;
     }
 
@@ -213,7 +215,7 @@ public sealed class ReplicaBatch
         _count++;
     }
 
-    private ReadOnlyMemory<byte> CreateBody(Dictionary<int, PatchAttempt> attempts)
+    private ReadOnlyMemory<byte> CreateBody(Dictionary<int, IAttempt> attempts)
     {
         var whole = new ReplicaBatch(_store) { _count = _count }; // another batch, so that this one can be extended and sent again
         var body = whole._operations;
@@ -221,11 +223,13 @@ public sealed class ReplicaBatch
         var copied = 0;
         foreach (var patch in _patches)
         {
-            var attempt = attempts[patch.Operation];
-            var json = Encoding.UTF8.GetBytes(attempt.Json);
-            var single = new ReplicaBatch(_store).Write("patch", patch.Collection, patch.Id, json, attempt.IfVersion);
             body.Write(_operations.WrittenSpan[copied..patch.Offset]);
-            body.Write(single._operations.WrittenSpan);
+            using var json = new Utf8JsonWriter(body);
+            json.WriteStartObject();
+            json.WriteString("op", "patch");
+            json.WriteString("collection", patch.Collection);
+            attempts[patch.Operation].WriteOperation(json);
+            json.WriteEndObject();
             copied = patch.Offset;
         }
 

@@ -1,3 +1,5 @@
+using RestReplicas.Client.Patches;
+
 namespace RestReplicas.Client;
 
 /// <summary>Adds patches that the compiler checks to a <see cref="ReplicaBatch"/>.</summary>
@@ -15,6 +17,7 @@ public static class ReplicaBatchExtensions
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(collection);
-        return batch.AddPatch(collection.Name, id, PatchBuilder<T>.Build(patch, collection.Format), ifVersion);
+        var steps = PatchBuilder<T>.Build(patch, collection.Format);
+        return batch.AddPatch(collection.Name, () => new PatchAttempt(id, steps, ifVersion));
     }
 }

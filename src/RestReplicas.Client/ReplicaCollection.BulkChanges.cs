@@ -40,15 +40,19 @@ public sealed partial class ReplicaCollection<T>
             return new(Patched: 0, Unfit: 0);
         }
 
-        // Documents of an earlier form are converted first. They read as before, so lambdas still select them, but strings may not.
+        await ConvertAll(query, steps, cancelled).ConfigureAwait(false);
+        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
+        return new(result.Patched, result.Unfit);
+    }
+
+    /// <summary>Converts documents of an earlier form. They read as before, so lambdas still select them, but strings may not.</summary>
+    private async Task ConvertAll(QueryParts query, IEnumerable<PatchStep> steps, CancellationToken cancelled)
+    {
         var conversions = steps.Where(step => !query.HasStringAbout(step.Path)).SelectMany(step => step.Variants);
         foreach (var conversion in conversions.Where(variant => variant.Documents is not null))
         {
             await ChangeAll(PatchRequest([conversion]), query.Where(conversion.Documents!), cancelled).ConfigureAwait(false);
         }
-
-        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit);
     }
 
     private Request PatchRequest(IEnumerable<PatchVariant> variants) =>
@@ -102,13 +106,16 @@ public sealed partial class ReplicaCollection<T>
         return change.Query == "" ? change with { Query = "all=true&keep=indexes" } : change;
     }
 
-    private async Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled)
+    private Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled) =>
+        ChangeAll(change, query, step => SendQuery(step, cancelled));
+
+    private async Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, Func<Request, Task<Response>> send)
     {
         var request = Confirmed(change with { Query = WithType(query.Filters), IdempotencyKey = change.IdempotencyKey ?? Names.Create() });
         var total = new BulkChangeResponse(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
         for (var next = request; next is not null; next = request.After(total.Next))
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var answer = await send(next).ConfigureAwait(false);
             total = total.Add(answer.Read(WireFormat.Default.BulkChangeResponse));
         }
 

@@ -3,7 +3,7 @@ using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
 
-// Stores, updates and deletes single documents.
+// Stores and deletes single documents.
 public sealed partial class ReplicaCollection<T>
 {
     /// <summary>Stores the document, or replaces the existing one.</summary>
@@ -70,25 +70,6 @@ public sealed partial class ReplicaCollection<T>
     public Task<Document<T>> AddAsync(string id, T document, TimeSpan lifetime, CancellationToken cancellationToken = default) =>
         Put(id, document, ifVersion: null, ifAbsent: true, idempotencyKey: null, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
 
-    /// <summary>
-    /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made
-    /// twice. Keeps members that the type does not have, and the time of expiry.
-    /// </summary>
-    /// <param name="id">The id of an existing document.</param>
-    /// <param name="change">Returns the new content for the current one. May be called several times.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<Document<T>> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        if (!DocumentIds.IsPossible(id))
-        {
-            return Task.FromException<Document<T>>(NoDocument(id, ifVersion: null));
-        }
-
-        var deadline = _store.Deadline();
-        return _store.Updates.Run(PathOf(id), () => Update(id, change, deadline, cancellationToken), deadline, cancellationToken);
-    }
-
     /// <summary>Deletes the document. Returns whether there was one.</summary>
     /// <param name="id">The document's id.</param>
     /// <param name="ifVersion">The version to delete; null for any.</param>
@@ -120,7 +101,7 @@ public sealed partial class ReplicaCollection<T>
         }
 
         // The 404 is from a proxy, so only a read can tell whether there is a document.
-        if (await GetAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
+        if (await GetAsync(id, ReadConsistency.Session, cancellationToken).ConfigureAwait(false) is null)
         {
             return false;
         }
@@ -129,45 +110,15 @@ public sealed partial class ReplicaCollection<T>
         throw new ReplicaStoreException(message, WriteOutcome.NotApplied) { StatusCode = answer.Status };
     }
 
-    private static string ExpiryOf(TimeSpan lifetime) => $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s";
-
-    private static bool IsVersionConflict(ReplicaStoreException refusal) =>
-        refusal is { StatusCode: HttpStatusCode.PreconditionFailed, Outcome: WriteOutcome.NotApplied };
-
     /// <summary>Returns the exception for a change of a document that does not exist, with the status that a node would send.</summary>
-    private ReplicaStoreException NoDocument(string id, string? ifVersion) =>
+    internal ReplicaStoreException NoDocument(string id, string? ifVersion) =>
         new($"There is no document '{id}' in '{Name}', so nothing was changed.", WriteOutcome.NotApplied)
         {
             StatusCode = ifVersion is null ? HttpStatusCode.NotFound : HttpStatusCode.PreconditionFailed,
             Problem = ifVersion is null ? "not-found" : "precondition-failed",
         };
 
-    private async Task<Document<T>> Update(string id, Func<T, T> change, Deadline deadline, CancellationToken cancelled)
-    {
-        var newest = ReadConsistency.Session;
-        var unknown = new List<JsonProperty>();
-        while (true)
-        {
-            var document = await Get(id, newest, unknown, deadline, cancelled).ConfigureAwait(false);
-            if (document is null)
-            {
-                throw NoDocument(id, ifVersion: null);
-            }
-
-            try
-            {
-                var expires = document.ExpiresAt is { } end ? WireFormat.Write(end) : null;
-                var changed = change(document.Value);
-                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown);
-                return await put.ConfigureAwait(false);
-            }
-            catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)
-            {
-                // A cache may still have the old version.
-                newest = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
-            }
-        }
-    }
+    private static string ExpiryOf(TimeSpan lifetime) => WireFormat.Write(lifetime);
 
     private async Task<Document<T>> Put(
         string id,

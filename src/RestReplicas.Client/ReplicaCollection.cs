@@ -38,7 +38,7 @@ public sealed partial class ReplicaCollection<T>
 
     /// <summary>Returns the document, or null if there is none.</summary>
     /// <param name="id">The document's id. A text that cannot be an id, such as <c>a@b</c>, finds nothing.</param>
-    /// <param name="consistency">How fresh the data must be. By default it includes everything that this store has written or read.</param>
+    /// <param name="consistency">How fresh the data must be. By default, as in the store's options.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>?> GetAsync(string id, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
         DocumentIds.IsPossible(id)
@@ -228,8 +228,13 @@ public sealed partial class ReplicaCollection<T>
     {
         var json = item.Document.Of(answer.Body);
         var value = Read(item.Id, item.Version, position: null, json);
-        unknown?.Clear();
-        unknown?.AddRange(Format.FindUnknown(value, json));
+        if (unknown is not null)
+        {
+            ThrowIfValueIsDropped(item.Id, json);
+            unknown.Clear();
+            unknown.AddRange(Format.FindUnknown(value, json));
+        }
+
         return new(item.Id, value, item.Version)
         {
             ExpiresAt = item.ExpiresAt,

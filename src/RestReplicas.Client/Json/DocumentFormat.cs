@@ -9,8 +9,6 @@ namespace RestReplicas.Client.Json;
 internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeInfo<T>? type)
     where T : notnull
 {
-    private static readonly JsonReaderOptions Deep = new() { MaxDepth = 1024 };
-
     /// <exception cref="NotSupportedException">The options do not know the type.</exception>
     public static DocumentFormat<T> Of(JsonSerializerOptions options)
     {
@@ -31,7 +29,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
 
     /// <summary>Whether the change has a document that does not meet <see cref="TypeFilter"/>.</summary>
     public bool IsOfOtherType(DocumentChange change, ReadOnlyMemory<byte> body) =>
-        change.Document is { } json && Subtypes?.Includes(Parse(json.Of(body))) == false;
+        change.Document is { } json && Subtypes?.Includes(JsonText.Parse(json.Of(body))) == false;
 
     public ReadOnlyMemory<byte> Write(T document) => document switch
     {
@@ -50,7 +48,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
             return json;
         }
 
-        var known = Parse(json.Span).EnumerateObject().ToList();
+        var known = JsonText.Parse(json.Span).EnumerateObject().ToList();
         var members = known.Concat(unknown.Where(member => !known.Exists(other => other.NameEquals(member.Name))));
         var all = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(all, new() { Encoder = options.Encoder }))
@@ -82,7 +80,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
 
         if (typeof(T) == typeof(JsonElement))
         {
-            return (T)(object)Parse(json);
+            return (T)(object)JsonText.Parse(json);
         }
 
         return (T)WholeNumbers.Deserialize(json, type!)!;
@@ -102,12 +100,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         var comparer = options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
         var names = actual.Properties.Select(property => property.Name).ToHashSet(comparer);
         var keepsOthers = actual.Properties.Any(property => property.IsExtensionData);
-        return Parse(json).EnumerateObject().Where(member => !names.Contains(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
-    }
-
-    private static JsonElement Parse(ReadOnlySpan<byte> json)
-    {
-        var reader = new Utf8JsonReader(json, Deep);
-        return JsonElement.ParseValue(ref reader);
+        var stored = JsonText.Parse(json).EnumerateObject();
+        return stored.Where(member => !names.Contains(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
     }
 }

@@ -7,6 +7,13 @@ namespace RestReplicas.Client.Json;
 internal static class JsonText
 {
     private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonReaderOptions Deep = new() { MaxDepth = 1024 };
+
+    public static JsonElement Parse(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, Deep);
+        return JsonElement.ParseValue(ref reader);
+    }
 
     public static string Write(Action<Utf8JsonWriter> write)
     {

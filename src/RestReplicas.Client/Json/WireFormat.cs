@@ -108,6 +108,9 @@ internal sealed record DocumentChange(
 [JsonSerializable(typeof(SummaryPage))]
 internal sealed partial class WireFormat : JsonSerializerContext
 {
+    /// <summary>Formats a lifetime, rounded up to whole seconds.</summary>
+    public static string Write(TimeSpan lifetime) => $"{(long)Math.Ceiling(lifetime.TotalSeconds)}s";
+
     /// <summary>Formats a time as the cluster does, without characters that a URL would have to escape.</summary>
     public static string Write(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

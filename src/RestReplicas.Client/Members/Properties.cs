@@ -22,7 +22,25 @@ internal static class Properties
     /// <summary>Whether reading ignores the stored value: the property has no setter, and no constructor takes it.</summary>
     public static bool IsComputed(JsonTypeInfo contract, MemberInfo member) => Subtypes.WithDerived(contract)
         .Where(type => !type.Type.IsAbstract)
-        .Any(type => FindOwn(type, member) is { Set: null } property && !IsPopulated(type, property) && !IsParameter(type, member));
+        .Any(type => FindOwn(type, member) is { } property && !IsRead(type, property, member));
+
+    /// <param name="member">The property's declaration; null if it is not known.</param>
+    public static bool IsRead(JsonTypeInfo contract, JsonPropertyInfo property, ICustomAttributeProvider? member) =>
+        property.Set is not null || IsPopulated(contract, property) || member is not MemberInfo known || IsParameter(contract, known);
+
+    public static MemberInfo? DeclarationOf(JsonPropertyInfo property, Type owner, string name)
+    {
+        if (property.AttributeProvider is MemberInfo declared)
+        {
+            return declared;
+        }
+
+        // The source generator of .NET 8 does not say which member a property is for. The most derived member comes first.
+        return owner.GetMember(name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).FirstOrDefault(member =>
+            property.Name == (member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
+                ?? property.Options.PropertyNamingPolicy?.ConvertName(name)
+                ?? name));
+    }
 
     private static JsonPropertyInfo? FindOwn(JsonTypeInfo contract, MemberInfo member)
     {
@@ -50,20 +68,6 @@ internal static class Properties
 
         var map = type.GetInterfaceMap(getter.DeclaringType!);
         return map.TargetMethods[Array.IndexOf(map.InterfaceMethods, getter)];
-    }
-
-    private static MemberInfo? DeclarationOf(JsonPropertyInfo property, Type owner, string name)
-    {
-        if (property.AttributeProvider is MemberInfo declared)
-        {
-            return declared;
-        }
-
-        // The source generator of .NET 8 does not say which member a property is for. The most derived member comes first.
-        return owner.GetMember(name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).FirstOrDefault(member =>
-            property.Name == (member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
-                ?? property.Options.PropertyNamingPolicy?.ConvertName(name)
-                ?? name));
     }
 
     private static bool IsWritten(JsonPropertyInfo property, MemberInfo member)

@@ -5,7 +5,7 @@ namespace RestReplicas.Client.Patches;
 /// keys. So a repeated call sends the same requests again, and ends with the first call's outcome.
 /// </summary>
 /// <param name="ifVersion">The program's condition.</param>
-internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVersion)
+internal sealed class PatchAttempt(string id, IReadOnlyList<PatchStep> steps, string? ifVersion) : IAttempt
 {
     private readonly int[] _chosen = new int[steps.Count];
 
@@ -15,6 +15,8 @@ internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVer
     /// <summary>Whether the patch is written as released clients write it.</summary>
     public bool IsInReleasedForm { get; set; }
 
+    public string Id => id;
+
     public string Json => PatchVariant.ToJson(IsInReleasedForm ? steps.Select(step => new PatchVariant(step.Released)) : Variants);
 
     public string? IfVersion => NeedsExaminedVersion ? _examined : ifVersion;
@@ -23,8 +25,23 @@ internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVer
 
     private IEnumerable<PatchVariant> Variants => steps.Select((step, index) => step.Variants[_chosen[index]]);
 
+    public void WriteOperation(Utf8JsonWriter json)
+    {
+        json.WriteString("id", id);
+        if (IfVersion is { } version)
+        {
+            json.WriteString("ifMatch", version);
+        }
+
+        json.WritePropertyName("patch");
+        json.WriteRawValue(Json, skipInputValidation: true);
+    }
+
+    public Task<ReplicaStoreException?> Adapt(ReplicaStoreException refusal, CancellationToken cancelled) =>
+        Task.FromResult(TryAdapt(refusal) ? null : Explain(refusal) ?? refusal);
+
     /// <summary>Chooses other variants after a refusal. Returns false if the refusal is final.</summary>
-    public bool TryAdapt(ReplicaStoreException refusal)
+    private bool TryAdapt(ReplicaStoreException refusal)
     {
         var failed = FindFailedStep(refusal);
         var isOutdated = failed is null
@@ -48,7 +65,7 @@ internal sealed class PatchAttempt(IReadOnlyList<PatchStep> steps, string? ifVer
     }
 
     /// <summary>Returns a final refusal that names the field; null if the refusal is not about a field.</summary>
-    public ReplicaStoreException? Explain(ReplicaStoreException refusal)
+    private ReplicaStoreException? Explain(ReplicaStoreException refusal)
     {
         if (FindFailedStep(refusal) is not { } index)
         {

@@ -2,15 +2,16 @@ using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Patches;
 
-/// <summary>Sends a write with typed patches, and sends it again with other variants until they fit the documents.</summary>
+/// <summary>Sends a write with typed patches or updates, and adapts and repeats it until they fit the documents.</summary>
 internal static class PatchSender
 {
     /// <param name="create">Creates the request with the variants that are chosen now.</param>
     /// <param name="attempts">By the number of their operation in a batch; the patch of a single document has 0.</param>
     public static async Task<Response> Send(
-        ReplicaStore store, Func<Request> create, Dictionary<int, PatchAttempt> attempts, CancellationToken cancelled)
+        ReplicaStore store, Func<Request> create, Dictionary<int, IAttempt> attempts, CancellationToken cancelled)
     {
         var deadline = store.Deadline();
+        var patches = attempts.Values.OfType<PatchAttempt>().ToList();
         for (var round = 0; ; round++)
         {
             var request = create() with { Round = round };
@@ -18,17 +19,17 @@ internal static class PatchSender
             {
                 return await store.Send(request, deadline, cancelled).ConfigureAwait(false);
             }
-            catch (ReplicaStoreException refusal) when (refusal.Problem == "idempotency-mismatch" && round == 0 && attempts.Count > 0)
+            catch (ReplicaStoreException refusal) when (refusal.Problem == "idempotency-mismatch" && round == 0 && patches.Count > 0)
             {
                 // The program may have made this call before its upgrade. The key is taken, so this request can only get that outcome.
-                attempts.Values.ToList().ForEach(attempt => attempt.IsInReleasedForm = true);
+                patches.ForEach(attempt => attempt.IsInReleasedForm = true);
                 return await store.Send(create(), deadline, cancelled).ConfigureAwait(false);
             }
             catch (ReplicaStoreException refusal) when (FindRefused(request, refusal, attempts) is { } attempt)
             {
-                if (!attempt.TryAdapt(refusal))
+                if (await Adapt(attempt, refusal, cancelled).ConfigureAwait(false) is { } final)
                 {
-                    throw attempt.Explain(refusal) ?? refusal;
+                    throw final;
                 }
 
                 if (deadline.IsOver)
@@ -41,9 +42,28 @@ internal static class PatchSender
         }
     }
 
-    private static PatchAttempt? FindRefused(Request request, ReplicaStoreException refusal, Dictionary<int, PatchAttempt> attempts)
+    /// <summary>The requests that convert a document have keys and outcomes of their own, which are not those of the call.</summary>
+    private static async Task<ReplicaStoreException?> Adapt(IAttempt attempt, ReplicaStoreException refusal, CancellationToken cancelled)
     {
-        var operation = request.Method == HttpMethod.Patch ? 0 : refusal.Operation;
+        try
+        {
+            return await attempt.Adapt(refusal, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException failure)
+        {
+            var message = $"The update was not applied, because its document could not be checked or converted. {failure.Message}";
+            return new(message, WriteOutcome.NotApplied, failure)
+            {
+                StatusCode = failure.StatusCode,
+                Problem = failure.Problem,
+                IdempotencyKey = refusal.IdempotencyKey,
+            };
+        }
+    }
+
+    private static IAttempt? FindRefused(Request request, ReplicaStoreException refusal, Dictionary<int, IAttempt> attempts)
+    {
+        var operation = request.Path == ReplicaBatch.Path ? refusal.Operation : 0;
         return refusal.Outcome == WriteOutcome.NotApplied && operation is { } number ? attempts.GetValueOrDefault(number) : null;
     }
 }

@@ -1,0 +1,71 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization.Metadata;
+
+namespace RestReplicas.Client.Members;
+
+/// <summary>Finds the properties that the serializer writes but does not read, although they hold a value of their own.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]
+internal static class UnreadProperties
+{
+    private const string Trimmed = "Generated contracts keep their properties. If a field is trimmed, its property counts as computed.";
+    private const BindingFlags OfInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private static readonly ConditionalWeakTable<JsonTypeInfo, List<JsonPropertyInfo>> Known = [];
+
+    public static List<JsonPropertyInfo> Of(JsonTypeInfo contract) =>
+        Known.GetValue(contract, _ => [.. contract.Properties.Where(property => IsUnread(contract, property))]);
+
+    private static bool IsUnread(JsonTypeInfo contract, JsonPropertyInfo property)
+    {
+        if (property is not { Set: null, Get: not null, IsExtensionData: false }
+            || DeclarationOf(contract, property) is not { } member
+            || (Properties.IsRead(contract, property, member) && !IsReadOnlyView(contract, property)))
+        {
+            return false;
+        }
+
+        // A constructor may compute a value that has no setter.
+        return member is PropertyInfo { SetMethod: not null } || (HasField(member) && !Samples.FollowsOtherFields(contract, property));
+    }
+
+    /// <summary>A preference for populating silently skips the collections that cannot be populated.</summary>
+    private static bool IsReadOnlyView(JsonTypeInfo contract, JsonPropertyInfo property) =>
+        contract.CreateObject is not null
+        && StoredMember.Of(property).Contract is { Kind: JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary, CreateObject: null };
+
+    private static MemberInfo? DeclarationOf(JsonTypeInfo contract, JsonPropertyInfo property)
+    {
+        var declared = property.AttributeProvider as MemberInfo ?? contract.Type.GetProperties(OfInstance)
+            .Select(candidate => Properties.DeclarationOf(property, contract.Type, candidate.Name))
+            .FirstOrDefault(candidate => candidate is not null);
+
+        // Only the declaring type shows a private setter.
+        return declared?.DeclaringType!.GetMember(declared.Name, OfInstance | BindingFlags.DeclaredOnly).FirstOrDefault() ?? declared;
+    }
+
+    private static bool HasField(MemberInfo member)
+    {
+        if (member is not PropertyInfo property || property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true)
+        {
+            return true;
+        }
+
+        var others = property.DeclaringType!.GetProperties(OfInstance);
+        return property.DeclaringType.GetFields(OfInstance).Any(field => IsNamedAfter(field, property) || IsListBehind(field));
+
+        // As in Lines => _orderLines.AsReadOnly().
+        bool IsListBehind(FieldInfo field) => !field.IsPublic
+            && ElementTypeOf(field.FieldType) is { } element
+            && element == ElementTypeOf(property.PropertyType)
+            && !others.Any(other => IsNamedAfter(field, other));
+    }
+
+    private static Type? ElementTypeOf(Type type) =>
+        type.IsAssignableTo(typeof(System.Collections.IEnumerable)) ? StoredMember.ItemTypeOf(type) : null;
+
+    private static bool IsNamedAfter(FieldInfo field, PropertyInfo property) =>
+        field.Name.Split('_', '<', '>').Contains(property.Name, StringComparer.OrdinalIgnoreCase);
+}

@@ -1,0 +1,105 @@
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Reads a document, changes it in the program, and writes it.
+public sealed partial class ReplicaCollection<T>
+{
+    /// <summary>
+    /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made
+    /// twice. Keeps members that the type does not have, and the time of expiry.
+    /// </summary>
+    /// <param name="id">The id of an existing document.</param>
+    /// <param name="change">Returns the new content for the current one. May be called several times.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidOperationException">The write would erase a stored value that the serializer does not read.</exception>
+    public Task<Document<T>> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (!DocumentIds.IsPossible(id))
+        {
+            return Task.FromException<Document<T>>(NoDocument(id, ifVersion: null));
+        }
+
+        var deadline = _store.Deadline();
+        return _store.Updates.Run(PathOf(id), () => Update(id, change, deadline, cancellationToken), deadline, cancellationToken);
+    }
+
+    private static bool IsVersionConflict(ReplicaStoreException refusal) =>
+        refusal is { StatusCode: HttpStatusCode.PreconditionFailed, Outcome: WriteOutcome.NotApplied };
+
+    private async Task<Document<T>> Update(string id, Func<T, T> change, Deadline deadline, CancellationToken cancelled)
+    {
+        var unknown = new List<JsonProperty>();
+        var document = await GetExisting(id, ReadConsistency.Session, unknown, deadline, cancelled).ConfigureAwait(false);
+        var isConfirmed = false;
+        while (true)
+        {
+            T changed;
+            try
+            {
+                changed = change(document.Value);
+            }
+            catch (Exception) when (!isConfirmed && !cancelled.IsCancellationRequested && !deadline.IsOver)
+            {
+                // The node may lag, and the callback may accept the newest version.
+                var refused = document.Version;
+                document = await GetNewest(id, unknown, deadline, cancelled).ConfigureAwait(false);
+                if (document.Version == refused)
+                {
+                    throw;
+                }
+
+                isConfirmed = true;
+                continue;
+            }
+
+            try
+            {
+                var expires = document.ExpiresAt is { } end ? WireFormat.Write(end) : null;
+                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown);
+                return await put.ConfigureAwait(false);
+            }
+            catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)
+            {
+                // A cache may still have the old version.
+                var newer = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
+                document = await GetExisting(id, newer, unknown, deadline, cancelled).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Reports a missing or unreadable document only if the newest version is missing or unreadable.</summary>
+    private async Task<Document<T>> GetExisting(
+        string id, ReadConsistency consistency, List<JsonProperty> unknown, Deadline deadline, CancellationToken cancelled)
+    {
+        Document<T>? document;
+        try
+        {
+            document = await Get(id, consistency, unknown, deadline, cancelled).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is UnreadableDocumentException or InvalidOperationException)
+        {
+            document = null;
+        }
+
+        return document ?? await GetNewest(id, unknown, deadline, cancelled).ConfigureAwait(false);
+    }
+
+    private async Task<Document<T>> GetNewest(string id, List<JsonProperty> unknown, Deadline deadline, CancellationToken cancelled) =>
+        await Get(id, ReadConsistency.Linearizable, unknown, deadline, cancelled).ConfigureAwait(false)
+        ?? throw NoDocument(id, ifVersion: null);
+
+    private void ThrowIfValueIsDropped(string id, ReadOnlySpan<byte> json)
+    {
+        if (Format.Document.Contract is { } contract && DroppedValues.Find(JsonText.Parse(json), contract) is { } path)
+        {
+            throw new InvalidOperationException(
+                $"The update would erase '{path}' of the document '{id}' in '{Name}', because the serializer does not read that "
+                + "property. Nothing was changed. Give the property a setter and [JsonInclude]; for source-generated JSON, the setter "
+                + "must be at least internal. A get-only List can have [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)] "
+                + "instead. If the value is computed or constant, write the property with => and without a field.");
+        }
+    }
+}

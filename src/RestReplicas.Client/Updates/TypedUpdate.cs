@@ -1,0 +1,65 @@
+using RestReplicas.Client.Queries;
+
+namespace RestReplicas.Client.Updates;
+
+/// <summary>The changes that an <see cref="UpdateBuilder{T}"/> has collected.</summary>
+internal sealed class TypedUpdate
+{
+    private readonly List<UpdateOperation> _operations = [];
+
+    public IReadOnlyList<UpdateOperation> Operations => _operations;
+
+    /// <summary>Null if the document keeps its expiry.</summary>
+    public string? Expires { get; set; }
+
+    /// <summary>Returns the error for a node that knows no updates; null for other refusals.</summary>
+    public static ReplicaStoreException? ExplainOldNode(ReplicaStoreException refusal)
+    {
+        var isUnknown = refusal.StatusCode == HttpStatusCode.MethodNotAllowed
+            || (refusal.StatusCode == HttpStatusCode.BadRequest && refusal.Details?.Path is { } path && IsUpdateField(path));
+        var message = $"A node cannot read this update. Upgrade all nodes before the programs that use them. It says: {refusal.Message}";
+        return isUnknown ? refusal.With(message, refusal.Operation) : null;
+
+        static bool IsUpdateField(string path) => path.Split('/') is ["", "update"] or ["", "operations", _, "update" or "patch"];
+    }
+
+    public void Add(UpdateOperation operation)
+    {
+        var path = operation.Target.Path;
+        var index = _operations.FindIndex(other => Overlap(other.Target.Path, path));
+        if (index < 0)
+        {
+            _operations.Add(operation);
+            return;
+        }
+
+        var earlier = _operations[index];
+        if (!operation.AddsElements || earlier.Operator != operation.Operator || earlier.Target.Path != path)
+        {
+            throw new NotSupportedException(
+                $"The changes of '{earlier.Target.Path}' and '{path}' overlap, but an update changes each value once. "
+                + "Nothing was changed. Combine them into one change, or use UpdateAsync.");
+        }
+
+        _operations[index] = earlier with { Operand = $"{earlier.Operand},{operation.Operand}" };
+    }
+
+    /// <summary>Writes the fields <c>update</c> and <c>expires</c>.</summary>
+    /// <param name="onInsert">The other fields of an upsert's new document.</param>
+    public void Write(Utf8JsonWriter json, IEnumerable<UpdateField> onInsert)
+    {
+        var fields = _operations.SelectMany(operation => operation.Fields).Concat(onInsert);
+        var operators = fields.GroupBy(field => field.Operator, field => $"{UpdateField.Quote(field.Path)}:{field.Json}")
+            .Select(group => $"\"{group.Key}\":{{{string.Join(',', group)}}}")
+            .DefaultIfEmpty("\"$set\":{}");
+        json.WritePropertyName("update");
+        json.WriteRawValue($"{{{string.Join(',', operators)}}}", skipInputValidation: true);
+        if (Expires is not null)
+        {
+            json.WriteString("expires", Expires);
+        }
+    }
+
+    private static bool Overlap(string one, string other) =>
+        FilterText.IsWithin(one, other, StringComparison.Ordinal) || FilterText.IsWithin(other, one, StringComparison.Ordinal);
+}

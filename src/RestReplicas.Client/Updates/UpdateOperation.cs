@@ -1,0 +1,46 @@
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
+
+namespace RestReplicas.Client.Updates;
+
+/// <summary>An operator of the cluster on one member.</summary>
+/// <param name="Operand">JSON. New elements are separated by commas, and <c>$rename</c> has the old path without quotes.</param>
+internal sealed record UpdateOperation(string Operator, StoredMember Target, string Operand)
+{
+    /// <summary>The documents with an element for which the condition of <c>$pull</c> has no known result.</summary>
+    public Condition Undecided { get; init; } = Condition.False;
+
+    public bool AddsElements => Operator is "$push" or "$addToSet";
+
+    /// <summary>Whether the result depends on the member's value.</summary>
+    public bool ReadsValue => AddsElements || Operator is "$inc" or "$min" or "$max" or "$pull";
+
+    /// <summary>The operation as fields in the objects of operators.</summary>
+    public IEnumerable<UpdateField> Fields => Operator switch
+    {
+        "$rename" => [new(Operator, Operand, UpdateField.Quote(Target.Path))],
+        "$set" or "$unset" when Target.OtherName is { } other =>
+            [new(Operator, Target.Path, Operand), new("$unset", Target.Parent!.PathOf(other), "null")],
+        _ => [new(Operator, Target.Path, AddsElements ? $$"""{"$each":[{{Operand}}]}""" : Operand)],
+    };
+
+    /// <summary>Whether the operator makes the same of a missing field as of this JSON.</summary>
+    public bool TakesMissingFor(string json) => Operator switch
+    {
+        _ when json == "null" => true,
+        "$min" => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) <= 0,
+        "$max" => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) >= 0,
+        _ => json is "0" or "[]",
+    };
+}
+
+internal sealed partial record UpdateField(string Operator, string Path, string Json)
+{
+    /// <summary>Escapes each name that begins with <c>$</c>, so that a dictionary's key never stands for an array's elements.</summary>
+    public static string Quote(string path) => JsonText.Quote(BeforeDollar().Replace(path, @"\"));
+
+    [GeneratedRegex(@"(?<=^|\.)(?=\$)")]
+    private static partial Regex BeforeDollar();
+}

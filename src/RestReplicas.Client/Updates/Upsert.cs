@@ -1,0 +1,144 @@
+using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
+
+namespace RestReplicas.Client.Updates;
+
+/// <summary>
+/// Completes the document that an upsert creates. The cluster makes it of the filter's equalities and the operators alone, but it needs
+/// all fields that its type writes: for the schema, for indexes, and for initializers that are not constant.
+/// </summary>
+internal sealed class Upsert
+{
+    private readonly List<UpdateField> _fields = [];
+    private readonly List<FieldTest> _seeds = [];
+    private readonly List<UpdateOperation> _equalities = [];
+
+    public Upsert(QueryParts query, TypedUpdate update)
+    {
+        if (update.Operations.Any(operation => operation.Operator == "$rename"))
+        {
+            throw new NotSupportedException("An upsert cannot rename a field. Nothing was changed. Rename it with an update of its own.");
+        }
+
+        Filter = Condition.And(query.Predicate.Conjuncts().Select(AddCondition));
+        Complete(query.Document, initial: null, [.. _equalities, .. update.Operations]);
+    }
+
+    /// <summary>The query's filter, with equalities in the form from which the cluster takes values.</summary>
+    public Condition Filter { get; }
+
+    public IEnumerable<StoredMember> Compared => _equalities.Select(equality => equality.Target);
+
+    /// <summary>The fields that neither the filter nor the update names.</summary>
+    public IReadOnlyList<UpdateField> Fields => _fields;
+
+    /// <summary>
+    /// The initial values that operators must start from. Only equalities in the filter can give them, which an existing document may not
+    /// meet. So an upsert with seeds needs one request to update, and another to create.
+    /// </summary>
+    public IReadOnlyList<FieldTest> Seeds => _seeds;
+
+    private static IEnumerable<Part> PartsOf(StoredMember owner, List<UpdateOperation> changes)
+    {
+        var depth = owner.Names.Count;
+        return changes.GroupBy(change => change.Target.Names[depth]).Select(group => new Part(Outermost(group.First().Target), [.. group]));
+
+        StoredMember Outermost(StoredMember member) => member.Parent!.Names.Count == depth ? member : Outermost(member.Parent);
+    }
+
+    /// <summary>Reads an object from the values that are known, and returns the JSON that its type writes.</summary>
+    private static string Create(StoredMember owner, List<UpdateOperation> changes)
+    {
+        if (owner.Kind != JsonTypeInfoKind.Object)
+        {
+            return "{}";
+        }
+
+        var known = PartsOf(owner, changes).Where(part => part.Own?.ReadsValue == false || part.Member.Property!.IsRequired);
+        var json = $"{{{string.Join(',', known.Select(part => $"{JsonText.Quote(part.Name)}:{FirstValueOf(part)}"))}}}";
+        try
+        {
+            return owner.Write(owner.Read(json));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        {
+            throw new InvalidOperationException(
+                $"The upsert cannot create a {owner.ValueType.Name}, so nothing was changed. Give the missing values with SetOnInsert. "
+                + error.Message,
+                error);
+        }
+    }
+
+    private static string FirstValueOf(Part part) => part.Own?.Operator switch
+    {
+        null => Create(part.Member, part.Changes),
+        "$inc" => "0",
+        "$push" or "$addToSet" or "$pull" => "[]",
+        _ => part.Own.Operand,
+    };
+
+    private static bool NeedsSeed(UpdateOperation operation, string initial) => operation.Operator switch
+    {
+        "$unset" or "$pull" => initial != "null", // these create neither the field nor its parents
+        _ => operation.ReadsValue && !operation.TakesMissingFor(initial),
+    };
+
+    private Condition AddCondition(Condition condition)
+    {
+        var equality = condition switch
+        {
+            Comparison { Test.Values: [var value], Member: var member } => new FieldTest(member.Path, "$eq", member.Write(value)),
+            Comparison { Test.Stored: FieldTest { Operator: "$ieq" } test } => test,
+            _ => null,
+        };
+        if (equality is null)
+        {
+            return Matches.Certain(condition);
+        }
+
+        _equalities.Add(new(equality.Operator, ((Comparison)condition).Member, equality.Operand));
+        return equality;
+    }
+
+    /// <param name="initial">The JSON that the owner's initializer gives it; null if it has none.</param>
+    private void Complete(StoredMember owner, string? initial, List<UpdateOperation> changes)
+    {
+        var parts = PartsOf(owner, changes).ToList();
+        var hasSubtypes = owner.Contract?.PolymorphismOptions is not null || parts.Exists(part => part.Member.Parent!.CastTest is not null);
+        if (hasSubtypes || owner.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            throw new NotSupportedException(
+                $"An upsert cannot create a {owner.ValueType.Name} from parts, because it is a list or has derived types. "
+                + "Nothing was changed. Set the whole value, or create the document with AddAsync.");
+        }
+
+        using var json = JsonDocument.Parse(initial is null or "null" ? Create(owner, changes) : initial);
+        var others = json.RootElement.EnumerateObject().Where(field => !parts.Exists(part => part.Name == field.Name));
+        _fields.AddRange(others.Select(field => new UpdateField("$setOnInsert", owner.PathOf(field.Name), field.Value.GetRawText())));
+        foreach (var part in parts)
+        {
+            var value = json.RootElement.TryGetProperty(part.Name, out var field) ? field.GetRawText() : null;
+            value ??= part.Own?.ReadsValue == true ? part.Member.Write(part.Member.Default) : null;
+            if (part.Own is null)
+            {
+                Complete(part.Member, value, part.Changes);
+            }
+            else if (value is not null && NeedsSeed(part.Own, value))
+            {
+                _seeds.Add(new(part.Member.Path, "$eq", value));
+            }
+        }
+    }
+
+    /// <summary>A field of an object, and the changes of that field or inside it.</summary>
+    private sealed record Part(StoredMember Member, List<UpdateOperation> Changes)
+    {
+        public string Name => Member.Names[^1];
+
+        /// <summary>The first change of the whole field; null if there is none.</summary>
+        public UpdateOperation? Own => Changes.Find(change => change.Target.Names.Count == Member.Names.Count);
+    }
+}
