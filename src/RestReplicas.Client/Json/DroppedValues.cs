@@ -35,19 +35,20 @@ internal static class DroppedValues
     {
         var names = contract.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
         var unread = UnreadProperties.Of(contract);
-        var owner = unread is [] ? null : TryRead(stored, contract);
+        var owner = new Lazy<object?>(() => TryRead(stored, contract));
         var written = contract.Properties.Where(property => property.Get is not null);
         var fields = stored.EnumerateObject().Join(written, field => field.Name, property => property.Name, ValueTuple.Create, names);
         foreach (var (field, property) in fields)
         {
             var member = StoredMember.Of(property);
-            if (owner is not null && unread.Contains(property) && !IsKept(field.Value, member, property.Get!(owner)))
+            var isRead = Properties.IsRead(contract, property, property.AttributeProvider);
+            var holdsValue = unread.Contains(property) || (!isRead && UnreadProperties.ShowsHiddenList(property, owner));
+            if (holdsValue && owner.Value is { } read && !IsKept(field.Value, member, property.Get!(read)))
             {
                 return field.Name;
             }
 
-            var isComputed = !unread.Contains(property) && !Properties.IsRead(contract, property, property.AttributeProvider);
-            if (!isComputed && FindInside(field.Name, field.Value, member.Contract) is { } path)
+            if ((isRead || holdsValue) && FindInside(field.Name, field.Value, member.Contract) is { } path)
             {
                 return path;
             }

@@ -1,3 +1,5 @@
+using System.Collections;
+using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -10,13 +12,26 @@ namespace RestReplicas.Client.Members;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]
 internal static class UnreadProperties
 {
-    private const string Trimmed = "Generated contracts keep their properties. If a field is trimmed, its property counts as computed.";
+    private const string Trimmed = "Generated contracts keep their properties. ShowsHiddenList allows for trimmed fields.";
     private const BindingFlags OfInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     private static readonly ConditionalWeakTable<JsonTypeInfo, List<JsonPropertyInfo>> Known = [];
 
     public static List<JsonPropertyInfo> Of(JsonTypeInfo contract) =>
         Known.GetValue(contract, _ => [.. contract.Properties.Where(property => IsUnread(contract, property))]);
+
+    /// <summary>A native program knows no private fields. But a getter that computes nothing returns the same list, or a wrapper.</summary>
+    public static bool ShowsHiddenList(JsonPropertyInfo property, Lazy<object?> owner)
+    {
+        if (RuntimeFeature.IsDynamicCodeSupported || ElementTypeOf(property.PropertyType) is null || owner.Value is not { } instance)
+        {
+            return false;
+        }
+
+        var list = property.Get!(instance);
+        var isWrapper = list?.GetType().Namespace == typeof(ReadOnlyCollection<>).Namespace;
+        return isWrapper || (list is not (null or IList { IsFixedSize: true }) && ReferenceEquals(list, property.Get(instance)));
+    }
 
     private static bool IsUnread(JsonTypeInfo contract, JsonPropertyInfo property)
     {
@@ -64,7 +79,7 @@ internal static class UnreadProperties
     }
 
     private static Type? ElementTypeOf(Type type) =>
-        type.IsAssignableTo(typeof(System.Collections.IEnumerable)) ? StoredMember.ItemTypeOf(type) : null;
+        type.IsAssignableTo(typeof(IEnumerable)) ? StoredMember.ItemTypeOf(type) : null;
 
     private static bool IsNamedAfter(FieldInfo field, PropertyInfo property) =>
         field.Name.Split('_', '<', '>').Contains(property.Name, StringComparer.OrdinalIgnoreCase);

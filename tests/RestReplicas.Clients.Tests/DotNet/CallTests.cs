@@ -94,7 +94,8 @@ public sealed class CallTests
         Assert.Equal(new("a", new("one", 12), "1.2"), updated);
         Assert.Equal(
             [
-                "n1 /v1/counters/a ", "n1 /v1/counters/a ", """n1 /v1/counters/a {"owner":"one","count":11,"é":1}""", """n9 /v1/counters/a {"owner":"one","count":11,"é":1}""",
+                "n1 /v1/counters/a ", "n1 /v1/counters/a?consistency=linearizable ",
+                "n1 /v1/counters/a ", """n1 /v1/counters/a {"owner":"one","count":11,"é":1}""", """n9 /v1/counters/a {"owner":"one","count":11,"é":1}""",
                 "n9 /v1/counters/a?minPosition=1.2 ", """n9 /v1/counters/a {"owner":"one","count":12,"é":2}""",
             ],
             nodes.Received.Select(got => $"{got.Node} {got.Target} {got.Body}"));
