@@ -13,15 +13,17 @@ until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 page docs/dotnet-client.md 'The first ten minutes' 1
 page docs/generated-clients.md JavaScript 2
 
-# program HEADING N: makes that program, which "run" starts.
+# program HEADING N [SED]: makes that program, which "run" starts.
 program() {
+    block docs/recipes.md "$1" "$2" | sed "${3-}" | make_program
+}
+make_program() {
     rm -f program.*
-    block docs/recipes.md "$1" "$2" >program.txt
+    cat >program.txt
     if ! grep '^#:package' program.txt; then
         mv program.txt program.mjs
     else
         mv program.txt program.cs
-        [[ -z ${3-} ]] || sed -i "$3" program.cs
         dotnet build --nologo -p:TreatWarningsAsErrors=true program.cs
     fi
 }
@@ -40,6 +42,22 @@ run | grep -x Edda
 { printf '#:package RestReplicas.Client@*\n#:property PublishAot=false\n' && block README.md Clients 1; } >program.cs
 dotnet build --nologo program.cs
 run | grep -x Edda
+
+# blog N: the blog's program with all its recipes, in that language.
+blog() {
+    local recipe
+    block docs/recipes.md 'A blog' "$1" | sed '/^record /d'
+    for recipe in 'A numbered page' 'The authors of a page' 'The top tags' 'A counter that creates itself' 'A job queue'; do
+        block docs/recipes.md "$recipe" "$1"
+    done
+    block docs/recipes.md 'A blog' "$1" | sed -n '/^record /p'
+}
+for n in 1 2; do
+    step "The blog's recipes print what their comments say ($n)"
+    blog $n | make_program
+    run | tee /dev/stderr | grep -cxFf <(blog $n | sed -n 's|.*; // ||p') | grep -x 5
+    write DELETE counters/p5
+done
 
 step "The unique indexes are created"
 page docs/recipes.md 'Something is sold or registered once' 1
