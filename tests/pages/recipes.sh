@@ -45,11 +45,12 @@ run | grep -x Edda
 
 # blog N: the blog's program with all its recipes, in that language.
 blog() {
-    local recipe
     block docs/recipes.md 'A blog' "$1" | sed '/^record /d'
-    for recipe in 'A numbered page' 'The authors of a page' 'The top tags' 'A counter that creates itself' 'A job queue'; do
-        block docs/recipes.md "$recipe" "$1"
-    done
+    block docs/recipes.md 'A numbered page' "$1"
+    block docs/recipes.md 'The authors of a page' "$1"
+    block docs/recipes.md 'The top tags' "$1"
+    block docs/recipes.md 'A counter that creates itself' "$1"
+    block docs/recipes.md 'A job queue' "$1"
     block docs/recipes.md 'A blog' "$1" | sed -n '/^record /p'
 }
 for n in 1 2; do
