@@ -69,9 +69,9 @@ public sealed partial class ReplicaCollection<T>
     /// <summary>Throws if a document that may match lacks a field whose value is not known, such as the time of its creation.</summary>
     private async Task CheckUndecided(QueryParts query, CancellationToken cancelled)
     {
-        foreach (var undecided in Matches.FindErrors(query.Predicate).DistinctBy(each => WhereJson.Write(Matches.Possible(each))))
+        foreach (var undecided in Matches.FindErrors(query.Predicate).DistinctBy(each => WhereJson.Write(Matches.WithErrors(each))))
         {
-            var lacking = query.WithPredicate(Matches.Possible(Condition.And(undecided, query.Predicate)));
+            var lacking = query.WithPredicate(Matches.WithErrors(Condition.And(undecided, query.Predicate)));
             if (await FindId(lacking, cancelled).ConfigureAwait(false) is { } id)
             {
                 throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {undecided.Error}");

@@ -6,13 +6,16 @@ namespace RestReplicas.Client.Filters;
 internal static class Matches
 {
     /// <summary>The documents that match whatever the <see cref="Undecided"/> comparisons yield.</summary>
-    public static Condition Certain(Condition condition) => Reduce(condition, isNegated: false, includesErrors: false);
+    public static Condition Certain(Condition condition) => Reduce(condition, isNegated: false, selects: _ => false);
+
+    /// <summary>The documents that match for some result of the <see cref="Undecided"/> comparisons.</summary>
+    public static Condition Possible(Condition condition) => Reduce(condition, isNegated: false, selects: _ => true);
 
     /// <summary>
     /// The documents that match for some result of the <see cref="Undecided"/> comparisons that have an error. The other undecided ones
     /// select no document anyway, and a test for them would keep the cluster from using an index.
     /// </summary>
-    public static Condition Possible(Condition condition) => Reduce(condition, isNegated: false, includesErrors: true);
+    public static Condition WithErrors(Condition condition) => Reduce(condition, isNegated: false, each => each.Error is not null);
 
     /// <summary>Returns the undecided comparisons that have an error, with paths that begin at the document.</summary>
     public static IEnumerable<Undecided> FindErrors(Condition condition) => condition.Leaves().SelectMany(leaf => leaf switch
@@ -31,18 +34,18 @@ internal static class Matches
         _ => [],
     });
 
-    private static Condition Reduce(Condition condition, bool isNegated, bool includesErrors) =>
-        condition.Replace((leaf, isLeafNegated) => ReduceLeaf(leaf, isLeafNegated, includesErrors), isNegated);
+    private static Condition Reduce(Condition condition, bool isNegated, Predicate<Undecided> selects) =>
+        condition.Replace((leaf, isLeafNegated) => ReduceLeaf(leaf, isLeafNegated, selects), isNegated);
 
-    private static Condition ReduceLeaf(Condition leaf, bool isNegated, bool includesErrors) => leaf switch
+    private static Condition ReduceLeaf(Condition leaf, bool isNegated, Predicate<Undecided> selects) => leaf switch
     {
-        Comparison comparison => Reduce(comparison.Meaning, isNegated, includesErrors),
-        Undecided undecided => Decide(undecided, isNegated, isSelected: includesErrors && undecided.Error is not null),
-        AnyElement any => ElementMatch.Of(any.Path, Reduce(any.Element, isNegated, includesErrors)),
+        Comparison comparison => Reduce(comparison.Meaning, isNegated, selects),
+        Undecided undecided => Decide(undecided, isNegated, isSelected: selects(undecided)),
+        AnyElement any => ElementMatch.Of(any.Path, Reduce(any.Element, isNegated, selects)),
         _ => leaf,
     };
 
     /// <remarks>Below a negation, documents are left out by a condition that holds for them.</remarks>
     private static Condition Decide(Undecided undecided, bool isNegated, bool isSelected) =>
-        isSelected == isNegated ? False : Reduce(undecided.Documents, isNegated: true, includesErrors: false);
+        isSelected == isNegated ? False : Reduce(undecided.Documents, isNegated: true, selects: _ => false);
 }
