@@ -137,7 +137,12 @@ internal sealed record Request(HttpMethod Method, string Path)
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
         var consistency = IsWrite || IsPlain ? null : Consistency.Query(minPosition);
-        if (!IsWrite && consistency is null && (!IsQuery || HasOwnTimeout))
+        if (!IsWrite && HasOwnTimeout)
+        {
+            return consistency is null ? $"?{Query}" : $"?{consistency}&{Query}";
+        }
+
+        if (!IsWrite && !IsQuery && consistency is null)
         {
             return Query.Length == 0 ? "" : $"?{Query}";
         }
