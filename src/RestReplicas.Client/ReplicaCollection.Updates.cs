@@ -44,21 +44,19 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<Document<T>?> ModifyFirst(QueryParts query, SingleUpdate update, string? key, CancellationToken cancelled)
     {
         await CheckUndecided(query, cancelled).ConfigureAwait(false);
-        var maySkipFirst = update.IsSearch && !update.Forms.Unfit.IsFalse;
-        var isEmpty = maySkipFirst && !await PrepareSearch(update, cancelled).ConfigureAwait(false);
-        if (isEmpty && key is null)
+        if (!update.IsSearch || update.Forms.Unfit.IsFalse)
         {
-            return null; // with a key, an earlier call may have taken the last match
+            return await TryModify(update, key, cancelled).ConfigureAwait(false);
         }
 
-        try
+        if (key is null)
         {
-            return await Modify(update, key, cancelled).ConfigureAwait(false);
+            return await ModifyWhileMatching(update, cancelled).ConfigureAwait(false);
         }
-        catch (ReplicaStoreException refusal) when (refusal is { Problem: "not-found", Outcome: WriteOutcome.NotApplied })
-        {
-            return null;
-        }
+
+        // The same requests are sent with or without a match, because an earlier call with the key may have taken the last one.
+        await PrepareSearch(update, cancelled).ConfigureAwait(false);
+        return await TryModify(update, key, cancelled).ConfigureAwait(false);
     }
 
     internal async Task<PatchResult> ModifyAll(QueryParts query, TypedUpdate update, bool all, string? key, CancellationToken cancelled)
@@ -106,6 +104,39 @@ public sealed partial class ReplicaCollection<T>
         catch (ReplicaStoreException refusal) when (TypedUpdate.ExplainOldNode(refusal) is { } explained)
         {
             throw explained;
+        }
+    }
+
+    /// <summary>Other workers may take all converted matches, while more wait in an earlier form.</summary>
+    private async Task<Document<T>?> ModifyWhileMatching(SingleUpdate update, CancellationToken cancelled)
+    {
+        var deadline = _store.Deadline();
+        while (await PrepareSearch(update, cancelled).ConfigureAwait(false))
+        {
+            if (await TryModify(update, key: null, cancelled).ConfigureAwait(false) is { } document)
+            {
+                return document;
+            }
+
+            if (deadline.IsOver)
+            {
+                var message = $"The update was not applied: other clients changed each match in '{Name}' first. Repeat the call.";
+                throw new ReplicaStoreException(message, WriteOutcome.NotApplied);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<Document<T>?> TryModify(SingleUpdate update, string? key, CancellationToken cancelled)
+    {
+        try
+        {
+            return await Modify(update, key, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal) when (refusal is { Problem: "not-found", Outcome: WriteOutcome.NotApplied })
+        {
+            return null;
         }
     }
 
