@@ -68,6 +68,11 @@ internal static class UnreadProperties
             return true;
         }
 
+        if (ReturnsField(property))
+        {
+            return true;
+        }
+
         var others = property.DeclaringType!.GetProperties(OfInstance);
         return property.DeclaringType.GetFields(OfInstance).Any(field => IsNamedAfter(field, property) || IsListBehind(field));
 
@@ -76,6 +81,17 @@ internal static class UnreadProperties
             && ElementTypeOf(field.FieldType) is { } element
             && element == ElementTypeOf(property.PropertyType)
             && !others.Any(other => IsNamedAfter(field, other));
+    }
+
+    /// <summary>Whether the getter is <c>=&gt; _field</c>, with a field of any name. A native program has no code to examine.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The serializer calls the getter, so its code is kept.")]
+    private static bool ReturnsField(PropertyInfo property)
+    {
+        const byte LoadThis = 0x02;
+        const byte LoadField = 0x7B;
+        const byte Return = 0x2A;
+        return RuntimeFeature.IsDynamicCodeSupported
+            && property.GetMethod?.GetMethodBody()?.GetILAsByteArray() is [LoadThis, LoadField, _, _, _, _, Return];
     }
 
     private static Type? ElementTypeOf(Type type) =>

@@ -9,6 +9,7 @@ public sealed partial class DroppedValueTests(ServedCluster cluster) : OlderDocu
     [InlineData("""{"status":"closed"}""", "status")]
     [InlineData("""{"Revision":3}""", "Revision")]
     [InlineData("""{"tags":["a"]}""", "tags")]
+    [InlineData("""{"effort":5}""", "effort")]
     [InlineData("""{"scores":[1]}""", "scores")]
     [InlineData("""{"parent":{"replies":[{},{"tags":["a"]}]}}""", "parent.replies.1.tags")]
     [InlineData("""{"links":{"a":{"$type":"ticket","status":"closed"}}}""", "links.a.status")]
@@ -56,6 +57,7 @@ public sealed partial class DroppedValueTests(ServedCluster cluster) : OlderDocu
     internal sealed class Ticket : Entity
     {
         private readonly List<int> _ratings = [];
+        private int _minutes;
 
         public string Status { get; private set; } = "open";
 
@@ -76,6 +78,10 @@ public sealed partial class DroppedValueTests(ServedCluster cluster) : OlderDocu
         public Tile? Size { get; set; }
 
         public int Count => Replies.Count;
+
+        public int Effort => _minutes;
+
+        public void Work(int minutes) => _minutes += minutes;
     }
 
     internal sealed record Tile(int Side)
