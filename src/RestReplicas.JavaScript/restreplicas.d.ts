@@ -186,12 +186,19 @@ export interface Subscription {
   readonly isLeading: boolean;
   /** The failure that keeps this instance from advancing, for a health check; undefined if there is none. */
   readonly error: SubscriptionError | undefined;
+  /**
+   * Waits for a running handler, commits it if it returns within stopTimeout, and releases the lease. An aborted handler is awaited for
+   * another 5 s, and keeps the lease until it returns. In the handler, call it without await, or the change comes again.
+   */
+  stop(): Promise<void>;
+}
+
+/** What subscribe returns. */
+export interface ReplicaSubscription extends Subscription {
   /** Returns how far the subscription is behind, whichever instance leads. */
   getLag(options?: CallOptions): Promise<SubscriptionLag>;
   /** Waits until any instance has handled or skipped all changes up to a position, such as the version of a write. */
   waitFor(position: string, options?: CallOptions): Promise<void>;
-  /** Waits for a running handler, commits it if it returns within stopTimeout, and releases the lease. In the handler, do not await it. */
-  stop(): Promise<void>;
 }
 
 export interface FetchOptions extends ReadOptions, ChangeOptions {
@@ -535,7 +542,12 @@ export interface ReplicaCollection<T> {
    * happen exactly once, and its other effects at least once. A new subscription begins with all documents, as 'created'.
    * @param handler is called again for the same change if it throws, or if its batch is refused
    */
-  subscribe(name: string, handler: (change: FeedChange<T>, context: SubscriptionContext) => unknown, options?: SubscriptionOptions): Subscription;
+  subscribe<R = ReplicaSubscription>(
+    name: string, handler: (change: FeedChange<T>, context: SubscriptionContext) => unknown, options?: SubscriptionOptions
+  ): Refined<R>;
+  subscribe<R = ReplicaSubscription>(
+    name: string, handler: (change: FeedChange<T>, context: SubscriptionContext) => unknown, options?: SubscriptionOptions
+  ): Subscription;
   /**
    * Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked.
    * @returns hint names a likely mistake, such as the path 'room,from'. The type includes void for programs that use the call as a Promise<void>.
@@ -666,16 +678,16 @@ export interface ReplicaQuery<T> {
     Max extends TotalPath<T> = never, Avg extends TotalPath<T> = never,
   >(options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
   /** Like watch without `count`; a change of the count is a change of the page, too. */
-  watch<F extends FieldPath<T> = never>(
+  watch<F extends FieldPath<T> = never, R = WatchState>(
     options: WatchOptions & PageShape<T, F> & { count: true }
-  ): Watch<CountedPage<Selected<T, F>>>;
+  ): AsyncGenerator<CountedPage<Selected<T, F>>, void> & Refined<R>;
   /**
    * Returns the current page, and again whenever it has changed, at most five times a second. It outlasts failovers and
    * outages; `timeout` bounds only the first page. return() ends it at any time.
    */
-  watch<F extends FieldPath<T> = never>(
+  watch<F extends FieldPath<T> = never, R = WatchState>(
     options?: WatchOptions & PageShape<T, F>
-  ): Watch<Page<Selected<T, F>>>;
+  ): AsyncGenerator<Page<Selected<T, F>>, void> & Refined<R>;
   /** Patches all documents, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
   patch(
     patch: PatchOf<T>, options?: SelectionOptions & Expiry
@@ -713,7 +725,9 @@ export interface WatchOptions extends CallOptions, Pick<PageOptions, 'cursor' | 
 /** 'connecting' lasts until the first page. With 'reconnecting', the last page may be out of date. */
 export type WatchStatus = 'connecting' | 'live' | 'reconnecting' | 'ended';
 
-export interface Watch<P> extends AsyncGenerator<P, void> {
+export interface Watch<P> extends AsyncGenerator<P, void>, WatchState {}
+
+export interface WatchState {
   readonly status: WatchStatus;
 }
 
@@ -860,14 +874,14 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Returns a query for the documents that match a filter; {} selects all. */
   readonly where: Where<T> & WhereOfConstraint<T, T>;
   /** Stores the document, or replaces the existing one. The result's value is the argument. */
-  put(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
-  put(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  put<R = T>(id: Id, document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
+  put<R = T>(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document under a generated id. */
-  add(document: T, options?: PutOptions): Promise<Document<T>>;
-  add(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  add<R = T>(document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
+  add<R = T>(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
-  add(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
-  add(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  add<R = T>(id: Id, document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
+  add<R = T>(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Changes fields atomically, in one request, and returns the new document. Without upsert, the document must exist. */
   modify(id: Id, update: UpdateArgument<T>, options?: ModifyOptions): Promise<Document<Stored<T>>>;
   /** Reads the document, changes it and writes what is different. Starts again if somebody else was faster. */
@@ -988,6 +1002,12 @@ type Scalar = string | number | bigint | boolean | Date;
 type Value = Scalar | object;
 type Leaf = Scalar | { toJSON(...parameters: any): unknown } | null | undefined;
 type Period = 'year' | 'month' | 'week' | 'day' | 'hour';
+
+/**
+ * A result that says more than in earlier releases. R is a type parameter that callers leave at its default. The compiler ignores it when
+ * it compares a function with overloads, so a fake with the earlier result fits. All overloads declare R, or a fake's parameters get no types.
+ */
+type Refined<R> = Fixed<R>;
 
 /** Keeps T from being inferred at this place, as NoInfer does from TypeScript 5.4 on. */
 type Fixed<T> = [T][T extends unknown ? 0 : never];

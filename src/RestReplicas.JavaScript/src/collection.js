@@ -211,7 +211,11 @@ export class ReplicaCollection {
     return followChanges(this.#connection, this.path, checkOptions(options, OPTIONS_OF.changes));
   }
 
-  /** @type {api.ReplicaCollection<any>['subscribe']} */
+  /**
+   * @param {string} name
+   * @param {import('./subscriptions/settings.js').SubscriptionHandler} handler
+   * @param {unknown} [options]
+   */
   subscribe(name, handler, options) {
     return new Subscription(this.#connection, this.name, name, handler, options);
   }

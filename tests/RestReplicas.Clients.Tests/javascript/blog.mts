@@ -33,6 +33,16 @@ export async function aWrittenDocumentKeepsItsType(): Promise<Article[]> {
   return [added, named.value, (await articles.put('a', draft)).value, (await plain.add(draft)).value];
 }
 
+export async function refinedResultsAreChecked(): Promise<[string, number]> {
+  // @ts-expect-error
+  await articles.put('a', { ...draft, veiws: 1 });
+  // @ts-expect-error
+  const _other: Document<{ price: number }> = await articles.add(draft);
+  // @ts-expect-error
+  articles.where({}).watch().state;
+  return [articles.where({}).watch().status, (await articles.subscribe('a', () => {}).getLag()).changes];
+}
+
 export async function helpersMayBeGeneric<T extends object>(
   collection: TypedCollection<T>, document: T, part: Partial<T>, update: Update<T>, key: keyof T & string, sort: SortKey<T>,
 ): Promise<[T, Stored<T>, Document<Stored<T>>[]]> {
