@@ -18,9 +18,12 @@ import { SubscriptionWriter } from './writer.js';
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { SubscriptionHandler } from './settings.js' */
 
+/** A stop waits this many milliseconds for an aborted handler, which may itself be waiting for the stop. */
+const ABORTED_HANDLER_WAIT = 5_000;
+
 /**
  * Handles changes while this instance holds the subscription's lease, and waits for the lease otherwise.
- * @implements {api.Subscription}
+ * @implements {api.ReplicaSubscription}
  */
 export class Subscription {
   #connection;
@@ -29,6 +32,9 @@ export class Subscription {
   #interrupting = new AbortController();
   #failures;
   #running;
+
+  /** @type {SubscriptionWriter | undefined} */
+  #writer;
 
   isLeading = false;
 
@@ -71,7 +77,10 @@ export class Subscription {
     this.#stopping.abort();
     await pause(this.#settings.stopTimeout, undefined, this.#running);
     this.#interrupting.abort();
-    await this.#running;
+    await pause(ABORTED_HANDLER_WAIT, undefined, this.#running);
+    if (!this.#writer?.isInHandler) {
+      await this.#running;
+    }
   }
 
   /**
@@ -130,6 +139,7 @@ export class Subscription {
     const interruption = linkSignals([lease.signal, this.#interrupting.signal, this.#settings.signal, ended.signal]);
     const tenure = { lease, signal, interrupted: interruption.signal, failures: this.#failures };
     const writer = new SubscriptionWriter(this.#connection, this.#settings, tenure);
+    this.#writer = writer;
     const loss = new PositionLoss();
     while (!signal.aborted) {
       try {

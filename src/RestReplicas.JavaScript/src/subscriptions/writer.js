@@ -30,6 +30,8 @@ export class SubscriptionWriter {
   /** @type {{ value: Progress, version: string } | null} */
   #stored = null;
 
+  isInHandler = false;
+
   /**
    * @param {Connection} connection
    * @param {SubscriptionSettings} settings
@@ -106,6 +108,7 @@ export class SubscriptionWriter {
     const { handler, slowHandlerTime } = this.#settings;
     const { interrupted: signal, failures } = this.#tenure;
     const timer = startTimer(() => failures.reportSlowHandler(change, signal), slowHandlerTime);
+    this.isInHandler = true;
     try {
       const filled = await ReplicaBatch.fill(this.#connection, batch => handler(change, { batch, signal, isReplay }));
 
@@ -113,6 +116,7 @@ export class SubscriptionWriter {
       signal.throwIfAborted();
       return filled;
     } finally {
+      this.isInHandler = false;
       clearTimeout(timer);
     }
   }

@@ -117,3 +117,17 @@ test('A stop does not commit a handler that it had to abort', withJournal(async 
   await subscription.stop();
   same(await journal.read(), ['created a 1']);
 }));
+
+test('A stop that the handler awaits ends, and the next instance gets the change', withJournal(async journal => {
+  await journal.put(1, 'a');
+  const stopped = gate();
+  const subscription = journal.subscribe(async () => {
+    await subscription.stop();
+    stopped.open();
+  }, { stopTimeout: 10 });
+  await stopped.opened;
+  await until(() => !subscription.isLeading);
+  same(await journal.read(), []);
+  journal.subscribe();
+  await journal.has('created a 1');
+}));
