@@ -149,7 +149,7 @@ public sealed partial class ReplicaCollection<T>
         var item = answer.Read(WireFormat.Default.ListItem);
         if (item.Document != default)
         {
-            return Read(item, answer);
+            return ReadUpdated(item, answer);
         }
 
         var message = $"An earlier call with this idempotency key has applied the update to '{item.Id}' in '{Name}', but its version "
@@ -160,5 +160,17 @@ public sealed partial class ReplicaCollection<T>
             Position = item.Version,
             IdempotencyKey = request.IdempotencyKey,
         };
+    }
+
+    private Document<T> ReadUpdated(ListItem item, Response answer)
+    {
+        try
+        {
+            return Read(item, answer);
+        }
+        catch (UnreadableDocumentException unreadable)
+        {
+            throw unreadable.AfterUpdate();
+        }
     }
 }

@@ -20,6 +20,14 @@ public sealed class UnreadableDocumentException : JsonException
         Position = position;
     }
 
+    private UnreadableDocumentException(string message, UnreadableDocumentException original)
+        : base(message, original.Path, original.LineNumber, original.BytePositionInLine, original.InnerException)
+    {
+        Collection = original.Collection;
+        Id = original.Id;
+        Version = original.Version;
+    }
+
     /// <summary>The document's collection.</summary>
     public string Collection { get; }
 
@@ -34,6 +42,8 @@ public sealed class UnreadableDocumentException : JsonException
     /// documents of one batch cannot be converted, this exception is for the first one, and all others of the batch have been returned.
     /// </summary>
     public string? Position { get; }
+
+    internal UnreadableDocumentException AfterUpdate() => new($"The update was applied, so do not repeat it. {Message}", this);
 
     private static string Describe(string collection, string id, string version, string? position, Exception cause)
     {

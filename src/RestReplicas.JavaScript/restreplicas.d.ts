@@ -678,16 +678,16 @@ export interface ReplicaQuery<T> {
     Max extends TotalPath<T> = never, Avg extends TotalPath<T> = never,
   >(options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
   /** Like watch without `count`; a change of the count is a change of the page, too. */
-  watch<F extends FieldPath<T> = never, R = WatchState>(
-    options: WatchOptions & PageShape<T, F> & { count: true }
-  ): AsyncGenerator<CountedPage<Selected<T, F>>, void> & Refined<R>;
+  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never, R = WatchState>(
+    options: WatchOptions & PageShape<T, F> & Omission<O> & { count: true }
+  ): AsyncGenerator<CountedPage<Selected<T, F, O>>, void> & Refined<R>;
   /**
    * Returns the current page, and again whenever it has changed, at most five times a second. It outlasts failovers and
    * outages; `timeout` bounds only the first page. return() ends it at any time.
    */
-  watch<F extends FieldPath<T> = never, R = WatchState>(
-    options?: WatchOptions & PageShape<T, F>
-  ): AsyncGenerator<Page<Selected<T, F>>, void> & Refined<R>;
+  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never, R = WatchState>(
+    options?: WatchOptions & PageShape<T, F> & Omission<O>
+  ): AsyncGenerator<Page<Selected<T, F, O>>, void> & Refined<R>;
   /** Patches all documents, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
   patch(
     patch: PatchOf<T>, options?: SelectionOptions & Expiry

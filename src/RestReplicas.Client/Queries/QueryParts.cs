@@ -88,7 +88,8 @@ internal sealed record QueryParts(StoredMember Document)
     public QueryParts Omit(LambdaExpression property) => MemberFinder.Find(Inliner.Inline(property), Document) switch
     {
         { Property: null } => throw Unsupported.Because(property, "Only a property can be omitted."),
-        { Property.IsRequired: true } => throw Unsupported.Because(property, "A document cannot be read without a required property."),
+        { Property.IsRequired: true } => throw new NotSupportedException(
+            $"'{property}' cannot be omitted, because its type requires it. Remove 'required', or do not omit the property."),
         var member => this with { Omitted = [.. Omitted.Union([member.Path])] },
     };
 

@@ -115,7 +115,7 @@ export function checkPaths(value, subject) {
 /** @type {Check} */
 export function checkCount(value, subject) {
   if ((typeof value !== 'number' && typeof value !== 'string') || !/^\d+$/.test(String(value))) {
-    throw invalid(subject, value, 'Pass a whole number.');
+    throw invalid(subject, value, 'Pass a whole number, at least 0.');
   }
 
   return String(value);

@@ -17,8 +17,8 @@ export function defaultsHint(parts) {
   }
 
   return `The schema requires fields that have a default: ${listForHint(names)}. Nodes fill in no defaults, so a `
-    + 'stored document without such a field cannot be changed until it gets one. Set the field in these documents, '
-    + 'or make it optional.';
+    + 'stored document without such a field cannot be changed until it gets one. Set all its missing fields in one '
+    + 'update, or make them optional.';
 }
 
 /**

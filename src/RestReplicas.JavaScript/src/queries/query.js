@@ -23,7 +23,7 @@ const QUERY_OPTIONS_OF = {
   page: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor', 'offset', 'count'],
   list: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor'],
   all: [...READ_OPTIONS, 'sort', 'fields', 'omit'],
-  watch: [...CALL_OPTIONS, 'onStatus', 'sort', 'fields', 'limit', 'cursor', 'count'],
+  watch: [...CALL_OPTIONS, 'onStatus', 'sort', 'fields', 'omit', 'limit', 'cursor', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
   patch: [...WRITE_OPTIONS, 'all', 'expires'],
   modifyFirst: [...WRITE_OPTIONS, 'sort', 'upsert', 'expires'],

@@ -23,6 +23,19 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
     }
 
     [Fact]
+    public async Task An_update_whose_result_does_not_fit_the_type_says_that_it_was_applied()
+    {
+        var jobs = Store.Collection<Job>(Name);
+        await jobs.PutAsync("a", new Job(JobState.Waiting, Priority: 1), cancellationToken: Cancelled);
+
+        var error = await Assert.ThrowsAsync<UnreadableDocumentException>(() =>
+            jobs.ModifyAsync("a", u => u.Increment(j => j.Priority, int.MaxValue), cancellationToken: Cancelled));
+
+        Assert.StartsWith("The update was applied, so do not repeat it. The document 'a'", error.Message, StringComparison.Ordinal);
+        Assert.Contains("2147483648", Assert.Single(await Stored()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Concurrent_upserts_by_a_unique_value_create_one_whole_document()
     {
         var tags = Store.Collection<Tag>(Name);

@@ -18,6 +18,14 @@ test('A numbered page has its total, and lacks the omitted fields', async () => 
   same(beyond, { items: [], next: null, count: 10, countIsExact: true });
 });
 
+test('A watch omits fields as a page does', async () => {
+  const bookings = await tenBookings();
+  const watch = bookings.where({ n: 5 }).watch({ omit: ['price', 'room'] });
+  const first = await watch.next();
+  await watch.return();
+  same(first.value?.items.map(item => item.value), [{ n: 5 }]);
+});
+
 test('Offsets and lists of ids may be larger than a node takes', async () => {
   const store = connect();
   const numbers = newCollection(store);
