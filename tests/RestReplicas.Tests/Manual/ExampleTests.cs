@@ -24,8 +24,27 @@ public sealed partial class ExampleTests : FolderTest
         Assert.Contains(examples, example => example.Response is not null);
         foreach (var example in examples)
         {
-            var response = await Run(example with { Commands = matcher.WithRealValues(example.Commands) }, node);
+            var response = await Run(example with { Commands = matcher.WithRealValues(example.Commands) }, node, node);
             Assert.True(example.Response is null || matcher.Match(example.Response, response), $"{example.Block} gets:\n{response}");
+        }
+    }
+
+    [Fact]
+    public async Task A_follower_responds_as_the_README_shows()
+    {
+        Needs.Programs("bash", "curl");
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
+        var leader = await cluster.Leader();
+        var follower = await cluster.Follower();
+        var examples = new ManualPage("README.md").Examples().ToList();
+
+        Assert.NotEmpty(examples);
+        foreach (var example in examples)
+        {
+            await follower.CatchesUpWith(leader);
+            await Eventually.Holds(async () => (await follower.Get("/health/ready")).Status == 200);
+            var response = await Run(example, leader, follower);
+            Assert.True(new ResponseMatcher().Match(example.Response!, response), $"{example.Block} gets:\n{response}");
         }
     }
 
@@ -53,19 +72,19 @@ public sealed partial class ExampleTests : FolderTest
     private static IEnumerable<ManualPage> PagesOf(string guide) => guide.Split(' ').Select(name => new ManualPage(name));
 
     /// <summary>Returns the output. A request whose response is not shown has to succeed.</summary>
-    private static async Task<string> Run(PageExample example, WebNode node)
+    private static async Task<string> Run(PageExample example, WebNode leader, WebNode follower)
     {
         var fail = example.Response is null ? "--fail" : "";
         var script = $$"""
             curl() { command curl --disable --silent --show-error --noproxy '*' {{fail}} "$@"; }
-            {{LocalNode().Replace(example.Commands, node.Url)}}
+            {{LocalNode().Replace(example.Commands, shown => shown.Value == ShownUrl ? leader.Url : follower.Url)}}
             """;
         await using var shell = new ChildProcess("bash", ["-e", "-c", script]);
         var exitCode = await shell.WaitForExit();
         var output = string.Join('\n', shell.Output);
 
         Assert.True(exitCode == 0, $"{example.Block} fails:\n{output}");
-        return output.Replace(node.Url, ShownUrl, StringComparison.Ordinal);
+        return output.Replace(leader.Url, ShownUrl, StringComparison.Ordinal);
     }
 
     [GeneratedRegex(@"http://127\.0\.0\.1:808[123]")]

@@ -50,8 +50,10 @@ internal sealed partial class ResponseMatcher
 
         var parts = response.Trim().Split("\n\n", 2);
         var head = parts[0].Split('\n');
-        var headers = head[1..].Where(header => shown.Contains($"\n{header.Split(':')[0]}:", StringComparison.Ordinal));
-        return string.Join('\n', [head[0], .. headers.Order(StringComparer.Ordinal), .. parts[1..].Select(NormalizeBody)]);
+        var shownParts = shown.Split("\n\n", 2);
+        var headers = head[1..].Where(header => shownParts[0].Contains($"\n{header.Split(':')[0]}:", StringComparison.Ordinal));
+        var rest = parts[1..].Select(part => Normalize(part, shownParts[^1])); // the body, or the response after a redirect
+        return string.Join('\n', [head[0], .. headers.Order(StringComparer.Ordinal), .. rest]);
     }
 
     private static string NormalizeBody(string body) =>
