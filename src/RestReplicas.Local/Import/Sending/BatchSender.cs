@@ -97,7 +97,8 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         {
             if (IsAboutVersions(refusal))
             {
-                // Step 8 of "The life of an import" (docs/development.md): documents that are already stored are not written again.
+                // Step 8 of "The life of an import" (docs/client-and-tool-internals.md):
+                // documents that are already stored are not written again.
                 documents = await Compare(documents);
             }
             else if (IsAboutSize(refusal) && documents.Count > 1)

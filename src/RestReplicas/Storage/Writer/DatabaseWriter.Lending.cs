@@ -1,6 +1,6 @@
 namespace RestReplicas.Storage.Writer;
 
-// Lets another thread commit in place of the idle writer thread, which saves waking it (docs/development.md, Threads). Until it
+// Lets another thread commit in place of the idle writer thread, which saves waking it (docs/service-internals.md, Threads). Until it
 // gives the connection back, the borrower counts as the writer thread.
 public sealed partial class DatabaseWriter
 {
