@@ -73,9 +73,6 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("""{"total":{"gt":10}}""", "Operators begin with $")]
     [InlineData("""{"status":["open","paid"]}""", "use $in")]
     [InlineData("""{"OR":[{"status":"open"}]}""", "combined with $or")]
-    [InlineData("""{"status":{"$like":"%pe%"}}""", "no wildcards")]
-    [InlineData("""{"status":{"$regex":"/^op/i"}}""", "Slashes count")]
-    [InlineData("""{"status":{"$regex":"^[[:alpha:]]"}}""", "POSIX class")]
     [InlineData("""{"paid":1}""", "true or false in 'paid'")]
     [InlineData("""{"tags":["vip"],"total":"20"}""", "such as 20, without quotes")]
     public async Task A_filter_in_another_dialect_gets_a_hint(string where, string hint) =>

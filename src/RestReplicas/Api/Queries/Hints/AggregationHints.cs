@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Storage.Queries;
@@ -16,33 +15,9 @@ internal static class AggregationHints
     private static readonly string[] OwnParameters =
         ["group", "sum", "min", "max", ".avg", ".zone", "sort", ".sort", "fields", "limit", ".limit", ".offset"];
 
-    /// <summary>Parameters of other APIs. Without a dot they are filters here, because documents may have such members.</summary>
-    private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]
-    {
-        ("avg average averages mean", "For averages, write .avg=price, with the dot."),
-        ("tz zone timezone time_zone offset utcOffset",
-            "To group times by the days of a zone, write group=at[day]&.zone=Europe/Berlin, with the dot."),
-        ("group groups groupBy group_by group-by by apply", "To group, write group=status, or group=at[month],status."),
-        ("interval bucket granularity period", "To group times, write group=at[hour], at[day], at[week], at[month] or at[year]."),
-        ("distinct unique", "For the different values of a field, write group=status."),
-        ("sum sums total min minimum max maximum aggregate aggregates agg metric metrics",
-            "Name the numbers with sum=price, min=price, max=price or .avg=price."),
-        ("count", "Every group has 'count', without a parameter."),
-        ("having", "Filters select documents, not groups: for the largest groups, write .sort=-count&.limit=10."),
-    }
-    .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice)))
-    .ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
-
     /// <summary>If the problem is a parameter of another API, adds what to write instead.</summary>
-    public static Problem AddTo(Problem problem)
-    {
-        if (problem.Parameter is not { } name || OwnParameters.Contains(name))
-        {
-            return problem;
-        }
-
-        return Find(name) is { } advice ? problem with { Detail = $"{problem.Detail} {advice}" } : ForeignParameters.AddTo(problem);
-    }
+    public static Problem AddTo(Problem problem) =>
+        ForeignParameters.AddTo(problem, name => OwnParameters.Contains(name) ? null : ForeignParameters.ForAggregation(name));
 
     public static string? Of(AggregationRequest request, AggregationPage<Aggregation> page, DocumentReader reader, HttpContext context)
     {
@@ -60,7 +35,7 @@ internal static class AggregationHints
         var groups = page.Aggregation.Groups;
         if (groups.Count == 0)
         {
-            return OfForeignFilters(list, sample) ?? QueryHints.Of(list, withoutItems, reader, context);
+            return QueryHints.OfEmpty(list, withoutItems, ForeignParameters.ForAggregation, reader, context);
         }
 
         if (request.Averages.Count > 0 && !request.IsWhole(page))
@@ -74,21 +49,6 @@ internal static class AggregationHints
             .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
             .Concat(list.Filters.Where(given => given.Operator == "ne").Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
         return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
-    }
-
-    private static string? Find(string name) => Advice.GetValueOrDefault(name.TrimStart('.', '$', '_').Split('[')[0]);
-
-    private static string? OfForeignFilters(QueryRequest list, Lazy<DocumentSample> sample)
-    {
-        foreach (var given in list.Filters)
-        {
-            if (Find(given.Name) is { } advice && given.Field is { } field && sample.Value.Count > 0 && !sample.Value.Has(field.Path))
-            {
-                return $"'{given.Name}' is a filter, and none of the {sample.Value.Count} documents examined has such a field. {advice}";
-            }
-        }
-
-        return null;
     }
 
     private static string? OfGroup(GroupPath by, DocumentSample sample)

@@ -10,12 +10,20 @@ internal static partial class FieldHints
     /// <summary>Returns a hint for one of the paths that no document has, preferably for one that was probably misspelt.</summary>
     /// <param name="takesArrays">Whether the paths may have <c>[]</c>, which those of a sort may not.</param>
     public static string? OfMissing(IEnumerable<FieldPath> paths, DocumentSample sample, bool takesArrays) =>
-        paths.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Suggest(path.Plain.Text, path, sample, takesArrays)))
+        paths.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Suggest(path, sample, takesArrays)))
             .OrderBy(word => word.Advice.Length == 0).Select(word => None(word.Path, sample.Count) + word.Advice).FirstOrDefault();
 
     /// <param name="name">The filter's parameter in the URL, or its path.</param>
     public static string ForFilter(string name, Filter.Field field, DocumentSample sample) =>
-        field.CrossesArrays ? ForJson(field.Path, sample) : Suggest(name, field.Path, sample, takesArrays: true);
+        field.CrossesArrays ? ForJson(field.Path, sample) : Suggest(field.Path, sample, takesArrays: true, ForeignParameters.ForList(name));
+
+    /// <param name="ofParameter">The advice if the path is also a parameter of another API. It never hides a similar field.</param>
+    public static string Suggest(FieldPath path, DocumentSample sample, bool takesArrays, string? ofParameter = null)
+    {
+        var known = sample.Paths.Where(other => takesArrays || !other.IsEach).ToList();
+        var advice = ofParameter ?? OfOtherApi(path.Plain.Text);
+        return OfArray(path, sample, takesArrays) ?? Alike(path, known) ?? $"{Similar(path, known)} {advice}".TrimEnd();
+    }
 
     private static string ForJson(FieldPath path, DocumentSample sample)
     {
@@ -31,12 +39,6 @@ internal static partial class FieldHints
         _ => null,
     };
 
-    private static string Suggest(string name, FieldPath path, DocumentSample sample, bool takesArrays)
-    {
-        var known = sample.Paths.Where(other => takesArrays || !other.IsEach).ToList();
-        return OfArray(path, sample, takesArrays) ?? Alike(path, known) ?? OfOtherApi(name) ?? Similar(path, known);
-    }
-
     private static string? OfArray(FieldPath path, DocumentSample sample, bool takesArrays) => sample.IntoArray(path) switch
     {
         null or { EndsWithEach: true } => null,
@@ -44,11 +46,14 @@ internal static partial class FieldHints
         var each => sample.Has(each) ? $" '{each.Array}' is an array: write {each}." : null,
     };
 
-    private static string? OfOtherApi(string name)
+    private static string? OfOtherApi(string path) => Spelling.PlainName(path) switch
     {
-        var advice = ForeignParameters.Find(name) ?? (Direction().IsMatch(name) ? ForeignParameters.Find("sort") : null);
-        return advice is null ? null : " " + advice;
-    }
+        "id" or "key" or "uuid" => "A document's id is .id: .id=edda.",
+        "version" or "rev" or "revision" or "etag" => "A document's version is .version.",
+        "updatedat" or "updated" or "modifiedat" or "modified" or "lastmodified" or "timestamp" or "createdat" or "created" =>
+            "The time of a document's last write is .updatedAt: sort=-.updatedAt, .updatedAt[gte]=2026-01-01.",
+        _ => Direction().IsMatch(path) ? ForeignParameters.ForList("sort") : null,
+    };
 
     private static string? Alike(FieldPath path, List<FieldPath> known)
     {

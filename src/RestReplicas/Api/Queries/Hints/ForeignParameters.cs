@@ -3,63 +3,80 @@ using RestReplicas.Api.Errors;
 
 namespace RestReplicas.Api.Queries.Hints;
 
-/// <summary>Parameters of other APIs, and what to write here instead.</summary>
+/// <summary>Parameters of other APIs, and what to write here instead. Most of them are valid as filters.</summary>
 internal static class ForeignParameters
 {
-    private static readonly FrozenDictionary<string, string> Advice = new (string Names, string Advice)[]
+    private const string TopGroups = "For the largest groups, write .sort=-count&.limit=10.";
+    private const string Numbers = "Name the numbers with sum=price, min=price, max=price or .avg=price.";
+    private const string AtSummary = "Groups, totals and averages are at /v1/{collection}/_summary?group=status&sum=total&.avg=total.";
+
+    private static readonly FrozenDictionary<string, Advice> ByName = new Advice[]
     {
-        ("page _page p pageNumber page_number pageToken offset _offset skip $skip start _start _end "
-            + "starting_after from after continue bookmark",
-            "For the following page, send a page's 'next' as cursor=…. For a numbered page, skip matches with .offset=50, with the dot."),
-        ("limit page[size] page[limit]", "For more documents, read the following page: send a page's 'next' as cursor."),
-        ("per_page perPage _per_page pageSize page_size $top top size _size _limit first last rows max "
-            + "maxResults max_results results take num count_per_page",
-            "Set the number of documents on a page with limit=50."),
-        ("sort order orderBy order_by $orderby _order _sort sortBy sort_by sortOrder sort_order ordering dir "
-            + "direction desc descending reverse",
-            "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt."),
-        ("q _q query search $search s keyword keywords term text fulltext title_like",
+        new("page pageNumber pageToken offset skip start startingAfter from after continue bookmark",
+            "For a numbered page, skip matches with .offset=50, with the dot. For the following page, send a page's 'next' as cursor=….",
+            TopGroups),
+        new("limit perPage pageSize page[size] page[limit] top size first rows maxResults take",
+            "Set the number of documents on a page with limit=50. For more documents, send a page's 'next' as cursor=….",
+            TopGroups),
+        new("sort order orderBy sortBy sortOrder ordering dir direction desc descending reverse",
+            "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt.",
+            TopGroups),
+        new("fields field select attributes columns projection",
+            "Select fields with fields=title,author in a list; for one document, use .id=edda&fields=title.",
+            Numbers),
+        new("omit exclude excludes without", "Leave fields out of a list with .omit=text, with the dot.", Numbers),
+        new("count inlineCount includeCount withCount totalCount",
+            "To count the matching documents, send the header Prefer: count=exact.",
+            "Every group has 'count', without a parameter."),
+        new("group groups groupBy by apply distinct", AtSummary, "To group, write group=status, or group=at[week],status."),
+        new("sum min max avg .avg average mean aggregate agg metrics", AtSummary, Numbers),
+        new("having", AtSummary, $"Filters select documents, not groups. {TopGroups}"),
+        new("interval bucket granularity period", null, "To group times, write group=at[week]. There are also hour, day, month and year."),
+        new("tz zone timeZone utcOffset", null, "For the days of a zone, write group=at[day]&.zone=Europe/Berlin, with the dot."),
+        new("maxTimeMS timeoutMs timeLimit statementTimeout", "Give a query more time with timeout=30000, in milliseconds."),
+        new("q query search keyword keywords fulltext",
             "Search for a part of a string with title[like]=edda, or in either of two fields with [title,author][like]=edda."),
-        ("filters",
+        new("filters",
             "A filter is a parameter of its own: total[gte]=10. A client that sends all filters as one string names it .filters, "
             + "as those do that are generated from this node's /swagger/v1/generators.json."),
-        ("filter $filter where _where selector and or $or not match",
-            "In a URL, a filter is total[gte]=10, and all must match. POST /v1/{collection}/_find takes MongoDB's filters, with $or: "
+        new("filter where selector and or not match",
+            "In a URL, a filter is total[gte]=10, and all must match. A POST to _find or _summary takes MongoDB's filters, with $or: "
             + """{"where": {"$or": [{"status": "open"}, {"total": {"$gte": 10}}]}}."""),
-        ("fields select $select _fields field attributes columns properties only exclude omit projection view",
-            "Select fields with fields=title,author in a list, or leave some out with .omit=text; "
-            + "for one document, use .id=edda&fields=title."),
-        ("count $count _count total $inlinecount include_count includeCount withCount with_count total_count "
-            + "totalCount skipTotal count_total",
-            "To count the matching documents, send the header Prefer: count=exact."),
-        ("group groupBy group_by sum avg .avg aggregate distinct",
-            "Groups, totals and averages are at /v1/{collection}/_summary?group=status&sum=total&.avg=total."),
-        ("pretty _pretty prettyPrint indent human timings", "Responses are compact JSON: use jq to format them."),
-        ("format _format output alt accept type", "Responses are always JSON."),
-        ("expand _expand embed _embed populate relations include_docs joins", "Documents are always whole, and not joined with others."),
-        ("startkey start_key range_start gte_id", "To start at an id, use .id[gte]=edda."),
-        ("endkey end_key range_end", "To end at an id, use .id[lte]=edda."),
-        ("keys ids doc_ids", "To get documents by their ids, use .id[in]=edda,njala."),
-        ("key _key id _id _ID uuid", "A document's id is .id: .id=edda."),
-        ("updatedAt updated_at updated lastModified last_modified modified modifiedAt modified_at changed "
-            + "timestamp _updated _updatedAt _modified createdAt created_at created _created date",
-            "The time of a document's last write is .updatedAt: sort=-.updatedAt, .updatedAt[gte]=2026-01-01."),
-        ("version _version rev _rev revision mod_revision _etag etag", "A document's version is .version."),
-        ("level linearizable freshness quorum stale", "To require fresh data, use consistency=linearizable or maxStaleness=1000."),
-        ("callback jsonp", "Allow pages of other sites with Access:Origins (CORS)."),
-        ("api_key apikey apiKey access_token token auth api-key", "Send the key in a header: X-Api-Key, or Authorization: Bearer."),
+        new("startKey endKey", "For a range of ids, use .id[gte]=edda&.id[lte]=njala."),
+        new("keys ids docIds", "To get documents by their ids, use .id[in]=edda,njala."),
+        new("pretty prettyPrint indent format", "Responses are compact JSON: use jq to format them."),
+        new("expand embed populate", "Documents are not joined with others."),
+        new("linearizable freshness quorum stale", "To require fresh data, use consistency=linearizable or maxStaleness=1000."),
+        new("callback jsonp", "Allow pages of other sites with Access:Origins (CORS)."),
+        new("apiKey accessToken token auth", "Send the key in a header: X-Api-Key, or Authorization: Bearer."),
     }
-    .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Advice)))
+    .SelectMany(advice => advice.Names.Split(' ').Select(name => KeyValuePair.Create(Spelling.PlainName(name), advice)))
     .ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <param name="name">The parameter's name, with or without an operator.</param>
-    public static string? Find(string name) =>
-        Advice.GetValueOrDefault(name)
-        ?? OperatorHints.Of(name)
-        ?? Advice.GetValueOrDefault(name.Split('[')[0])
-        ?? OperatorHints.OfNesting(name);
+    public static string? ForList(string name) => OperatorHints.Of(name) ?? Find(name)?.InList ?? OperatorHints.OfNesting(name);
+
+    public static string? ForAggregation(string name) =>
+        OperatorHints.Of(name) ?? Find(name.TrimStart('.'))?.InAggregation ?? OperatorHints.OfNesting(name);
 
     /// <summary>If the problem is a parameter of another API, adds what to write instead.</summary>
-    public static Problem AddTo(Problem problem) =>
-        problem.Parameter is { } name && Find(name) is { } advice ? problem with { Detail = $"{problem.Detail} {advice}" } : problem;
+    public static Problem AddTo(Problem problem) => AddTo(problem, ForList);
+
+    public static Problem AddTo(Problem problem, Func<string, string?> advise) =>
+        problem.Parameter is { } name && advise(name) is { } advice ? problem with { Detail = $"{problem.Detail} {advice}" } : problem;
+
+    private static Advice? Find(string name)
+    {
+        var plain = Spelling.PlainName(name.TrimStart('$'));
+        return OperatorHints.IsOwn(name) ? null : ByName.GetValueOrDefault(plain) ?? ByName.GetValueOrDefault(plain.Split('[')[0]);
+    }
+
+    /// <param name="Names">Each stands for all its styles: <c>orderBy</c>, <c>order_by</c>, <c>$orderby</c>.</param>
+    private sealed record Advice(string Names, string? InList, string InAggregation)
+    {
+        public Advice(string names, string inBoth)
+            : this(names, inBoth, inBoth)
+        {
+        }
+    }
 }

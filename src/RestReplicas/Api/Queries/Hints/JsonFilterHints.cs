@@ -38,11 +38,6 @@ internal static class JsonFilterHints
         {
             ValueTest.InRanges { Ranges: [var first, ..] } => OfSpelling(first, path, sample) ?? OfType(first, path, sample),
             ValueTest.OneOfContainers containers => OfContainer((JsonTypes)containers.Canonical.First()[0], field.Path),
-            ValueTest.Resembles { Text: [(byte)'%' or (byte)'*', ..] or [.., (byte)'%' or (byte)'*'] } =>
-                "$like has no wildcards: it finds its value anywhere in a string. For a beginning, use $prefix.",
-            ValueTest.Matches { Pattern.Excerpt: ['/', .., '/'] or ['/', .., '/', 'i'] } =>
-                """Slashes count as part of a pattern. Write /^tea/i as {"$regex": "^tea", "$options": "i"}.""",
-            ValueTest.Matches matches => matches.Pattern.Hints().FirstOrDefault(),
             _ => null,
         };
         return hint is null || sample.Matches(field with { TriesElements = true }) ? null : hint;

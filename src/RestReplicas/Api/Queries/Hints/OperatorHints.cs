@@ -6,8 +6,18 @@ namespace RestReplicas.Api.Queries.Hints;
 /// </summary>
 internal static partial class OperatorHints
 {
+    private static readonly string[] OwnEndings = [.. UrlFilter.Operators.Split(", ").Select(name => $"[{name}]"), "[]"];
+
+    /// <summary>Whether the name ends as a filter of this API does. Its author then means a field, and needs no advice on syntax.</summary>
+    public static bool IsOwn(string name) => OwnEndings.Any(ending => name.EndsWith(ending, StringComparison.Ordinal));
+
     public static string? Of(string name)
     {
+        if (IsOwn(name))
+        {
+            return null;
+        }
+
         if (Comparison().Match(name) is { Success: true } found)
         {
             var member = found.Groups["member"].Value;
@@ -22,13 +32,7 @@ internal static partial class OperatorHints
                 "startswith" or "starts_with" => "prefix",
                 _ => operation,
             };
-            var meant = $"{member}[{operation}]";
-            return meant == name ? null : $"A comparison is written {meant}={(value.Length > 0 ? value : "…")}.";
-        }
-
-        if (Between().Match(name) is { Success: true } range)
-        {
-            return $"A range is written {range.Groups[1].Value}[gte]=10&{range.Groups[1].Value}[lte]=20.";
+            return $"A comparison is written {member}[{operation}]={(value.Length > 0 ? value : "…")}.";
         }
 
         return OnlyInJson().Match(name) is { Success: true } other
@@ -37,19 +41,16 @@ internal static partial class OperatorHints
     }
 
     /// <summary>Takes the word in brackets for a name, unless it is an operator.</summary>
-    public static string? OfNesting(string name) => !Comparison().IsMatch(name) && Member().Match(name) is { Success: true } nested
-        ? $"A field of an object, or an element of an array, is written {nested.Groups[1].Value}.{nested.Groups[2].Value}."
+    public static string? OfNesting(string name) => !IsOwn(name) && Member().Match(name) is { Success: true } nested
+        ? $"If '{nested.Groups[2]}' is a field or a position, its path is written {nested.Groups[1]}.{nested.Groups[2]}."
         : null;
 
-    private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|in|i?like|i?contains|starts_?with|exists)";
+    private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|in|i?like|i?contains|starts_?with|prefix|exists)";
 
     [GeneratedRegex(
         $@"^(?<member>.+?)(_{{1,2}}{Operators}|\[\$?{Operators}\]|(?<operator>[<>!~])(?<value>[^<>!~]*))$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Comparison();
-
-    [GeneratedRegex(@"^(.+?)(?:\[\$?|_{1,2})(?:between|range)\]?$", RegexOptions.IgnoreCase)]
-    private static partial Regex Between();
 
     /// <summary>Without a $, <c>size</c>, <c>type</c> and <c>all</c> are more likely names.</summary>
     [GeneratedRegex(@"^([^\[\]]+)\[(?:\$|(?!size|type|all))(nin|ieq|regex|elemMatch|size|type|all)\]$")]

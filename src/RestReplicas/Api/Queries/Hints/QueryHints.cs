@@ -23,7 +23,17 @@ internal static class QueryHints
     public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
     {
         var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : null;
-        return StopHints.Join(ofStop, OfMistakes(list, page, reader, context));
+        var ofMistake = page.Items is [] ? OfEmpty(list, page, ForeignParameters.ForList, reader, context) : OfItems(list, page, reader);
+        return StopHints.Join(ofStop, ofMistake);
+    }
+
+    /// <param name="advise">Returns what this route takes in place of a parameter of another API.</param>
+    public static string? OfEmpty(
+        QueryRequest list, QueryResult.Page page, Func<string, string?> advise, DocumentReader reader, HttpContext context)
+    {
+        var sample = list.HasFilter ? DocumentSample.Read(reader, list.Query, page.Cost) : null;
+        var ofFilters = sample is { Count: > 0 } ? OfFilters(list, sample, advise, reader) : null;
+        return ofFilters ?? OfCollection(list, page, reader, context);
     }
 
     private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
@@ -31,17 +41,11 @@ internal static class QueryHints
             ? "The count may be too low"
             : $"More documents may match: continue with 'next'. This page ends after {page.Cost.Rows} documents were read";
 
-    private static string? OfMistakes(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
+    private static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
     {
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
-        if (page.Items.Count > 0)
-        {
-            var shown = new DocumentSample(page.Items);
-            return ExcludedValues.Find(list.Filters, shown)?.Hint ?? OfSortAndFields(list, shown, sample);
-        }
-
-        var ofFilters = list.HasFilter && sample.Value.Count > 0 ? OfFilters(list, sample.Value, reader) : null;
-        return ofFilters ?? OfCollection(list, page, reader, context);
+        var shown = new DocumentSample(page.Items);
+        return ExcludedValues.Find(list.Filters, shown)?.Hint ?? OfSortAndFields(list, shown, sample);
     }
 
     /// <summary>'fields' looks into arrays by itself, and a sort does not.</summary>
@@ -62,10 +66,15 @@ internal static class QueryHints
         var unselected = (list.Fields ?? list.Omitted?.Paths ?? []).Where(path =>
             !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
         var missing = unsorted.Concat(unselected).Take(MaxWords).ToList();
+        if (list.Fields is not null && missing is [{ Text: ['\\', '-', .. var unwanted] }, ..]) // a path's text escapes the minus
+        {
+            return $"To leave a field out, write .omit={unwanted} in place of 'fields'. In a body, it is named 'omit'.";
+        }
+
         return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);
     }
 
-    private static string? OfFilters(QueryRequest list, DocumentSample sample, DocumentReader reader)
+    private static string? OfFilters(QueryRequest list, DocumentSample sample, Func<string, string?> advise, DocumentReader reader)
     {
         if (list.Query.UsesSchema && reader.GetSchema(list.Query.Collection).Schema is null)
         {
@@ -73,13 +82,14 @@ internal static class QueryHints
         }
 
         var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
-        return unmatched.Select(given => Of(given, sample)).FirstOrDefault(hint => hint is not null)
+        return unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
             ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
     }
 
-    private static string? Of(GivenFilter given, DocumentSample sample) => sample.Has(given.Field!.Path)
+    private static string? Of(GivenFilter given, DocumentSample sample, Func<string, string?> advise) => sample.Has(given.Field!.Path)
         ? ValueHints.Of(given, sample)
-        : FieldHints.None(given.Field.Path, sample.Count) + FieldHints.ForFilter(given.Name, given.Field, sample);
+        : FieldHints.None(given.Field.Path, sample.Count)
+            + FieldHints.Suggest(given.Field.Path, sample, takesArrays: true, advise(given.Name));
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
     private static string? OfCollection(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)

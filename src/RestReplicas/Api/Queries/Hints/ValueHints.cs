@@ -12,7 +12,7 @@ internal static partial class ValueHints
     {
         var path = given.Field!.Path;
         var value = given.Value;
-        if (value.Length > MaxLength)
+        if (value.Length > MaxLength || given.Operator is "ne" or "exists")
         {
             return null;
         }
@@ -21,14 +21,20 @@ internal static partial class ValueHints
         var withPlus = value.Replace(' ', '+');
         return texts.Find(text => IsAlike(text, given)) switch
         {
-            _ when given.Field is { TriesElements: false, Test: not ValueTest.Contains } && sample.HasArray(path) =>
-                $"'{path}' is an array: {path}[contains]={value} finds it by one of its elements.",
+            _ when given.Field is { TriesElements: false, Test: not ValueTest.Contains } && sample.HasArray(path) => OfArray(given, path),
             _ when withPlus != value && texts.Contains(withPlus) =>
                 $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
             { } alike => Spelling.ComparedExactly(alike, path) + HowToFind(alike, given),
-            null => OfForm(given) ?? OfType(given, sample, texts),
+            null => OfForm(given, texts) ?? OfType(given, sample, texts),
         };
     }
+
+    private static string? OfArray(GivenFilter given, FieldPath path) => given.Operator switch
+    {
+        "eq" => $"'{path}' is an array: {path}[contains]={given.Value} finds it by one of its elements.",
+        _ when path.IsEach || !OperatorHints.IsOwn(given.Name) => null,
+        _ => $"'{path}' is an array: {path}[][{given.Operator}]={given.Value} tests its elements.",
+    };
 
     /// <summary>'like' finds parts of texts, so it is no remedy for a whole value: a login would find somebody else.</summary>
     private static string HowToFind(string stored, GivenFilter given)
@@ -45,30 +51,19 @@ internal static partial class ValueHints
     }
 
     /// <summary>Returns a hint for a value that is written in the syntax of another API.</summary>
-    private static string? OfForm(GivenFilter given)
+    private static string? OfForm(GivenFilter given, List<string> texts)
     {
         var path = given.Field!.Path;
-        var value = given.Value;
-        return value switch
+        if (Prefixed().Match(given.Value) is { Success: true } prefixed)
         {
-            [' ', ..] => "The value begins with a space. A + in a URL means a space: write %2B for a plus.",
-            ['=', ..] => $"One = is enough: {path}={value.TrimStart('=')}.",
-            _ when Prefixed().Match(value) is { Success: true } prefixed =>
-                $"The operator belongs to the name: {path}[{prefixed.Groups[1].Value}]={prefixed.Groups[2].Value}.",
-            _ when Quoted().Match(value) is { Success: true } quoted =>
-                $"Single quotes count as part of the value: write {path}={quoted.Groups[1].Value}.",
-            _ when Range().Match(value) is { Success: true } range =>
-                $"A range is written {path}[gte]={range.Groups[1].Value}&{path}[lte]={range.Groups[2].Value}.",
-            _ when value.Trim('%', '*') is { Length: > 0 } part && part.Length < value.Length =>
-                $"There are no wildcards: find a part of a string with {path}[like]={part}.",
-            "null" => $"Find documents without the field with {path}[exists]=false.",
-            _ => null,
-        };
+            return $"The operator belongs to the name: {path}[{prefixed.Groups[1]}]={prefixed.Groups[2].Value.Trim('(', ')')}.";
+        }
+
+        var isList = given.Operator == "eq" && given.Value.Split(',') is [_, _, ..] list && list.Any(texts.Contains);
+        return isList ? $"To match one of several values, use {path}[in]={given.Value}." : null;
     }
 
-    /// <summary>
-    /// Returns a hint for a value of another type than those in the documents, or one that is not compared as its writer expects.
-    /// </summary>
+    /// <summary>Returns a hint for a value of another type than those in the documents.</summary>
     private static string? OfType(GivenFilter given, DocumentSample sample, List<string> texts)
     {
         var path = given.Field!.Path;
@@ -77,10 +72,6 @@ internal static partial class ValueHints
             || test.Ranges.All(range => range.From is [(byte)ValueKey.Kind.String, ..]);
         return given.Operator switch
         {
-            "eq" when value.Split(',') is [_, _, ..] list && list.Any(item => texts.Contains(item.Trim())) =>
-                $"To match one of several values, use {path}[in]={value}.",
-            "lt" or "lte" when texts.Find(text => text.StartsWith(value, StringComparison.Ordinal)) is { } longer =>
-                $"'{longer}' comes after '{value}', because it is longer: compare with the next value, {path}[lt]=….",
             "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 =>
                 $"A number is compared only with numbers, but documents have strings in '{path}', such as '{texts[0]}'.",
             _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example =>
@@ -106,10 +97,4 @@ internal static partial class ValueHints
 
     [GeneratedRegex(@"^(eq|ne|gte?|lte?|in)[.:](.+)$")]
     private static partial Regex Prefixed();
-
-    [GeneratedRegex(@"^(-?[\d.,:TZ-]*\d)\.\.+(-?\d[\d.,:TZ-]*)$")]
-    private static partial Regex Range();
-
-    [GeneratedRegex("^'(.*)'$")]
-    private static partial Regex Quoted();
 }
