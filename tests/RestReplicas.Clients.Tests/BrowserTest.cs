@@ -32,12 +32,21 @@ public abstract class BrowserTest : ClusterTest
 
     private protected ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
+    /// <summary>Enters an API key in Swagger UI.</summary>
+    private protected async Task Authorize(string key)
+    {
+        await Page.Locator(".auth-wrapper .authorize").ClickAsync();
+        await Page.GetByLabel("Value:").First.FillAsync(key);
+        await Page.Locator(".auth-btn-wrapper .authorize").First.ClickAsync();
+        await Browser.SaveScreenshot(Page, "authorize");
+        await Page.Locator(".auth-btn-wrapper .btn-done").First.ClickAsync();
+    }
+
     /// <summary>An operation in Swagger UI, ready to be sent.</summary>
     private protected async Task<ILocator> TryOut(string operation)
     {
         var block = Page.Locator($"#operations-{operation}");
         await block.Locator(".opblock-summary-control").ClickAsync();
-        await block.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
         return block;
     }
 

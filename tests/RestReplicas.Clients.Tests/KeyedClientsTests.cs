@@ -16,13 +16,9 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
         Page.Response += (_, response) => answers.Enqueue((response.Status, response.Url));
         await Page.GotoAsync($"{follower.Url}/swagger");
 
-        await Page.Locator(".auth-wrapper .authorize").ClickAsync();
-        await Page.GetByLabel("Value:").First.FillAsync(Key);
-        await Page.Locator(".auth-btn-wrapper .authorize").First.ClickAsync();
-        await Browser.SaveScreenshot(Page, "authorize");
-        await Page.Locator(".auth-btn-wrapper .btn-done").First.ClickAsync();
+        await Authorize(Key);
         await Expect(await Execute("Documents-createDocument")).ToContainTextAsync("201");
-        await Expect(await Execute("Cluster-getCluster")).ToContainTextAsync("200");
+        await Expect(await Execute("Monitoring-getCluster")).ToContainTextAsync("200");
 
         await Browser.SaveScreenshot(Page, "authorized");
         Assert.Contains((307, $"{follower.Url}/v1/books?acks=majority"), answers);

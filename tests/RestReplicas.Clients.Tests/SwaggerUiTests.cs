@@ -29,7 +29,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         var post = await TryOut("Documents-createDocument");
 
         await post.Locator("tr[data-param-name=collection] input").FillAsync("shown");
-        await post.Locator("textarea.body-param__text").FillAsync("""{"title": "Edda"}""");
+        await post.Locator("textarea.body-param__text").FillAsync("""{"title": "Edda", "pages": 300}""");
         await post.Locator("button.execute").ClickAsync();
 
         var answer = post.Locator(".live-responses-table .response").First;
@@ -52,7 +52,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 
     private async Task AListShowsItWithTheExamplesThatAreThere()
     {
-        var list = await TryOut("Documents-listDocuments");
+        var list = await TryOut("Queries-listDocuments");
         await list.Locator("tr[data-param-name=collection] input").FillAsync("shown");
         await list.Locator("button.execute").ClickAsync();
         await Expect(list.Locator(".live-responses-table .response").First).ToContainTextAsync("\"title\": \"Edda\"");
@@ -60,7 +60,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 
     private async Task TheExampleOfARestoreWorksAsItIs(ReplicaProcess leader)
     {
-        var restore = await TryOut("Documents-restoreDocuments");
+        var restore = await TryOut("History_and_undo-restoreDocuments");
         await restore.Locator("button.execute").ClickAsync();
         await Expect(restore.Locator(".live-responses-table .response").First).ToContainTextAsync("\"restored\": 0");
         Assert.Contains((200, $"{leader.Url}/v1/books/_restore?acks=majority"), _answers);
@@ -87,7 +87,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
     /// <summary>The leader knows the pages of its followers.</summary>
     private async Task TheClusterCanBeChangedAcrossTheRedirect(ReplicaProcess leader, ReplicaProcess follower)
     {
-        var post = await TryOut("Cluster-transferLeadership");
+        var post = await TryOut("Administration-transferLeadership");
 
         await post.Locator("tr[data-param-name=to] input").FillAsync("n9");
         await post.Locator("button.execute").ClickAsync();

@@ -47,7 +47,6 @@ async function useSwagger(url, index) {
   await page.locator('.auth-btn-wrapper .btn-done').first().click();
   const operation = page.locator('#operations-Documents-createDocument');
   await operation.locator('.opblock-summary-control').click();
-  await operation.getByRole('button', { name: 'Try it out' }).click();
   await repeat(`swagger${index}`, 3000, async () => {
     const answered = page.waitForResponse(response => response.url().startsWith(`${url}/v1/books`));
     await operation.locator('button.execute').click();

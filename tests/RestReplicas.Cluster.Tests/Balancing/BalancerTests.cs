@@ -237,6 +237,8 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         await Execute("Documents-putDocument", "201");
         await balanced.Cluster.WaitForDocumentOnAllNodes("/v1/books/edda"); // nginx may ask any node
         await Execute("Documents-getDocument", "200");
+        await Expect(page.Locator("#operations-Documents-getDocument .live-responses-table")).ToContainTextAsync("replica-staleness: ");
+        await Execute("Queries-listDocuments", "200");
 
         await Browser.SaveScreenshot(page, "prefixed");
         var document = balanced.Nginx.PrefixedUrl + "/v1/books/edda"; // the path that the examples in the document make
@@ -247,7 +249,6 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         {
             var block = page.Locator($"#operations-{operation}");
             await block.Locator(".opblock-summary-control").ClickAsync();
-            await block.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
             await block.Locator("button.execute").ClickAsync();
             await Expect(block.Locator(".live-responses-table .response .response-col_status").First).ToContainTextAsync(status);
         }

@@ -3,13 +3,15 @@ namespace RestReplicas.Tests.Manual;
 /// <summary>A row in the tables of docs/routes.md.</summary>
 /// <param name="Name">The method and the path: <c>GET /v1/{collection}</c>.</param>
 /// <param name="Scope">The scope, without a remark after a semicolon.</param>
-internal sealed record DocumentedRoute(string Name, string[] Parameters, string[] Statuses, string Scope)
+/// <param name="Group">The heading above the table.</param>
+internal sealed record DocumentedRoute(string Name, string[] Parameters, string[] Statuses, string Scope, string Group)
 {
     private static readonly ManualPage Page = new("docs/routes.md");
 
     public static IEnumerable<DocumentedRoute> All() =>
-        from row in Page.Rows("Data").Concat(Page.Rows("Cluster"))
-        select new DocumentedRoute(row[0].Trim('`'), [.. ParametersIn(row[2])], row[3].Split(", "), row[4].Split(';')[0]);
+        from heading in Page.Headings.TakeWhile(heading => heading != "Parameters")
+        from row in Page.Rows(heading)
+        select new DocumentedRoute(row[0].Trim('`'), [.. ParametersIn(row[2])], row[3].Split(", "), row[4].Split(';')[0], heading);
 
     public static IEnumerable<string> ExplainedParameters() => Page.Rows("Parameters").SelectMany(row => ParametersIn(row[0]));
 

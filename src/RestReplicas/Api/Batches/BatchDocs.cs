@@ -29,11 +29,9 @@ public static class BatchDocs
                 "The operations. Each document is stored byte for byte.",
                 """
                 {"operations":[
-                  {"op":"put","collection":"books","id":"edda","document":{"title":"Edda"},"ifNoneMatch":"*"},
-                  {"op":"post","collection":"loans","document":{"book":"edda"}},
-                  {"op":"patch","collection":"readers","id":"ari","patch":{"loans":1},"ifMatch":"7.48100"},
-                  {"op":"delete","collection":"wishes","id":"edda"},
-                  {"op":"check","collection":"branches","id":"north","ifMatch":"*"}
+                  {"op":"put","collection":"books","id":"egil","document":{"title":"Egil","author":"Snorri","pages":250}},
+                  {"op":"post","collection":"loans","document":{"book":"egil","reader":"ari"}},
+                  {"op":"patch","collection":"readers","id":"ari","update":{"$inc":{"loans":1}},"upsert":true}
                 ]}
                 """,
                 typeof(BatchToRun)),
@@ -45,8 +43,9 @@ public static class BatchDocs
                 "The batch was applied. The results are in the order of the operations.",
                 """
                 {"position":"7.48213","results":[
-                  {"status":201,"collection":"books","id":"edda","version":"7.48213"},
-                  {"status":204,"collection":"wishes","id":"edda","version":null}
+                  {"status":201,"collection":"books","id":"egil","version":"7.48213"},
+                  {"status":201,"collection":"loans","id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"},
+                  {"status":200,"collection":"readers","id":"ari","version":"7.48213"}
                 ]}
                 """,
                 typeof(BatchBody),
@@ -54,7 +53,7 @@ public static class BatchDocs
                 SharedDocs.AtHeader,
                 SharedDocs.UntilHeader),
             SharedDocs.Accepted(
-                """{"position":"7.48213","results":[{"status":202,"collection":"books","id":"edda","version":"7.48213"}]}""",
+                """{"position":"7.48213","results":[{"status":202,"collection":"books","id":"egil","version":"7.48213"}]}""",
                 SharedDocs.Preference) with
             {
                 Schema = typeof(BatchBody),

@@ -36,6 +36,7 @@ public static class ChangeDocs
             "7.48213")
         {
             Pattern = @"^(now|0|0\.0|[1-9][0-9]*\.[1-9][0-9]*)$",
+            Prefilled = "\"0\"",
         },
         new(
             ChangeFeedRequest.LastEventId,

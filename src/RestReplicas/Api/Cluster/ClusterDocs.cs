@@ -11,7 +11,7 @@ namespace RestReplicas.Api.Cluster;
 public static class ClusterDocs
 {
     private static readonly ParameterDocs Node = new(
-        "name", "path", "The node's name: a letter or digit, then letters, digits, `_`, `-` or `.`; at most 64.", "n4")
+        "name", "path", "The node's name: a letter or digit, then letters, digits, `_`, `-` or `.`; at most 64.", "n1")
     {
         Pattern = "^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$",
         Length = (1, 64),
@@ -45,7 +45,7 @@ public static class ClusterDocs
         "Follow the events of the cluster",
         "Server-sent events with the cluster's status as this node sees it: leader, term, voters, lease, damage and full disks. "
         + "Each event contains the whole status, and 'changed' lists the fields that changed. The first event is sent immediately. "
-        + "Named events ('followers', 'process', 'access', 'transfer') are the other events that getClusterHistory returns.")
+        + "Named events ('followers', 'process', 'access', 'transfer') are the other events that /cluster/history returns.")
     {
         Responses =
         [
@@ -112,15 +112,18 @@ public static class ClusterDocs
     public static readonly RouteDocs RemoveVoter = ChangeVoters(
         "removeVoter",
         "Make a voter a learner",
-        "The node keeps receiving the log, but does not vote. If it is the leader, it hands leadership over first.");
+        "The node keeps receiving the log, but does not vote. If it is the leader, it hands leadership over first.") with
+    {
+        Parameters = [Node with { Example = "old-node" }], // tools send the example as it is, so it is no usual name
+    };
 
     public static readonly RouteDocs Level = OfLeader(
         new(
             "raiseLevel",
             "End an upgrade",
-            "Raises the cluster's level once all nodes run the new release. They then write data that earlier releases cannot read, "
+            "Turns on a new release's features once all nodes run it. They then write data that earlier releases cannot read, "
             + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not respond."),
-        new(200, "The change is committed. The body has the new level.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
+        new(200, "The upgrade is finished.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",
         NotInTime);

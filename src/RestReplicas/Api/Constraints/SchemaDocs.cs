@@ -38,7 +38,7 @@ public static class SchemaDocs
         "putSchema",
         "Give a collection a schema",
         "From then on, documents that do not fit the JSON Schema (2020-12, or draft 7 if `$schema` says so) are refused. "
-        + "Stored documents are not checked: a list with `.valid=false` finds those that do not fit. Needs cluster level 5.")
+        + "Stored documents are not checked: a list with `.valid=false` finds those that do not fit.")
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Put.Parameters)],
         Bodies = [new(RequestBodyReader.MediaType, "A JSON Schema.", Schema)],

@@ -12,7 +12,7 @@ namespace RestReplicas.Api.Documents;
 public static class DocumentDocs
 {
     private const string WrittenExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
-    private const string Document = """{"title":"Edda","pages":300}""";
+    private const string Document = """{"title":"Edda","author":"Snorri","pages":300}""";
 
     private static readonly BodyDocs DocumentToSend = new(
         RequestBodyReader.MediaType, "The document: a JSON object, stored byte for byte.", Document);
@@ -39,7 +39,7 @@ public static class DocumentDocs
     {
         Parameters =
         [
-            new("position", "path", "The write's position: term.index.", "7.48213")
+            new("position", "path", "The write's position, from its Replica-Position header.", "1.2")
             {
                 Pattern = @"^[1-9][0-9]*\.[1-9][0-9]*$",
                 Length = (3, 39),

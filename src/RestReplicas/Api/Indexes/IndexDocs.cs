@@ -8,7 +8,7 @@ namespace RestReplicas.Api.Indexes;
 public static class IndexDocs
 {
     private const string Index =
-        """{"name":"by-author","path":"author.name","version":"7.48213","state":"building","progress":0.42,"paths":["author.name"]"""
+        """{"name":"by-author","path":"author","version":"7.48213","state":"building","progress":0.42,"paths":["author"]"""
         + ""","unique":false}""";
 
     private const string Written = """{"id":"by-author","version":"7.48213"}""";
@@ -47,8 +47,7 @@ public static class IndexDocs
         "Every node builds the index in the background, without blocking writes. If the index exists with other paths, it is rebuilt; "
         + "with the same paths, nothing changes. A collection can have at most 16 indexes. "
         + "With `unique`, writes that would give a value to a second document are refused; the request then waits until the "
-        + "stored documents are checked. Several paths and `unique` need cluster level 5; `filter`, `[folded]` and paths that go on "
-        + "after `[]` need level 6.")
+        + "stored documents are checked.")
     {
         Parameters = [SharedDocs.Collection, Name, .. SharedDocs.WriteParameters[..^1], SharedDocs.BodyCoding],
         Bodies =
@@ -57,7 +56,7 @@ public static class IndexDocs
                 RequestBodyReader.MediaType,
                 """One path, or up to four: {"paths":["status","at"]}. """
                 + """A unique index: {"paths":["room","nights[]"],"unique":true,"filter":{"status":{"$ne":"cancelled"}}}.""",
-                """{"path":"author.name"}""",
+                """{"path":"author"}""",
                 typeof(IndexPath)),
         ],
         Responses =

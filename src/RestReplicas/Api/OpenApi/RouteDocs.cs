@@ -51,7 +51,7 @@ public sealed record ParameterDocs(string Name, string In, string Description, s
     /// <summary>Stands for any number of parameters with arbitrary names. The example is a JSON object of them.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>The JSON that Swagger UI sends for an open parameter until the user changes it; null for nothing.</summary>
+    /// <summary>The JSON that Swagger UI sends for an optional parameter until the user changes it; null for nothing.</summary>
     public string? Prefilled { get; init; }
 
     /// <summary>A regular expression that all values match; null if not documented.</summary>

@@ -110,7 +110,7 @@ internal static class SharedDocs
         ActorHeader.Name,
         "header",
         $"The user for whom the program writes, percent-encoded, at most {ActorHeader.MaxBytes} bytes. "
-        + "From cluster level 5 on, it is stored in `updatedBy` after the name of the key.",
+        + "It is stored in `updatedBy` after the name of the key.",
         "ann");
 
     public static readonly ParameterDocs CommittedAcks =
@@ -177,7 +177,7 @@ internal static class SharedDocs
 
     public static readonly HeaderDocs UntilHeader = new(
         ReplicaHeaders.Until,
-        "The position after the change, from cluster level 5 on. "
+        "The position after the change. "
         + "`_restore` with Replica-At as `.at` and this as `.until` undoes the change.",
         "7.48214");
 

@@ -31,7 +31,7 @@ public static class AggregationDocs
                 "The time zone whose periods group the times that have an offset: a name from the tz database, or +05:30. "
                 + "Times without an offset are grouped by their string. Filters do not use the zone.",
                 "Europe/Berlin"),
-            new("sum", "query", "Up to 8 paths of numbers to add up.", "price"),
+            new("sum", "query", "Up to 8 paths of numbers to add up.", "pages") { Prefilled = "\"pages\"" },
             new("min", "query", "Up to 8 paths of numbers. The minimum of each is returned.", "price"),
             new("max", "query", "Up to 8 paths of numbers. The maximum of each is returned.", "price"),
             new(

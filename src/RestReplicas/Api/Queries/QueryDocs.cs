@@ -39,14 +39,14 @@ public static class QueryDocs
         + ".id, .version and .updatedAt are paths, too; .valid=false finds the documents that do not fit the collection's schema. "
         + "A field with the name of a parameter needs an operator: limit[eq]=5.",
         """{"customer.country[in]":"IS,NO","total[gte]":"10"}""")
-    { IsOpen = true, Prefilled = """{".updatedAt[gte]":"2026-01-01"}""" };
+    { IsOpen = true, Prefilled = """{"pages[gte]":"100"}""" };
 
     /// <summary>The filters of a request that changes the documents. Tools send the example as it is, so it selects none.</summary>
     internal static readonly ParameterDocs FiltersOfChange = Filters with { Prefilled = """{".updatedAt[lt]":"2000-01-01"}""" };
 
     public static readonly RouteDocs List = new(
         "listDocuments",
-        "A page of documents",
+        "Query documents: filter, sort and page",
         "Sorted by id, or as `sort` says. Documents that do not change meanwhile are returned exactly once. "
         + "If the time ends first, a page may be short or empty: continue as long as there is a 'next', or send a `timeout`.")
     {
@@ -112,7 +112,7 @@ public static class QueryDocs
     public static readonly RouteDocs Find = List with
     {
         Id = "findDocuments",
-        Summary = "A page of the documents that match a query in JSON",
+        Summary = "Query documents in JSON",
         Description = "Responds as a list does, and is a read: any node responds, and it can be repeated. "
             + "As long as a page has a 'next', send the same query with it as 'cursor'.",
         Parameters = [Collection, List.Parameters.Single(p => p.Name == "Prefer"), .. TimedParameters, AcceptEncoding, BodyCoding],

@@ -13,7 +13,7 @@ namespace RestReplicas.Api.Swagger;
 /// Generates the document once, on the pool for reads, because that can take seconds. Only its servers are listed for each request.
 /// </summary>
 /// <param name="services">Provides the generator, whose creation is costly, too.</param>
-public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler)
+public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler, AccessOptions access)
 {
     /// <summary>The maximum number of servers in the document, because Swagger UI shows them in a menu.</summary>
     private const int MaxServers = 32;
@@ -30,10 +30,15 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
 
     private readonly Lazy<Task<Parts>> _whole = new(() => GenerateOnPool(services, scheduler, _ => { }));
     private readonly Lazy<Task<Parts>> _forGenerators = new(() => GenerateOnPool(services, scheduler, GeneratorDocument.Rewrite));
+    private readonly Lazy<Task<Parts>> _forPage =
+        new(() => GenerateOnPool(services, scheduler, api => PageDocument.Rewrite(api, access.NeedsKey)));
 
     /// <param name="toGenerator">Whether to send the document as <see cref="GeneratorDocument"/> rewrites it.</param>
     public async Task Send(HttpContext context, bool toGenerator) =>
         await Send(context, await (toGenerator ? _forGenerators : _whole).Value);
+
+    /// <summary>Sends the document as <see cref="PageDocument"/> rewrites it.</summary>
+    public async Task SendToPage(HttpContext context) => await Send(context, await _forPage.Value);
 
     /// <summary>Sends the list of servers alone, to clients that look for the nodes.</summary>
     public Task SendServers(HttpContext context) => Send(context, new Parts("{"u8.ToArray(), "}"u8.ToArray()));

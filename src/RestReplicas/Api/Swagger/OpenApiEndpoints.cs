@@ -81,6 +81,7 @@ public static class OpenApiEndpoints
         var swagger = app.MapGroup($"/swagger/{Version}").ExcludeFromDescription();
         swagger.MapGet("/swagger.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: false));
         swagger.MapGet("/generators.json", (HttpContext context, OpenApiDocuments documents) => documents.Send(context, toGenerator: true));
+        swagger.MapGet("/page.json", (HttpContext context, OpenApiDocuments documents) => documents.SendToPage(context));
         swagger.MapGet("/servers.json", (HttpContext context, OpenApiDocuments documents) => documents.SendServers(context));
 
         // Swagger UI, with a script and a style sheet of its own (wwwroot/swagger).
@@ -96,9 +97,10 @@ public static class OpenApiEndpoints
             {
                 ui.RoutePrefix = "swagger";
                 ui.DocumentTitle = "RestReplicas";
-                ui.SwaggerEndpoint($"{Version}/swagger.json", "RestReplicas");
+                ui.SwaggerEndpoint($"{Version}/page.json", "RestReplicas");
                 ui.DisplayRequestDuration();
-                ui.DefaultModelsExpandDepth(0);
+                ui.EnableTryItOutByDefault();
+                ui.DefaultModelsExpandDepth(-1); // each operation shows its own schemas
                 ui.InjectStylesheet("page.css");
                 ui.HeadContent += """<script src="page.js"></script>""";
             });

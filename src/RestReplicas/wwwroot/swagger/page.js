@@ -1,12 +1,57 @@
-// Adds -L to the curl commands, which otherwise print nothing when a follower redirects, and a way back to the dashboard. It runs before the
-// script of the page that calls SwaggerUIBundle. Swashbuckle's own option for curl commands needs eval, which the page's policy forbids.
+// Adapts Swagger UI to the document that PageDocument writes. Swashbuckle's own options for functions need eval, which the page's policy
+// forbids. So this runs before the page's script that calls SwaggerUIBundle, and adds to its options.
+const STREAM_MILLISECONDS = 2000;
+
+/** Swagger UI shows a response only when it has ended, so this ends streams of events. */
+async function fetchAndEndStreams(url, request) {
+  const response = await fetch(url, request);
+  if (!response.headers.get("Content-Type")?.startsWith("text/event-stream")) {
+    return response;
+  }
+
+  const chunks = [];
+  const signal = AbortSignal.timeout(STREAM_MILLISECONDS);
+  try {
+    await response.body.pipeTo(new WritableStream({ write: (chunk) => chunks.push(chunk) }), { signal });
+  } catch (error) {
+    if (!signal.aborted) {
+      throw error;
+    }
+  }
+
+  return new Response(new Blob(chunks), response);
+}
+
+/** Opens the operation that a link of the introduction names, also if its group is folded. */
+function openStep(event) {
+  const link = event.target.closest(".info a[href^='#']");
+  if (!link) {
+    return;
+  }
+
+  event.preventDefault();
+  const id = link.hash.slice(1);
+  const { specSelectors, layoutActions } = window.ui;
+  const step = specSelectors.operations().find((each) => each.getIn(["operation", "operationId"]) === id);
+  const group = step.getIn(["operation", "tags", 0]);
+  layoutActions.show(["operations-tag", group], true);
+  layoutActions.show(["operations", group, id], true);
+  requestAnimationFrame(() => document.querySelector(`.opblock[id$='-${id}']`).scrollIntoView());
+}
+
+addEventListener("click", openStep);
 addEventListener("load", () => {
+  const orderOf = (each) => each.getIn(["operation", "x-order"]);
+  const additions = {
+    operationsSorter: (first, second) => orderOf(first) - orderOf(second),
+
+    // Without -L, a curl command stops at a follower's redirect.
+    requestInterceptor: (request) => Object.assign(request, { curlOptions: ["-L"], userFetch: fetchAndEndStreams }),
+  };
   const create = window.SwaggerUIBundle;
-  const requestInterceptor = (request) => Object.assign(request, { curlOptions: ["-L"] });
-  window.SwaggerUIBundle = Object.assign((options) => create({ ...options, requestInterceptor }), create);
+  window.SwaggerUIBundle = Object.assign((options) => create({ ...options, ...additions }), create);
 
   const way = document.createElement("nav");
-  const back = Object.assign(document.createElement("a"), { href: "../", textContent: "← Documents and cluster" });
-  way.append(back, " Routes with GET also take HEAD, which returns no body. All routes take OPTIONS.");
+  way.append(Object.assign(document.createElement("a"), { href: "../", textContent: "← Documents and cluster" }));
   document.body.prepend(way);
 });

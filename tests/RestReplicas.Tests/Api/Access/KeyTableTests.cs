@@ -20,6 +20,7 @@ public sealed class KeyTableTests : IDisposable
         ("GET /restreplicas.d.ts", "", "/restreplicas.d.ts", null),
         ("GET /swagger/v1/swagger.json", "", "/swagger/v1/swagger.json", null),
         ("GET /swagger/v1/generators.json", "", "/swagger/v1/generators.json", null),
+        ("GET /swagger/v1/page.json", "", "/swagger/v1/page.json", null),
         ("GET /swagger/v1/servers.json", "", "/swagger/v1/servers.json", null),
         ("GET /swagger/page.css", "", "/swagger/page.css", null),
         ("GET /swagger/page.js", "", "/swagger/page.js", null),

@@ -8,7 +8,8 @@ internal sealed class Description(JsonElement document)
         .SelectMany(path => path.Value.EnumerateObject().Select(operation => ($"{operation.Name.ToUpperInvariant()} {path.Name}", operation.Value)))
         .ToDictionary(o => o.Item1, o => o.Value);
 
-    public static async Task<Description> Of(WebNode node) => new((await node.Get("/swagger/v1/swagger.json")).Is(200).Json);
+    public static async Task<Description> Of(WebNode node, string name = "swagger.json") =>
+        new((await node.Get($"/swagger/v1/{name}")).Is(200).Json);
 
     public IEnumerable<(string Status, JsonElement Answer)> Responses(JsonElement operation) =>
         operation.GetProperty("responses").EnumerateObject().Select(answer => (answer.Name, Follow(answer.Value)));

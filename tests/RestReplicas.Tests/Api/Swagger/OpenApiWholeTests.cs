@@ -59,7 +59,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         // What has no method of its own only answers 405 to all that others do not take.
         var hidden = routes.Except(shown).Where(route => route.Metadata.GetMetadata<IHttpMethodMetadata>() is not null);
         Assert.Equal(
-            ["/", "/restreplicas.d.ts", "/restreplicas.js", "/swagger/page.css", "/swagger/page.js", "/swagger/v1/generators.json", "/swagger/v1/servers.json", "/swagger/v1/swagger.json"],
+            ["/", "/restreplicas.d.ts", "/restreplicas.js", "/swagger/page.css", "/swagger/page.js", "/swagger/v1/generators.json", "/swagger/v1/page.json", "/swagger/v1/servers.json", "/swagger/v1/swagger.json"],
             hidden.Select(route => route.RoutePattern.RawText!).Where(path => !path.StartsWith("/dashboard/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         Assert.Equal(
             shown.SelectMany(Names).Order(StringComparer.Ordinal),

@@ -1,0 +1,63 @@
+namespace RestReplicas.Api.Swagger;
+
+/// <summary>What Swagger UI begins with, and the order of its operations.</summary>
+internal static class PageOutline
+{
+    /// <summary>Markdown. A link to an operation id opens that operation (page.js).</summary>
+    public const string Steps = """
+        JSON documents, copied to every node. One node leads and takes the writes; every node serves reads.
+        Open each step, and click **Execute**:
+
+        1. **[Write at a follower](#putDocument).** Under *Servers*, choose a node that does not lead
+           (behind a load balancer, keep *this address*).
+           The node redirects the write to the leader (307), so the response has `replica-role: leader`.
+        2. **[Read the staleness](#getDocument).** The follower responds from its own copy: `replica-role: follower`.
+           `replica-staleness` says how many seconds the copy may be behind.
+        3. **[Query](#listDocuments).** `pages[gte]=100` finds your book, without an index or a schema.
+        """;
+
+    public const string KeyNeeded = "This cluster needs an API key: click **Authorize** first.";
+
+    /// <summary>The groups of docs/routes.md. An example may need what an example above it has created.</summary>
+    public static readonly Group[] Groups =
+    [
+        new(
+            "Documents",
+            "JSON objects in collections. A collection exists once it holds a document.",
+            ["putDocument", "getDocument", "createDocument", "patchDocument", "deleteDocument", "runBatch"]),
+        new(
+            "Queries",
+            "Filter, sort, page and aggregate, in the URL or in JSON.",
+            ["listDocuments", "findDocuments", "getSummary", "summarizeDocuments", "listCollections"]),
+        new(
+            "Updates and bulk changes",
+            "Change what a filter selects. The examples of bulk changes select no document.",
+            ["updateDocument", "patchDocuments", "patchDocumentsWhere", "deleteDocuments", "deleteDocumentsWhere"]),
+        new("Indexes", "Make queries fast, and values unique.", ["putIndex", "listIndexes", "getIndex", "deleteIndex"]),
+        new("Schemas", "Refuse documents that do not fit.", ["validateDocuments", "putSchema", "getSchema", "deleteSchema"]),
+        new("Change feed", "Every change, in order, from any node.", ["followCollectionChanges", "followChanges"]),
+        new(
+            "History and undo",
+            "Earlier versions of documents, and the outcomes of writes.",
+            ["listVersions", "restoreDocuments", "forgetVersions", "getPosition"]),
+        new(
+            "Monitoring",
+            "The state of the nodes. This page shows the first two seconds of a stream.",
+            ["getCluster", "followClusterEvents", "getClusterHistory", "getMetrics"]),
+        new(
+            "Health checks",
+            "For load balancers: 200 means yes, and 503 means no.",
+            ["checkLive", "checkReady", "checkFollower", "checkLeader"]),
+        new(
+            "Administration",
+            "Back up the cluster, and change its leader or voters. Ask a node directly, not a load balancer.",
+            ["getBackup", "getRolledBack", "getRevocations", "addVoter", "transferLeadership"]),
+        new(
+            "Use with care",
+            "These weaken the cluster, or cannot be undone. A new cluster refuses the examples (409), and stays as it is.",
+            ["removeVoter", "revokeKeys", "raiseLevel"]),
+    ];
+
+    /// <param name="Operations">The operation ids.</param>
+    public sealed record Group(string Name, string Description, string[] Operations);
+}
