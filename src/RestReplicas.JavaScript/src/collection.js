@@ -31,6 +31,7 @@ import { updateText } from './updates/translation.js';
 /** @import { OptionNames } from './arguments/options.js' */
 /** @import { Connection } from './cluster/connection.js' */
 /** @import { Updater } from './documents/update.js' */
+/** @import { SubscriptionHandler } from './subscriptions/settings.js' */
 /** @import { Options } from './types.js' */
 
 /** @satisfies {Record<string, OptionNames>} */
@@ -213,7 +214,7 @@ export class ReplicaCollection {
 
   /**
    * @param {string} name
-   * @param {import('./subscriptions/settings.js').SubscriptionHandler} handler
+   * @param {SubscriptionHandler} handler
    * @param {unknown} [options]
    */
   subscribe(name, handler, options) {
