@@ -29,7 +29,7 @@ public static class BatchDocs
                 "The operations. Each document is stored byte for byte.",
                 """
                 {"operations":[
-                  {"op":"put","collection":"books","id":"egil","document":{"title":"Egil","author":"Snorri","pages":250}},
+                  {"op":"put","collection":"books","id":"egil","document":{"title":"Egil","author":"Snorri","pages":250},"ifNoneMatch":"*"},
                   {"op":"post","collection":"loans","document":{"book":"egil","reader":"ari"}},
                   {"op":"patch","collection":"readers","id":"ari","update":{"$inc":{"loans":1}},"upsert":true}
                 ]}

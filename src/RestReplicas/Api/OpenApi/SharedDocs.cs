@@ -103,7 +103,7 @@ internal static class SharedDocs
             Pattern = "^(\"[!#-~]{1,255}\"|[!#-~][!-~]{0,254})$",
             Length = (1, 257),
         },
-        new("Prefer", "header", "With return=representation, the response contains the document.", "return=minimal"),
+        new("Prefer", "header", "Whether the response contains the document.", "return=representation"),
     ];
 
     public static readonly ParameterDocs Actor = new(

@@ -47,11 +47,11 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
     private async Task Send(HttpContext context, Parts document)
     {
         var cluster = await collector.Take(context.RequestAborted);
+        string Label(string node) => node == cluster.Leader ? $"{node}, which leads" : node;
         Server[] servers =
         [
-            new($"{context.Request.PathBase.ToUriComponent()}/", $"this address: {cluster.Node}"),
-            .. cluster.Nodes.Where(n => n.PublicUrl is not null).Take(MaxServers)
-                .Select(n => new Server(n.PublicUrl!, n.Name == cluster.Leader ? $"{n.Name}, which leads" : n.Name)),
+            new($"{context.Request.PathBase.ToUriComponent()}/", $"this address: {Label(cluster.Node)}"),
+            .. cluster.Nodes.Where(n => n.PublicUrl is not null).Take(MaxServers).Select(n => new Server(n.PublicUrl!, Label(n.Name))),
         ];
         context.Response.ContentType = RequestBodyReader.MediaType;
         context.Response.Headers.CacheControl = "no-cache";

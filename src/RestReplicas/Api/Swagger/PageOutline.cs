@@ -6,11 +6,11 @@ internal static class PageOutline
     /// <summary>Markdown. A link to an operation id opens that operation (page.js).</summary>
     public const string Steps = """
         JSON documents, copied to every node. One node leads and takes the writes; every node serves reads.
-        Open each step, and click **Execute**:
+        Under *Servers*, choose a node that does not lead (behind a load balancer, keep *this address*). Then open each step, and
+        click **Execute**. The examples really change the collections `books`, `loans` and `readers`.
 
-        1. **[Write at a follower](#putDocument).** Under *Servers*, choose a node that does not lead
-           (behind a load balancer, keep *this address*).
-           The node redirects the write to the leader (307), so the response has `replica-role: leader`.
+        1. **[Write at a follower](#putDocument).** It redirects (307) or forwards the write to the leader, so the response
+           has `replica-role: leader`.
         2. **[Read the staleness](#getDocument).** The follower responds from its own copy: `replica-role: follower`.
            `replica-staleness` says how many seconds the copy may be behind.
         3. **[Query](#listDocuments).** `pages[gte]=100` finds your book, without an index or a schema.
@@ -35,7 +35,10 @@ internal static class PageOutline
             ["updateDocument", "patchDocuments", "patchDocumentsWhere", "deleteDocuments", "deleteDocumentsWhere"]),
         new("Indexes", "Make queries fast, and values unique.", ["putIndex", "listIndexes", "getIndex", "deleteIndex"]),
         new("Schemas", "Refuse documents that do not fit.", ["validateDocuments", "putSchema", "getSchema", "deleteSchema"]),
-        new("Change feed", "Every change, in order, from any node.", ["followCollectionChanges", "followChanges"]),
+        new(
+            "Change feed",
+            "Every change, in order, from any node. If the log's beginning is gone (410), clear `since`.",
+            ["followCollectionChanges", "followChanges"]),
         new(
             "History and undo",
             "Earlier versions of documents, and the outcomes of writes.",
@@ -50,11 +53,11 @@ internal static class PageOutline
             ["checkLive", "checkReady", "checkFollower", "checkLeader"]),
         new(
             "Administration",
-            "Back up the cluster, and change its leader or voters. Ask a node directly, not a load balancer.",
+            "Backups, voters and the leader. The last two examples really change the cluster. Ask a node directly, not a load balancer.",
             ["getBackup", "getRolledBack", "getRevocations", "addVoter", "transferLeadership"]),
         new(
             "Use with care",
-            "These weaken the cluster, or cannot be undone. A new cluster refuses the examples (409), and stays as it is.",
+            "These weaken the cluster, or cannot be undone. A new cluster refuses the examples (409), but yours may execute them.",
             ["removeVoter", "revokeKeys", "raiseLevel"]),
     ];
 

@@ -47,6 +47,15 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
     public async Task Advice_on_another_API_does_not_hide_a_similar_field(string query, string field) =>
         Assert.Contains($"They have '{field}'.", await HintOf($"{_books}?{query}"), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("filter[total][gte]=10", "a filter is total[gte]=10")]
+    [InlineData("total[between]=10,20", "total[gte]=10&total[lte]=20")]
+    public async Task A_refused_filter_of_another_API_gets_its_form_here(string mistake, string advice)
+    {
+        var refusal = (await Node.Get($"{_books}?{mistake}")).IsProblem(400, "invalid-request");
+        Assert.Contains(advice, refusal.Field("detail"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_test_for_a_missing_field_gets_no_hint_about_values() => Assert.Null(await HintOf($"{_books}?tags[exists]=false"));
 
@@ -54,6 +63,8 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
     [InlineData("", "skip=50", ".offset=50", "\"items\":[]")]
     [InlineData("", "exclude=text", ".omit=text", "\"edda\",\"status\"")]
     [InlineData("", "fields=-text", ".omit=text", "\"edda\",\"status\"")]
+    [InlineData("", "fields=-text,-status", ".omit=text,status", "\"edda\",\"total\"")]
+    [InlineData("", "ids[]=edda", ".id[in]=edda,njala", Found)]
     [InlineData("", "maxTimeMS=30000", "timeout=30000", Found)]
     [InlineData("", "per_page=50", "limit=50", Found)]
     [InlineData("", "$orderby=total", "sort=-total", Found)]

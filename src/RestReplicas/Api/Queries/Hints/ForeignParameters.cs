@@ -13,8 +13,9 @@ internal static class ForeignParameters
     private static readonly FrozenDictionary<string, Advice> ByName = new Advice[]
     {
         new("page pageNumber pageToken offset skip start startingAfter from after continue bookmark",
-            "For a numbered page, skip matches with .offset=50, with the dot. For the following page, send a page's 'next' as cursor=….",
-            TopGroups),
+            "For a numbered page, give the number of matches to skip, as in .offset=50, with the dot. "
+            + "For the following page, send a page's 'next' as cursor=….",
+            $"For the following groups, send the response's 'next' as cursor=…. {TopGroups}"),
         new("limit perPage pageSize page[size] page[limit] top size first rows maxResults take",
             "Set the number of documents on a page with limit=50. For more documents, send a page's 'next' as cursor=….",
             TopGroups),
@@ -22,7 +23,7 @@ internal static class ForeignParameters
             "Sort a list with sort=total, in descending order with sort=-total, and newest first with sort=-.updatedAt.",
             TopGroups),
         new("fields field select attributes columns projection",
-            "Select fields with fields=title,author in a list; for one document, use .id=edda&fields=title.",
+            "Select fields with fields=title,author in a list; for one document, ask the list for .id=edda&fields=title.",
             Numbers),
         new("omit exclude excludes without", "Leave fields out of a list with .omit=text, with the dot.", Numbers),
         new("count inlineCount includeCount withCount totalCount",
@@ -68,7 +69,8 @@ internal static class ForeignParameters
     private static Advice? Find(string name)
     {
         var plain = Spelling.PlainName(name.TrimStart('$'));
-        return OperatorHints.IsOwn(name) ? null : ByName.GetValueOrDefault(plain) ?? ByName.GetValueOrDefault(plain.Split('[')[0]);
+        var isFilter = OperatorHints.IsOwn(name) && name.Replace("[]", "", StringComparison.Ordinal).Count('[') == 1; // not where[a][eq]
+        return isFilter ? null : ByName.GetValueOrDefault(plain) ?? ByName.GetValueOrDefault(plain.Split('[')[0]);
     }
 
     /// <param name="Names">Each stands for all its styles: <c>orderBy</c>, <c>order_by</c>, <c>$orderby</c>.</param>

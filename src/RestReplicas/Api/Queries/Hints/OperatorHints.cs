@@ -35,6 +35,11 @@ internal static partial class OperatorHints
             return $"A comparison is written {member}[{operation}]={(value.Length > 0 ? value : "…")}.";
         }
 
+        if (Between().Match(name) is { Success: true } range)
+        {
+            return $"A range is written {range.Groups[1]}[gte]=10&{range.Groups[1]}[lte]=20.";
+        }
+
         return OnlyInJson().Match(name) is { Success: true } other
             ? $$$$"""POST this operator to _find: {"where": {"{{{{other.Groups[1]}}}}": {"${{{{other.Groups[2]}}}}": …}}}."""
             : null;
@@ -51,6 +56,9 @@ internal static partial class OperatorHints
         $@"^(?<member>.+?)(_{{1,2}}{Operators}|\[\$?{Operators}\]|(?<operator>[<>!~])(?<value>[^<>!~]*))$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Comparison();
+
+    [GeneratedRegex(@"^(.+?)(?:\[\$?|_{1,2})(?:between|range)\]?$", RegexOptions.IgnoreCase)]
+    private static partial Regex Between();
 
     /// <summary>Without a $, <c>size</c>, <c>type</c> and <c>all</c> are more likely names.</summary>
     [GeneratedRegex(@"^([^\[\]]+)\[(?:\$|(?!size|type|all))(nin|ieq|regex|elemMatch|size|type|all)\]$")]

@@ -66,9 +66,11 @@ internal static class QueryHints
         var unselected = (list.Fields ?? list.Omitted?.Paths ?? []).Where(path =>
             !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
         var missing = unsorted.Concat(unselected).Take(MaxWords).ToList();
-        if (list.Fields is not null && missing is [{ Text: ['\\', '-', .. var unwanted] }, ..]) // a path's text escapes the minus
+        var unwanted = missing.Where(path => path.Text is ['\\', '-', ..] && list.Fields?.Contains(path) == true).ToList();
+        if (unwanted is not [])
         {
-            return $"To leave a field out, write .omit={unwanted} in place of 'fields'. In a body, it is named 'omit'.";
+            var names = string.Join(',', unwanted.Select(path => path.Text[2..])); // a path's text escapes the minus
+            return $"To leave a field out, write .omit={names} in place of 'fields'. In a body, it is named 'omit'.";
         }
 
         return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);
