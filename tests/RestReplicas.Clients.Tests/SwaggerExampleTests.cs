@@ -103,8 +103,10 @@ public sealed class SwaggerExampleTests : BrowserTest
         async Task Step(string id, string expected)
         {
             await Page.Locator($".info a[href='#{id}']").ClickAsync();
-            await Expect(Operation(id)).ToBeInViewportAsync();
-            await Expect(await Execute(id, follower)).ToContainTextAsync(new Regex(expected, RegexOptions.Singleline));
+            await Expect(Operation(id).Locator("button.execute")).ToBeInViewportAsync();
+            var response = await Execute(id, follower);
+            await Expect(response).ToContainTextAsync(new Regex(expected, RegexOptions.Singleline));
+            await Expect(response).ToBeInViewportAsync();
         }
     }
 

@@ -1,6 +1,6 @@
 namespace RestReplicas.Api.Swagger;
 
-/// <summary>What Swagger UI begins with, and the order of its operations.</summary>
+/// <summary>The introduction of Swagger UI, and the order of its operations.</summary>
 internal static class PageOutline
 {
     /// <summary>Markdown. A link to an operation id opens that operation (page.js).</summary>

@@ -39,7 +39,14 @@ function openStep(event) {
   requestAnimationFrame(() => document.querySelector(`.opblock[id$='-${id}']`).scrollIntoView());
 }
 
+/** After a click on Execute, scrolls to the response, which may be far below the button. */
+function showResponse(event) {
+  const operation = event.target.closest("button.execute")?.closest(".opblock");
+  operation?.querySelector(".responses-wrapper").scrollIntoView();
+}
+
 addEventListener("click", openStep);
+addEventListener("click", showResponse);
 addEventListener("load", () => {
   const orderOf = (each) => each.getIn(["operation", "x-order"]);
   const additions = {
