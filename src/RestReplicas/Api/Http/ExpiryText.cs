@@ -1,11 +1,11 @@
 namespace RestReplicas.Api.Http;
 
-/// <summary>Parses when a document expires: after a duration (<c>12h</c>), or at a time (<c>2026-12-31T12:00:00Z</c>).</summary>
+/// <summary>Parses when a document expires: after a duration (<c>12h</c>), or at a time (<c>2099-12-31T12:00:00Z</c>).</summary>
 public static class ExpiryText
 {
     public const string Name = "expires";
 
-    private const string Rule = "'expires' must be a duration, such as 90s, 15m, 12h or 30d, or a time: 2026-12-31T12:00:00Z.";
+    private const string Rule = "'expires' must be a duration, such as 90s, 15m, 12h or 30d, or a time: 2099-12-31T12:00:00Z.";
 
     /// <summary>The maximum duration: longer than anybody needs, and far below what a timestamp can hold.</summary>
     private const long MaxMilliseconds = 100L * 366 * 24 * 3600 * 1000;

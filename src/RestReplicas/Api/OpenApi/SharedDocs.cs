@@ -123,7 +123,7 @@ internal static class SharedDocs
     public static readonly ParameterDocs Expires = new(
         ExpiryText.Name,
         "query",
-        "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2026-12-31T12:00:00Z). "
+        "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2099-12-31T12:00:00Z). "
         + "A later PUT without it removes the expiry; a PATCH keeps it.",
         "12h");
 
@@ -132,7 +132,7 @@ internal static class SharedDocs
         new(
             ReplicaHeaders.Expires,
             "When the document expires, like `expiresAt` in lists; `never` if it does not.",
-            "2026-12-31T12:00:00.000Z"),
+            "2099-12-31T12:00:00.000Z"),
         new(
             "Expires",
             "Replica-Expires in whole seconds; missing if never. A proxy may change it, so do not copy it into a write.",
