@@ -47,7 +47,7 @@ internal static class CompareChart
                 .Ours, .OtherBuild { fill: #0969da }
                 .Etcd { fill: #8c959f } .Grpc { fill: #57606a } .Postgres { fill: #8250df } .Bare { fill: #d4a72c }
                 @media (prefers-color-scheme: dark) {
-                  text { fill: #f0f6fc } .figure, .unit { fill: #9198a1 }
+                  svg { background: #0d1117 } text { fill: #f0f6fc } .figure, .unit { fill: #9198a1 }
                   .Ours, .OtherBuild { fill: #4493f8 }
                   .Etcd { fill: #656c76 } .Grpc { fill: #9198a1 } .Postgres { fill: #a371f7 } .Bare { fill: #9e6a03 }
                 }

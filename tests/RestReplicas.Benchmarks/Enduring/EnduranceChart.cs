@@ -20,7 +20,7 @@ internal static class EnduranceChart
               <style>
                 text { fill: #1f2328 } .axis { stroke: #8c959f } polyline { fill: none; stroke-width: 2 }
                 .n1 { stroke: #0969da } .n2 { stroke: #d4a72c } .n3 { stroke: #8c959f }
-                @media (prefers-color-scheme: dark) { text { fill: #f0f6fc } .n1 { stroke: #4493f8 } }
+                @media (prefers-color-scheme: dark) { svg { background: #0d1117 } text { fill: #f0f6fc } .n1 { stroke: #4493f8 } }
               </style>
             {{body}}</svg>
 
