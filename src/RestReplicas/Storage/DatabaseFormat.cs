@@ -6,9 +6,6 @@ namespace RestReplicas.Storage;
 /// <summary>Creates the tables of a node's database, and refuses files of another program, version or cluster.</summary>
 internal static class DatabaseFormat
 {
-    /// <summary>The format version of the first level. Each further level increases it by one.</summary>
-    private const int FirstVersion = 6;
-
     /// <summary>"RRep" in the file header (PRAGMA application_id) marks a database of RestReplicas.</summary>
     private const int ApplicationId = 0x52526570;
 
@@ -220,8 +217,6 @@ internal static class DatabaseFormat
         "CREATE TABLE revocations (number INTEGER PRIMARY KEY, key TEXT NOT NULL, hash BLOB NOT NULL) STRICT;",
     ];
 
-    private static int NewestVersion => FirstVersion + OfferedLevel.Value - ClusterLevel.First;
-
     /// <summary>Creates a database with a new disk id. It is synced when this returns.</summary>
     public static void Create(string file, string clusterName, bool replacement)
     {
@@ -231,16 +226,8 @@ internal static class DatabaseFormat
         connection.Execute(
             "INSERT INTO node VALUES (1, @clusterName, @disk, NULL, 0, NULL, 0, @replacement)",
             new { clusterName, disk = Guid.NewGuid().ToByteArray(), replacement });
-        connection.Execute($"PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {FirstVersion}");
+        connection.Execute($"PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {FileFormat.First.Version}");
         transaction.Commit();
-    }
-
-    /// <summary>Returns the cluster level that the file's format belongs to.</summary>
-    public static int LevelOf(SqliteConnection connection)
-    {
-        using var version = connection.Rent("PRAGMA user_version");
-        version.Step();
-        return (int)version.Long(0) - FirstVersion + ClusterLevel.First;
     }
 
     /// <summary>
@@ -250,7 +237,7 @@ internal static class DatabaseFormat
     /// </summary>
     public static bool Raise(SqliteConnection connection, int level)
     {
-        var from = LevelOf(connection);
+        var from = FileFormat.Of(connection).Level;
         if (from >= level)
         {
             return false;
@@ -259,7 +246,7 @@ internal static class DatabaseFormat
         var steps = Steps[(from - ClusterLevel.First)..(level - ClusterLevel.First)];
         connection.Execute(string.Concat(steps));
         connection.Execute("UPDATE release SET version = @Version", new { ProductVersion.Version });
-        connection.Execute($"PRAGMA user_version = {FirstVersion + level - ClusterLevel.First}");
+        connection.Execute($"PRAGMA user_version = {new FileFormat(level).Version}");
         NodeRow.Change(connection, node => node); // writes the row's hash, which the first level does not have
         return true;
     }
@@ -305,20 +292,21 @@ internal static class DatabaseFormat
             throw new StartupException($"'{file}' is not a database of RestReplicas.");
         }
 
-        var version = connection.QuerySingle<int>("PRAGMA user_version");
-        if (version > NewestVersion)
+        var version = FileFormat.Of(connection).Version;
+        var newest = FileFormat.Newest.Version;
+        if (version > newest)
         {
             var release = connection.QuerySingle<string>("SELECT version FROM release");
             throw new StartupException(
-                $"'{file}' has format {version}, and this release, {ProductVersion.Version}, reads formats up to {NewestVersion}. "
+                $"'{file}' has format {version}, and this release, {ProductVersion.Version}, reads formats up to {newest}. "
                 + $"Nothing was changed. Install RestReplicas {release} or newer.");
         }
 
-        if (version < FirstVersion)
+        if (version < FileFormat.First.Version)
         {
             throw new StartupException(
                 $"'{file}' was written before the first release of RestReplicas "
-                + $"(format {version}; this one reads {FirstVersion} to {NewestVersion}).");
+                + $"(format {version}; this one reads {FileFormat.First.Version} to {newest}).");
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed record NodeRow(string ClusterName, byte[] Disk, byte[]? Cluster,
     {
         var row = connection.QuerySingle<NodeRow>(
             "SELECT cluster_name AS ClusterName, disk, cluster, term, voted_for AS VotedFor, replacement FROM node");
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.HashedVotes)
+        if (!FileFormat.Of(connection).HasHashedVotes)
         {
             return row;
         }
@@ -36,7 +36,7 @@ internal sealed record NodeRow(string ClusterName, byte[] Disk, byte[]? Cluster,
         var row = change(Read(connection));
         connection.Execute(
             "UPDATE node SET disk = @Disk, cluster = @Cluster, term = @Term, voted_for = @VotedFor, replacement = @Replacement", row);
-        if (DatabaseFormat.LevelOf(connection) >= ClusterLevel.HashedVotes)
+        if (FileFormat.Of(connection).HasHashedVotes)
         {
             using var update = new SqliteStatement(connection, "UPDATE node SET hash = ?1");
             update.Bind(1, row.Hash).Run();

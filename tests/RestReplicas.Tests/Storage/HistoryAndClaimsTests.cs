@@ -164,7 +164,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
 
     private static List<string> ReadRows(StoreWorld world)
     {
-        world.WaitUntilHistoryIsTrimmed();
+        world.WaitUntilIdle();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         connection.Execute("PRAGMA busy_timeout = 60000");
 

@@ -75,6 +75,8 @@ internal sealed class StoreWorld : IDisposable
 
     public DatabaseWriter Store { get; private set; } = null!;
 
+    public SqliteConnection WriterConnection => ConnectionOf(Store);
+
     public DocumentReader Reader { get; private set; } = null!;
 
     public StartState State { get; private set; } = null!;
@@ -111,7 +113,7 @@ internal sealed class StoreWorld : IDisposable
         get
         {
             using var connection = SqliteConnections.OpenReader(Data.Database);
-            return DatabaseFormat.LevelOf(connection);
+            return FileFormat.Of(connection).Level;
         }
     }
 
@@ -325,7 +327,7 @@ internal sealed class StoreWorld : IDisposable
     /// <summary>A disk that lies: whatever the statement does, no hash or digest knows of it.</summary>
     public void Tamper(string sql)
     {
-        WaitUntilHistoryIsTrimmed(); // the store fails if it needs the file's lock while this statement has it
+        WaitUntilIdle(); // the store fails if it needs the file's lock while this statement has it
         Assert.NotEqual(0, Execute(Data.Database, sql));
     }
 
@@ -347,7 +349,7 @@ internal sealed class StoreWorld : IDisposable
     }
 
     /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
-    public void WaitUntilHistoryIsTrimmed() =>
+    public void WaitUntilIdle() =>
         Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !TrimsHistory(Store), Eventually.Limit));
 
     public static int Execute(string file, string sql)
@@ -380,6 +382,9 @@ internal sealed class StoreWorld : IDisposable
         Close();
         TemporaryFolders.Delete(_root);
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_connection")]
+    private static extern ref SqliteConnection ConnectionOf(DatabaseWriter store);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]
     private static extern ref Thread? WriterOf(DatabaseWriter store);

@@ -38,7 +38,7 @@ internal static class BackupContents
             var hasDocuments = connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM collections WHERE documents > 0)");
             return new(configuration.Cluster, stored.Log, Times.Of(stored.LastTimestamp), hasDocuments)
             {
-                HasConstraints = DatabaseFormat.LevelOf(connection) >= ClusterLevel.Constraints
+                HasConstraints = FileFormat.Of(connection).HasConstraints
                     && connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM rules)"),
                 Voters = configuration.Voters,
                 ClusterName = connection.QuerySingleOrDefault<string>("SELECT cluster_name FROM node"),

@@ -63,7 +63,7 @@ internal sealed record ConstraintRow(
     /// <summary>Returns null if there is no such constraint, as in all files of earlier levels.</summary>
     public static ConstraintRow? Find(SqliteConnection connection, string collection, string name)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Constraints)
+        if (!FileFormat.Of(connection).HasConstraints)
         {
             return null;
         }

@@ -59,7 +59,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
     private ConstraintSet Read()
     {
         var constraints = ConstraintSet.None;
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Constraints)
+        if (!FileFormat.Of(connection).HasConstraints)
         {
             return constraints;
         }

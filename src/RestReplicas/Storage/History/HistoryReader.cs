@@ -21,7 +21,7 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
     /// <summary>
     /// Returns who emptied a collection with the entry at an index; null if that is unknown, or the entry did something else.
     /// </summary>
-    public static string? EmptierAt(SqliteConnection connection, long index) => DatabaseFormat.LevelOf(connection) < ClusterLevel.Authors
+    public static string? EmptierAt(SqliteConnection connection, long index) => !FileFormat.Of(connection).HasAuthors
         ? null
         : connection.QueryFirstOrDefault<string>("SELECT author FROM emptiers WHERE idx = @index", new { index });
 

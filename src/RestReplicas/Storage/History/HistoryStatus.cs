@@ -11,7 +11,7 @@ public sealed record HistoryStatus(IReadOnlyList<string> CutCollections, long? O
     /// <param name="lastEntry">The timestamp of the last applied entry.</param>
     internal static HistoryStatus Read(SqliteConnection connection, long since, long lastEntry)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.History)
+        if (!FileFormat.Of(connection).HasHistory)
         {
             return new([], OldestEnd: null);
         }

@@ -18,7 +18,7 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
         }
 
         var point = query.At is { } at ? RestorePoint.Find(connection, at, query.Collection) : null;
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.ExactUndo)
+        if (!FileFormat.Of(connection).HasExactUndo)
         {
             return new(point, now, ExpiryRule.HideExpiredVersions);
         }

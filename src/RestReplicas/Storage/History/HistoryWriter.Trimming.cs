@@ -135,7 +135,7 @@ internal sealed partial class HistoryWriter
     /// <summary>Removes some of the versions that ended before the first restore point. Returns false if there are none.</summary>
     private bool RemoveUnreachable(long firstPoint)
     {
-        if (_level >= ClusterLevel.Authors)
+        if (_format.HasAuthors)
         {
             connection.Execute("DELETE FROM emptiers WHERE idx < @firstPoint", new { firstPoint });
         }

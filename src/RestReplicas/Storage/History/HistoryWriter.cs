@@ -13,7 +13,7 @@ internal sealed partial class HistoryWriter(
 {
     private readonly RestorePointTable _restorePoints = new(connection, options.BriefRestorePoints);
     private readonly HistorySizes _sizes = new(connection);
-    private int _level;
+    private FileFormat _format;
 
     /// <summary>The entry that is being applied.</summary>
     private LogPoint _entry;
@@ -26,23 +26,23 @@ internal sealed partial class HistoryWriter(
     private SqliteStatement? _findFormer;
     private SqliteStatement? _findEmptying;
 
-    private bool IsActive => _level >= ClusterLevel.History;
+    private bool IsActive => _format.HasHistory;
 
     /// <summary>Whether the history records how a document ended.</summary>
-    private bool RecordsEnds => _level >= ClusterLevel.ExactUndo;
+    private bool RecordsEnds => _format.HasExactUndo;
 
-    private bool RecordsLives => _level >= ClusterLevel.Lives;
+    private bool RecordsLives => _format.HasLives;
 
     /// <summary>Loads the values from the file, also after a rollback.</summary>
     public void Load()
     {
-        _level = DatabaseFormat.LevelOf(connection);
+        _format = FileFormat.Of(connection);
         if (!IsActive)
         {
             return;
         }
 
-        _restorePoints.Load(_level);
+        _restorePoints.Load(_format);
         _sizes.Load(_restorePoints.LastLastingIndex);
         _searched.Clear();
         _protectedUntil.Clear();

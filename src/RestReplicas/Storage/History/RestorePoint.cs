@@ -42,7 +42,7 @@ public sealed record RestorePoint(Position Before, long Time)
     /// </summary>
     private static IEnumerable<RestorePoint> ReadOfEachTable(SqliteConnection connection, string which, object values)
     {
-        string[] tables = DatabaseFormat.LevelOf(connection) >= ClusterLevel.ExactUndo ? ["moments", "brief_moments"] : ["moments"];
+        string[] tables = FileFormat.Of(connection).HasExactUndo ? ["moments", "brief_moments"] : ["moments"];
         return
             from table in tables
             let query = $"SELECT term, idx, timestamp FROM {table} {which} LIMIT 1"

@@ -42,9 +42,9 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     public long LastLastingIndex { get; private set; }
 
     /// <summary>Loads the values from the file, also after a rollback.</summary>
-    public void Load(int level)
+    public void Load(FileFormat format)
     {
-        _isExact = level >= ClusterLevel.ExactUndo;
+        _isExact = format.HasExactUndo;
         var lasting = connection.QueryFirstOrDefault<(long Index, long Time)>(
             "SELECT idx, timestamp FROM moments ORDER BY idx DESC LIMIT 1");
         LastLastingIndex = lasting.Index;

@@ -231,7 +231,7 @@ internal sealed class IdempotencyKeys(
     /// <summary>The caller holds the lock, so that no other thread sees half of the keys.</summary>
     private void Load()
     {
-        if (!_isLoaded && DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory)
+        if (!_isLoaded && FileFormat.Of(connection).HasKeysInMemory)
         {
             SavedKeys.Check(connection);
             _clients = new(connection, Tables[0], IdempotencyTable.Lifetime, most);

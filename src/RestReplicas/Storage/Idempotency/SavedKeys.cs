@@ -49,7 +49,7 @@ internal static class SavedKeys
     }
 
     private static IReadOnlyList<string> TablesOf(SqliteConnection connection) =>
-        DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory ? IdempotencyKeys.Tables : [];
+        FileFormat.Of(connection).HasKeysInMemory ? IdempotencyKeys.Tables : [];
 
     private static void Fill(SqliteConnection connection, string table, Gap gap)
     {

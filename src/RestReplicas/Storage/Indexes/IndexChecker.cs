@@ -22,7 +22,7 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
     /// <summary>Reads which indexes are complete. Must be called in the transaction that then reads the documents.</summary>
     public void Begin()
     {
-        _instants = InstantKey.FormsAt(DatabaseFormat.LevelOf(connection));
+        _instants = FileFormat.Of(connection).Instants;
         _inUse.Clear();
         while (_complete.Step())
         {

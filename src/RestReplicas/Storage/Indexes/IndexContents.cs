@@ -103,7 +103,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             return;
         }
 
-        _instants = InstantKey.FormsAt(DatabaseFormat.LevelOf(connection));
+        _instants = FileFormat.Of(connection).Instants;
         _contents.Clear();
         _unfinished.Clear();
         var rows = connection.Query<(long Number, long State, string Filled, long Documents, string? Collection, string? Path)>(

@@ -21,7 +21,7 @@ internal enum IndexShape
 /// </summary>
 internal static class IndexShapeTable
 {
-    public static bool Exists(SqliteConnection connection) => DatabaseFormat.LevelOf(connection) >= ClusterLevel.FlatIndexes;
+    public static bool Exists(SqliteConnection connection) => FileFormat.Of(connection).HasIndexShapes;
 
     public static IndexShape Read(SqliteConnection connection, long index)
     {

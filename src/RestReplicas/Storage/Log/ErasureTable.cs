@@ -20,7 +20,7 @@ internal sealed class ErasureTable(SqliteConnection connection)
     /// <summary>Reads from the file: at the start, after a rollback or a change of the level, and before a reader's questions.</summary>
     public void Load()
     {
-        _exists = DatabaseFormat.LevelOf(connection) >= ClusterLevel.Erasure;
+        _exists = FileFormat.Of(connection).HasErasure;
         LastIndex = _exists ? connection.QuerySingle<long>("SELECT ifnull(max(idx), 0) FROM erased") : 0;
     }
 

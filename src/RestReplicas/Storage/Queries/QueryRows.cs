@@ -67,7 +67,7 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
     /// </summary>
     public IEnumerable<DocumentRow> ExpiredAt(long now)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        if (!FileFormat.Of(connection).HasExpiry)
         {
             yield break;
         }

@@ -31,7 +31,7 @@ public sealed partial class DocumentReader
 
     /// <summary>Whether this node can read a collection at a restore point.</summary>
     public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, _) =>
-        DatabaseFormat.LevelOf(reader.Connection) >= ClusterLevel.History
+        FileFormat.Of(reader.Connection).HasHistory
             && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
 
     /// <inheritdoc cref="HistoryStatus.Read"/>

@@ -23,7 +23,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
 
     /// <summary>The cluster's level in the state that readers see.</summary>
-    public int Level => Use(reader => DatabaseFormat.LevelOf(reader.Connection));
+    public int Level => Use(reader => FileFormat.Of(reader.Connection).Level);
 
     /// <inheritdoc cref="DataDirectory.LastErasure"/>
     public long LastErasure => directory.LastErasure;
@@ -128,7 +128,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
     {
-        var ofConstraints = DatabaseFormat.LevelOf(connection) >= ClusterLevel.Constraints ? "UNION SELECT collection FROM rules" : "";
+        var ofConstraints = FileFormat.Of(connection).HasConstraints ? "UNION SELECT collection FROM rules" : "";
         var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
             $"""
             WITH defined AS (SELECT DISTINCT collection FROM indexes {ofConstraints})

@@ -29,7 +29,7 @@ internal sealed class ReadConnection(string file) : IDisposable
     public ChangeLogReader Changes => _changes ??= new(Connection, Entries);
 
     /// <summary>The times that this state compares as instants.</summary>
-    public InstantForms Instants => InstantKey.FormsAt(DatabaseFormat.LevelOf(Connection));
+    public InstantForms Instants => FileFormat.Of(Connection).Instants;
 
     /// <summary>Reads in a transaction, whose queries all see the state at the position that <paramref name="read"/> gets.</summary>
     public T InTransaction<T>(Func<ReadConnection, Position, T> read)

@@ -57,7 +57,7 @@ internal sealed class RevocationTable(SqliteConnection connection, RunningDigest
 
     private ImmutableHashSet<string> Read()
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Revocations)
+        if (!FileFormat.Of(connection).HasRevocations)
         {
             return [];
         }

@@ -19,7 +19,7 @@ internal sealed record HiddenDocuments(long Now, ImmutableDictionary<string, lon
     {
         var now = connection.QuerySingle<long>(
             "SELECT ifnull((SELECT timestamp FROM log WHERE idx = (SELECT idx FROM applied)), (SELECT timestamp FROM base))");
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        if (!FileFormat.Of(connection).HasExpiry)
         {
             return new HiddenDocuments(now, None.Emptied);
         }
@@ -36,7 +36,7 @@ internal sealed record HiddenDocuments(long Now, ImmutableDictionary<string, lon
     /// </summary>
     public Dictionary<string, long> CountExpired(SqliteConnection connection)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        if (!FileFormat.Of(connection).HasExpiry)
         {
             return [];
         }
@@ -52,7 +52,7 @@ internal sealed record HiddenDocuments(long Now, ImmutableDictionary<string, lon
 
     /// <summary>Whether <see cref="CountExpired"/> would read more than a thousand rows.</summary>
     public bool HasManyExpired(SqliteConnection connection) =>
-        DatabaseFormat.LevelOf(connection) >= ClusterLevel.Expiry
+        FileFormat.Of(connection).HasExpiry
         && connection.QueryFirstOrDefault<bool>("SELECT TRUE FROM removals WHERE at BETWEEN 1 AND @Now LIMIT 1 OFFSET 1000", new { Now });
 
     public bool WasEmptied(string collection, Position version) =>

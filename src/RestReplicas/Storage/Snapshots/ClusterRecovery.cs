@@ -84,7 +84,7 @@ internal static class ClusterRecovery
             options.Approve(stored.Configuration?.Voters ?? []);
             var expected = options.ExpectsOtherVoters ? OtherVoters(stored.Configuration, options.Node) : [];
             using var transaction = connection.BeginTransaction();
-            var level = Math.Max(DatabaseFormat.LevelOf(connection), stored.Configuration?.Level ?? ClusterLevel.First);
+            var level = Math.Max(FileFormat.Of(connection).Level, stored.Configuration?.Level ?? ClusterLevel.First);
             var (cluster, term) = CreateCluster(connection, options.Node, expected, stored, level);
             var revoked = options.RevokedKeys.Except(new RevocationTable(connection, new RunningDigest()).Keys).ToList();
             AppendRevocations(connection, level >= ClusterLevel.Revocations ? revoked : [], term, stored);
@@ -128,7 +128,7 @@ internal static class ClusterRecovery
 
     private static long CountExpired(SqliteConnection connection, long since)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        if (!FileFormat.Of(connection).HasExpiry)
         {
             return 0;
         }

@@ -20,19 +20,19 @@ internal static class HashRebuilder
     public static void Rebuild(SqliteConnection connection)
     {
         using var transaction = connection.BeginTransaction();
-        var level = DatabaseFormat.LevelOf(connection);
-        if (level >= ClusterLevel.History)
+        var format = FileFormat.Of(connection);
+        if (format.HasHistory)
         {
             // The rebuilt rows have no links to former versions.
             var tables = connection.Query<string>("SELECT name FROM sqlite_schema").Intersect(DatabaseFormat.History);
             connection.Execute(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + DatabaseFormat.BeginHistory);
         }
 
-        var digest = RebuildDocuments(connection, level);
+        var digest = RebuildDocuments(connection, format);
         digest += DeleteDamagedRecords(connection);
         digest += RebuildIndexDefinitions(connection);
-        digest += level >= ClusterLevel.Constraints ? RebuildConstraints(connection) : UInt128.Zero;
-        digest += level >= ClusterLevel.Revocations ? RevocationTable.Rebuild(connection) : UInt128.Zero;
+        digest += format.HasConstraints ? RebuildConstraints(connection) : UInt128.Zero;
+        digest += format.HasRevocations ? RevocationTable.Rebuild(connection) : UInt128.Zero;
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();
@@ -42,10 +42,10 @@ internal static class HashRebuilder
     }
 
     /// <summary>Computes the hash of each document, and schedules its expiry again. Returns the sum of the hashes.</summary>
-    private static UInt128 RebuildDocuments(SqliteConnection connection, int level)
+    private static UInt128 RebuildDocuments(SqliteConnection connection, FileFormat format)
     {
-        var canExpire = level >= ClusterLevel.Expiry;
-        var hasAuthors = level >= ClusterLevel.Authors;
+        var canExpire = format.HasExpiry;
+        var hasAuthors = format.HasAuthors;
         if (canExpire)
         {
             connection.Execute("DELETE FROM removals WHERE at > 0");

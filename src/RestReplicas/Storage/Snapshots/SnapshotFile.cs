@@ -32,7 +32,7 @@ internal static class SnapshotFile
     public static void CopyWithoutHistory(SqliteConnection connection, string into, Action check)
     {
         CopyTables(connection, into, check, rowsOf: _ => "TRUE");
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.History)
+        if (!FileFormat.Of(connection).HasHistory)
         {
             return;
         }
@@ -51,7 +51,7 @@ internal static class SnapshotFile
     /// <returns>False if the copy may lack an idempotency key, because a log entry is damaged.</returns>
     public static bool CopyForBackup(SqliteConnection connection, string into, Action check)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Erasure)
+        if (!FileFormat.Of(connection).HasErasure)
         {
             CopyTables(connection, into, check, rowsOf: _ => "TRUE");
             Strip(into);
@@ -97,7 +97,7 @@ internal static class SnapshotFile
     /// <param name="rowsOf">Returns the condition for the rows of a table that are copied.</param>
     private static void CopyTables(SqliteConnection connection, string into, Action check, Func<string, string> rowsOf)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.History)
+        if (!FileFormat.Of(connection).HasHistory)
         {
             Copy(connection, into, check);
             return;

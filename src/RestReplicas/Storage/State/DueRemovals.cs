@@ -24,7 +24,7 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     /// <param name="before">The previous result, if all its documents have been removed; otherwise null.</param>
     internal static DueRemovals Read(SqliteConnection connection, long now, DueRemovals? before, int most, ConstraintSet constraints)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Expiry)
+        if (!FileFormat.Of(connection).HasExpiry)
         {
             return new([], Emptied: null, Next: null);
         }
@@ -56,7 +56,7 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
     /// <summary>The rows of several emptyings are removed together, so they have an author only if all emptyings have the same.</summary>
     private static string? ReadAuthor(SqliteConnection connection, string collection)
     {
-        if (DatabaseFormat.LevelOf(connection) < ClusterLevel.Authors)
+        if (!FileFormat.Of(connection).HasAuthors)
         {
             return null;
         }

@@ -112,7 +112,7 @@ internal sealed class StateCheckPass : IDisposable
     /// <summary>The cluster's level may rise during a pass, and the digest then covers more tables.</summary>
     private void AddNewTables()
     {
-        foreach (var table in StateTable.Of(DatabaseFormat.LevelOf(_connection)).Skip(_tables.Count))
+        foreach (var table in StateTable.Of(FileFormat.Of(_connection)).Skip(_tables.Count))
         {
             _tables.Add((table, new SqliteStatement(_connection, $"{table.Rows} WHERE {table.Number} > ?1 ORDER BY {table.Number}")));
         }

@@ -168,10 +168,10 @@ internal sealed class StateMachine
 
     private void Raise(Entry entry)
     {
-        var before = DatabaseFormat.LevelOf(_connection);
+        var before = FileFormat.Of(_connection);
         if (DatabaseFormat.Raise(_connection, ClusterConfiguration.Decode(entry.Payload.Span, OfferedLevel.Value).Level))
         {
-            if (before < ClusterLevel.KeysInMemory)
+            if (!before.HasKeysInMemory)
             {
                 Keys.Begin(entry.Index);
             }

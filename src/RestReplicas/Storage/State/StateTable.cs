@@ -17,7 +17,7 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     public static readonly StateTable Documents =
         new($"SELECT {DocumentRow.Present}, d.collection FROM documents d", "number", CheckDocument);
 
-    public static IReadOnlyList<StateTable> Of(int level)
+    public static IReadOnlyList<StateTable> Of(FileFormat format)
     {
         List<StateTable> tables =
         [
@@ -25,18 +25,18 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
             new(IdempotencyRow.Query, "idx", CheckKey),
             new($"SELECT {IndexDefinition.Columns} FROM indexes i", "number", CheckIndex),
         ];
-        if (level >= ClusterLevel.KeysInMemory)
+        if (format.HasKeysInMemory)
         {
             tables.AddRange(IdempotencyKeys.Tables.Select(table => new StateTable(RecentKeys.SelectFrom(table), "last", CheckKeys)));
         }
 
-        if (level >= ClusterLevel.Constraints)
+        if (format.HasConstraints)
         {
             tables.Add(new(ConstraintRow.Query, "number", CheckConstraint));
             tables.Add(new(ClaimRow.Query, "number", CheckClaim));
         }
 
-        if (level >= ClusterLevel.Revocations)
+        if (format.HasRevocations)
         {
             tables.Add(new(RevocationTable.Query, "number", CheckRevocation));
         }

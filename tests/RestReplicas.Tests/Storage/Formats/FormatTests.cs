@@ -311,7 +311,7 @@ public sealed class FormatTests : FolderTest
     /// <summary>Changes the file as applying that level does.</summary>
     private void RaiseFormat(int level) => Write(connection =>
     {
-        var hadKeyTables = DatabaseFormat.LevelOf(connection) >= ClusterLevel.KeysInMemory;
+        var hadKeyTables = FileFormat.Of(connection).HasKeysInMemory;
         DatabaseFormat.Raise(connection, level);
         if (!hadKeyTables)
         {

@@ -94,7 +94,7 @@ public sealed class TrimmingTests : StoreTest
         var time = new AutoAdvancingClock();
         World = new(time: time);
         await World.SaveAndApply([.. Enumerable.Range(1, 200).Select(index => Noop(1, index))]);
-        World.WaitUntilHistoryIsTrimmed(); // that reads the clock, too
+        World.WaitUntilIdle(); // that reads the clock, too
 
         // The clock is read when a transaction begins, and after each 64 entries in it; each time 10 ms have passed.
         var savedBeforeNext = new List<bool>();
