@@ -7,7 +7,15 @@ public abstract record Outcome
     /// <param name="Ids">
     /// Ids of the documents, in the same order. A repeated POST gets the id that was generated for the first one.
     /// </param>
-    public sealed record Done(IReadOnlyList<ChangeResult> Results, IReadOnlyList<string> Ids) : Outcome;
+    public sealed record Done(IReadOnlyList<ChangeResult> Results, IReadOnlyList<string> Ids) : Outcome
+    {
+        /// <summary>The outcome of <see cref="Change.DeleteAll"/>. Stored outcomes have the number in place of an id.</summary>
+        /// <param name="documents">The number of documents that were visible.</param>
+        public static Done OfEmptying(long documents) => new([ChangeResult.Deleted], [documents.ToString(CultureInfo.InvariantCulture)]);
+
+        /// <summary>Returns the number of documents that an outcome made by <see cref="OfEmptying"/> has deleted.</summary>
+        public long CountEmptied() => long.Parse(Ids[0], CultureInfo.InvariantCulture);
+    }
 
     /// <summary>
     /// Nothing was changed: the precondition of change number <paramref name="Change"/> (zero-based) does not match the document's version

@@ -183,7 +183,7 @@ internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteCondi
 
     public override WriteResponse Answer(WriteResponse result)
     {
-        var body = new BulkChangeBody { Deleted = long.Parse(result.Id!, CultureInfo.InvariantCulture) };
+        var body = new BulkChangeBody { Deleted = result.Done!.CountEmptied() };
         var entries = new EntryRange(result.At, result.At);
         return new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(body), Entries = entries, Replayed = result.Replayed };
     }

@@ -113,7 +113,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
     {
         Change.Put or Change.Delete => true,
         Change.RemoveHidden or Change.Forget => done.Results[number] == ChangeResult.Deleted,
-        Change.DeleteAll => done.Ids[number] != "0", // here the id is the number of documents that were visible
+        Change.DeleteAll => done.CountEmptied() > 0,
         _ => false,
     };
 

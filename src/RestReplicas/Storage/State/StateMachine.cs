@@ -232,7 +232,7 @@ internal sealed class StateMachine
             DeleteIndex(new Change.DeleteIndex(empty.Collection, name), entry);
         }
 
-        return new([ChangeResult.Deleted], [removed.ToString(CultureInfo.InvariantCulture)]);
+        return Outcome.Done.OfEmptying(removed);
     }
 
     /// <summary>Applies all changes or none: every change is checked before the first one is applied.</summary>
