@@ -112,7 +112,7 @@ public sealed partial class Replica
             case SnapshotNotTaken: _snapshot.OnNotTaken(); break;
             case SnapshotFetched fetched: OnFetched(fetched.Snapshot.Id, done: true); break;
             case SnapshotNotFetched not: OnFetched(not.Id, done: false); break;
-            case StateDamaged damage: _local.Integrity.MarkDamaged(damage.Why); break;
+            case StateDamaged damage: _local.Integrity.MarkDamaged(damage.Why, damage.IsPermanent); break;
             case DiskSpace space: _local.Machine.IsBelowReserve = space.Low; break;
             case OutOfSpace space: OnOutOfSpace(space.IsOut); break;
             case Yield yields: OnYield(yields.Why); break;

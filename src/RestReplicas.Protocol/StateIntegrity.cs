@@ -43,14 +43,14 @@ internal sealed class StateIntegrity
     public void MarkVerified(long index) => VerifiedIndex = Math.Max(VerifiedIndex, index);
 
     /// <summary>This node still votes and acknowledges entries. If it leads, it steps down once another node can take over.</summary>
-    public void MarkDamaged(string why)
+    public void MarkDamaged(string why, bool isPermanent = true)
     {
         if (!IsDamaged)
         {
             Damage = why;
             VerifiedIndex = 0;
             Digests.Clear();
-            _local.Emit(new MarkDamaged(why));
+            _local.Emit(new MarkDamaged(why) { IsPermanent = isPermanent });
         }
     }
 

@@ -71,8 +71,12 @@ public sealed record InstallSnapshot(Snapshot Snapshot, HardState Hard, bool Kee
 /// <summary>Quarantine the database file, and start a new replica with a new disk id, marked as a replacement. This replica ends.</summary>
 public sealed record QuarantineDisk(string Why) : Effect;
 
-/// <summary>Mark the state on disk as damaged. The mark survives restarts, until a snapshot replaces the state.</summary>
-public sealed record MarkDamaged(string Why) : Effect;
+/// <summary>Tell operators that the state is damaged, and mark it so on disk. The mark stays until a snapshot replaces the state.</summary>
+public sealed record MarkDamaged(string Why) : Effect
+{
+    /// <summary>False if nothing must be marked (<see cref="StateDamaged.IsPermanent"/>).</summary>
+    public bool IsPermanent { get; init; } = true;
+}
 
 /// <summary>The proposed commands were appended, at <paramref name="First"/> and the positions after it.</summary>
 public sealed record Proposed(Position First, int Count) : Effect;

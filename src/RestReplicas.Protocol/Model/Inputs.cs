@@ -81,7 +81,11 @@ public sealed record SnapshotFetched(Snapshot Snapshot) : Input;
 public sealed record SnapshotNotFetched(Guid Id) : Input;
 
 /// <summary>The node found its own state damaged: a row does not match its hash, or the hashes do not add up to the digest.</summary>
-public sealed record StateDamaged(string Why) : Input;
+public sealed record StateDamaged(string Why) : Input
+{
+    /// <summary>False if the state only could not be read. It may then be intact, and the next start tries again.</summary>
+    public bool IsPermanent { get; init; } = true;
+}
 
 /// <summary>This node must not lead or campaign: a cluster with the same past takes precedence (PROTOCOL.md, Restored clusters).</summary>
 /// <param name="Why">The reason; null: the node may lead and campaign again.</param>

@@ -213,7 +213,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
             return Computation.Of(new WriteResult.NotLeader());
         }
         catch (WorkBudgetException)
@@ -242,7 +242,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
             return Computation.Of(new WriteResult.NotLeader());
         }
     }

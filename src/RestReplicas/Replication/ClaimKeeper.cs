@@ -62,7 +62,7 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
         }
         catch (SqliteException e)
         {

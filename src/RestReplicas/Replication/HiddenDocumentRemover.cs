@@ -73,7 +73,7 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
         }
         catch (SqliteException e)
         {

@@ -43,10 +43,8 @@ public sealed partial class Node
             case QuarantineDisk(var why):
                 SwitchDatabase(why, () => _directory.Quarantine(why));
                 break;
-            case MarkDamaged(var why):
-                _status.LastError = $"The state here is damaged: {why}";
-                _log.StateDamaged(why);
-                _store!.MarkDamaged(why);
+            case MarkDamaged damage:
+                OnDamaged(damage);
                 break;
             case Send send:
                 SendToPeer(send);
@@ -83,6 +81,13 @@ public sealed partial class Node
 
         // Votes and clients' writes do not wait for space. The restart after a failed save drops the entries in their way.
         _store!.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
+    }
+
+    private void OnDamaged(MarkDamaged damage)
+    {
+        _status.LastError = $"The state here is damaged: {damage.Why}";
+        _log.StateDamaged(damage.Why);
+        _store!.MarkDamaged(damage);
     }
 
     private void SendToPeer(Send send)

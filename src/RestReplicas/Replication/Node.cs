@@ -204,7 +204,7 @@ public sealed partial class Node : IHostedService, IDisposable
     public void ReportError(string sentence) => Post(() => _status.LastError = sentence);
 
     /// <summary>Reports that a read found damage in the state.</summary>
-    public void ReportDamage(string why) => PostTo(Volatile.Read(ref _incarnation), () => Step(new StateDamaged(why)));
+    public void ReportDamage(StateDamaged damage) => PostTo(Volatile.Read(ref _incarnation), () => Step(damage));
 
     /// <summary>Reports that a read found an index that does not match the documents.</summary>
     public void ReportDamagedIndex(long number) => Store?.RebuildIndex(number);

@@ -5,7 +5,15 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage;
 
 /// <summary>The state differs from what was applied (PROTOCOL.md, Damage). The message gives the evidence.</summary>
-public sealed class DamagedStateException(string message, Exception? cause = null) : Exception(message, cause);
+public sealed class DamagedStateException(StateDamaged damage, Exception? cause = null) : Exception(damage.Why, cause)
+{
+    public DamagedStateException(string message)
+        : this(new StateDamaged(message))
+    {
+    }
+
+    public StateDamaged Damage => damage;
+}
 
 /// <summary>The data on the disk is damaged, so no node can start from it. A new disk can replace it (PROTOCOL.md, Damage).</summary>
 public sealed class DamagedDiskException(string sentence, Exception? cause = null) : StartupException(sentence, cause);
@@ -34,17 +42,12 @@ internal sealed class DamagedVersionException(string collection, long through)
 /// <summary>Decides which exceptions show that the state is damaged.</summary>
 internal static class DamageEvidence
 {
-    private const string Unread = "The file cannot be read: ";
-
-    /// <summary>True if the data may be intact although it could not be read. The next start tries again.</summary>
-    public static bool IsTransient(string evidence) => evidence.StartsWith(Unread, StringComparison.Ordinal);
-
     /// <summary>Describes the damage in one sentence. Null if the exception does not show that the state is damaged.</summary>
-    public static string? Evidence(Exception e) => e switch
+    public static StateDamaged? Evidence(Exception e) => e switch
     {
-        DamagedStateException => e.Message,
-        ReadFailureException => Unread + e.Message,
-        SqliteException { SqliteErrorCode: SQLITE_CORRUPT or SQLITE_NOTADB } => $"The file is damaged: {e.Message}",
+        DamagedStateException damaged => damaged.Damage,
+        ReadFailureException => new($"The file cannot be read: {e.Message}") { IsPermanent = false },
+        SqliteException { SqliteErrorCode: SQLITE_CORRUPT or SQLITE_NOTADB } => new($"The file is damaged: {e.Message}"),
         _ => null,
     };
 

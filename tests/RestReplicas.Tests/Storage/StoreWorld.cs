@@ -337,7 +337,7 @@ internal sealed class StoreWorld : IDisposable
         var failure = new ReadFailureException("Input/output error", new SqliteException("", SQLitePCL.raw.SQLITE_CORRUPT));
         var evidence = DamageEvidence.Evidence(failure)!;
         OnDamaged(Store, evidence);
-        Store.MarkDamaged(evidence);
+        Store.MarkDamaged(new(evidence.Why) { IsPermanent = evidence.IsPermanent });
     }
 
     /// <summary>Waits until the writer thread has finished a round that began after this call.</summary>
@@ -393,7 +393,7 @@ internal sealed class StoreWorld : IDisposable
     private static extern bool TrimsHistory(DatabaseWriter store);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void OnDamaged(DatabaseWriter store, string reason);
+    private static extern void OnDamaged(DatabaseWriter store, StateDamaged damage);
 
     /// <summary>The next entry, as a leader on this store would write it.</summary>
     private Entry Next(Command command, long? timestamp)

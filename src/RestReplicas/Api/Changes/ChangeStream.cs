@@ -164,7 +164,8 @@ internal sealed partial class ChangeStream(
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(why = e.Message);
+            node.ReportDamage(e.Damage);
+            why = e.Message;
         }
         catch (DamagedEntryException e)
         {

@@ -121,7 +121,7 @@ public sealed class ReadCoordinator(
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
         }
         catch (HistoryGoneException e)
         {

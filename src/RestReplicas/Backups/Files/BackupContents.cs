@@ -68,7 +68,7 @@ internal static class BackupContents
         }
         catch (Exception e) when (e is InvalidDataException || DamageEvidence.Evidence(e) is not null)
         {
-            return DamageEvidence.Evidence(e) ?? e.Message;
+            return DamageEvidence.Evidence(e)?.Why ?? e.Message;
         }
     }
 }

@@ -126,9 +126,9 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         {
             File.Delete(file);
             var cause = e is InvalidDataException { InnerException: { } inner } ? inner : e;
-            if (DamageEvidence.Evidence(cause) is { } why)
+            if (DamageEvidence.Evidence(cause) is { } damage)
             {
-                node.ReportDamage(why);
+                node.ReportDamage(damage);
                 return new BackupCopy.Damaged();
             }
 

@@ -53,7 +53,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
             return new WriteResult.NotLeader();
         }
     }

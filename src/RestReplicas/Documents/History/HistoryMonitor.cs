@@ -34,7 +34,7 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
         }
         catch (DamagedStateException e)
         {
-            node.ReportDamage(e.Message);
+            node.ReportDamage(e.Damage);
         }
         catch (Exception e) when (e is SqliteException or IOException or OperationCanceledException)
         {

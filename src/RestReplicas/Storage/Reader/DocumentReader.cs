@@ -158,9 +158,9 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         {
             return _pool.Use(read);
         }
-        catch (SqliteException e) when (DamageEvidence.Evidence(e) is { } reason)
+        catch (SqliteException e) when (DamageEvidence.Evidence(e) is { } damage)
         {
-            throw new DamagedStateException(reason, e);
+            throw new DamagedStateException(damage, e);
         }
     }
 

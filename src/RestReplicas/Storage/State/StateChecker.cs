@@ -11,7 +11,7 @@ namespace RestReplicas.Storage.State;
 /// <param name="damaged">Called at most once, on the thread of the checker.</param>
 /// <param name="indexDamaged">Called on the same thread with the number of an index that lacks a document.</param>
 internal sealed partial class StateChecker(
-    string file, long bytesPerSecond, Action<string> damaged, Action<long> indexDamaged, ILogger log) : IDisposable
+    string file, long bytesPerSecond, Action<StateDamaged> damaged, Action<long> indexDamaged, ILogger log) : IDisposable
 {
     /// <summary>Interval between reads. Waking an idle processor costs as much as checking some dozens of rows.</summary>
     private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(1);
@@ -50,9 +50,9 @@ internal sealed partial class StateChecker(
                 }
             }
         }
-        catch (Exception e) when (DamageEvidence.Evidence(e) is { } why)
+        catch (Exception e) when (DamageEvidence.Evidence(e) is { } damage)
         {
-            damaged(why);
+            damaged(damage);
         }
         catch (SqliteException e)
         {

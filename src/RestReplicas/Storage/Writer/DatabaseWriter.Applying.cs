@@ -117,7 +117,7 @@ public sealed partial class DatabaseWriter
         }
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason)
         {
-            return reason;
+            return reason.Why;
         }
     }
 
@@ -126,11 +126,11 @@ public sealed partial class DatabaseWriter
     /// <summary>
     /// Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.
     /// </summary>
-    private void OnDamaged(string reason)
+    private void OnDamaged(StateDamaged damage)
     {
         if (Interlocked.Exchange(ref _damaged, 1) == 0)
         {
-            _callbacks.Report(new StateDamaged(reason));
+            _callbacks.Report(damage);
         }
     }
 

@@ -15,11 +15,11 @@ public sealed partial class DatabaseWriter
     /// Records that the state is damaged. The next store that loads this generation reports it as <see cref="StartState.Damaged"/>. A
     /// failure to read the disk is not recorded, because the data may be intact.
     /// </summary>
-    public void MarkDamaged(string reason)
+    public void MarkDamaged(MarkDamaged damage)
     {
-        if (!DamageEvidence.IsTransient(reason))
+        if (damage.IsPermanent)
         {
-            Request(DamageSubject, () => WriteDamageMark(reason));
+            Request(DamageSubject, () => WriteDamageMark(damage.Why));
         }
     }
 

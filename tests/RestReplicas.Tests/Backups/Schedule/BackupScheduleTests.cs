@@ -165,7 +165,7 @@ public sealed class BackupScheduleTests : BackupTest
     public async Task A_node_with_a_damaged_state_makes_no_backup()
     {
         await using var node = await WebNode.StartAlone(Folder);
-        node.Node.ReportDamage("for a reason");
+        node.Node.ReportDamage(new("for a reason"));
         await node.Until(status => status.Damage is not null);
         Assert.IsType<BackupCopy.Damaged>(await node.Services.GetRequiredService<BackupCreator>().Create(files: 1, Cancelled));
     }
