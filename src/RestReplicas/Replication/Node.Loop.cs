@@ -169,7 +169,7 @@ public sealed partial class Node
         }
         else
         {
-            _proposer.ProposeQueued(View, _directory.Constraints, _now.Clock);
+            _proposer.ProposeQueued(View, _directory.States.Current.Constraints, _now.Clock);
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed record ClaimRow(long Number, Claim Claim, string Id, UInt128 Has
 }
 
 /// <summary>Finds the documents that hold values. An instance belongs to one state, because it remembers what it has read.</summary>
-internal sealed class HolderFinder(SqliteConnection connection, Func<HiddenDocuments> hidden)
+internal sealed class HolderFinder(SqliteConnection connection, HiddenDocuments hidden)
 {
     private readonly Dictionary<Claim, ClaimRow?> _rows = [];
     private readonly Dictionary<(string Collection, string Id), bool> _isVisible = [];
@@ -86,6 +86,6 @@ internal sealed class HolderFinder(SqliteConnection connection, Func<HiddenDocum
 
         var row = new DocumentRow(query);
         row.Verify(collection, row.ToListed(id));
-        return _isVisible[(collection, id)] = !hidden().Contains(collection, row.Version, row.Meta.ExpiresAt);
+        return _isVisible[(collection, id)] = !hidden.Contains(collection, row.Version, row.Meta.ExpiresAt);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ClaimTable(SqliteConnection connection, RunningDigest dige
     /// <summary>The number of claims that <see cref="ConstraintChange.RemoveClaims"/> removes. This is a rule of applying.</summary>
     private const int ClaimsPerStep = 1000;
 
-    public HolderFinder NewFinder() => new(connection, () => removals.Hidden);
+    public HolderFinder NewFinder() => new(connection, removals.Hidden);
 
     /// <summary>
     /// Claims and releases the values of the documents that a command writes and deletes. Returns a refusal instead, and changes nothing,

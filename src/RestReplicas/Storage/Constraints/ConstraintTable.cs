@@ -9,7 +9,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
     private ConstraintSet? _constraints;
 
     /// <summary>The table is read only when needed, because damage to it must not prevent reading the log.</summary>
-    public ConstraintSet Constraints => _constraints ??= Read();
+    public ConstraintSet Constraints => _constraints ??= ReadAll(connection);
 
     /// <summary>Discards what is in memory, after a rollback.</summary>
     public void Reset() => _constraints = null;
@@ -56,7 +56,8 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
         return version is null ? new Outcome.NotFound(0) : new Outcome.Done([ChangeResult.Deleted], [change.Id]);
     }
 
-    private ConstraintSet Read()
+    /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
+    public static ConstraintSet ReadAll(SqliteConnection connection)
     {
         var constraints = ConstraintSet.None;
         if (!FileFormat.Of(connection).HasConstraints)

@@ -29,6 +29,7 @@ public sealed partial class DataDirectory
             {
                 var (generation, note) = Quarantine(Root, _clusterName, reason);
                 QuarantineNote = note;
+                States.Clear();
                 _database = Path.Combine(Root, generation, DatabaseName);
             }
 

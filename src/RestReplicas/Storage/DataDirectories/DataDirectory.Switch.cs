@@ -1,7 +1,7 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
-using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.DataDirectories;
 
@@ -56,6 +56,8 @@ public sealed partial class DataDirectory
             File.Move(fetched, database);
             Passed?.Invoke("moved");
             SnapshotInstaller.Complete(database, Database, content, hard, keepsLog);
+            using var connection = SqliteConnections.OpenReader(database);
+            States.Announce(CommittedState.Read(connection), changed: []); // the cache is empty while the store is closed
         });
         return rolledBack;
     }
@@ -103,8 +105,6 @@ public sealed partial class DataDirectory
             Passed?.Invoke("begun");
             fill(generation);
             Passed?.Invoke("filled");
-            using var connection = SqliteConnections.OpenReader(Path.Combine(generation, DatabaseName));
-            Hidden = HiddenDocuments.Read(connection);
         });
         Switch(name, pointer);
         Switched?.Invoke();

@@ -1,8 +1,6 @@
 using RestReplicas.Common.Credentials;
-using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Revocations;
-using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -34,13 +32,12 @@ public sealed partial class DataDirectory : IDisposable
     private readonly FileStream _lock;
     private readonly Lock _switching = new();
     private volatile string _database;
-    private volatile HiddenDocuments _hidden = HiddenDocuments.None;
 
     private DataDirectory(string path, string clusterName, FileStream lockFile, string generation, long cacheBytes)
     {
-        Cache = new(cacheBytes);
         Root = path;
         RevokedKeys = new(path);
+        States = new(RevokedKeys, cacheBytes);
         _clusterName = clusterName;
         _lock = lockFile;
         _database = Path.Combine(path, generation, DatabaseName);
@@ -76,34 +73,7 @@ public sealed partial class DataDirectory : IDisposable
 
     public RevokedKeys RevokedKeys { get; }
 
-    internal DocumentCache Cache { get; }
-
-    /// <summary>The index of the last entry that forgot versions; 0 if there is none. It is set before readers see that entry.</summary>
-    internal long LastErasure
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    }
-
-    /// <summary>
-    /// The documents that are hidden although their rows still exist. Updated before a transaction commits. So readers must get this after
-    /// their query: it then contains all documents that were hidden in the state that they read.
-    /// </summary>
-    internal HiddenDocuments Hidden
-    {
-        get => _hidden;
-        set => _hidden = value;
-    }
-
-    /// <summary>
-    /// The unique indexes and schemas. Updated before a transaction that applies entries commits. So a leader always has them, but another
-    /// node may have none until it applies an entry.
-    /// </summary>
-    internal ConstraintSet Constraints
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    } = ConstraintSet.None;
+    internal PublishedStates States { get; }
 
     /// <summary>Free bytes on this disk. Tests replace it.</summary>
     internal Func<long> FreeBytes { get; set; }

@@ -17,11 +17,15 @@ internal sealed class ErasureTable(SqliteConnection connection)
     /// </summary>
     public long LastIndex { get; private set; }
 
+    /// <summary>Reads <see cref="LastIndex"/> on any connection.</summary>
+    public static long ReadLastIndex(SqliteConnection connection) =>
+        FileFormat.Of(connection).HasErasure ? connection.QuerySingle<long>("SELECT ifnull(max(idx), 0) FROM erased") : 0;
+
     /// <summary>Reads from the file: at the start, after a rollback or a change of the level, and before a reader's questions.</summary>
     public void Load()
     {
         _exists = FileFormat.Of(connection).HasErasure;
-        LastIndex = _exists ? connection.QuerySingle<long>("SELECT ifnull(max(idx), 0) FROM erased") : 0;
+        LastIndex = ReadLastIndex(connection);
     }
 
     /// <summary>Records that an entry forgets the versions of a document that were written before an index.</summary>

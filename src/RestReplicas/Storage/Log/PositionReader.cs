@@ -6,6 +6,13 @@ namespace RestReplicas.Storage.Log;
 /// <summary>Tells what became of the entry at a position. Must be called in the transaction that has read the applied position.</summary>
 internal static class PositionReader
 {
+    public static Position ReadApplied(SqliteConnection connection)
+    {
+        using var applied = connection.Rent("SELECT term, idx FROM applied");
+        applied.Step();
+        return new Position(new Term(applied.Long(0)), applied.Long(1));
+    }
+
     public static PositionState StateOf(SqliteConnection connection, Position applied, Position position)
     {
         var term = connection.QuerySingleOrDefault<long>(

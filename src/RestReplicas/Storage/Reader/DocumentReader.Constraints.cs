@@ -1,7 +1,7 @@
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;
 
@@ -10,14 +10,14 @@ public sealed partial class DocumentReader
 {
     private readonly SchemaCache _schemas = new();
 
-    /// <inheritdoc cref="DataDirectory.Constraints"/>
-    internal ConstraintSet Constraints => directory.Constraints;
+    /// <summary>The unique indexes and schemas, including those of all entries that were reported as applied.</summary>
+    internal ConstraintSet Constraints => directory.States.Current.Constraints;
 
     /// <summary>Returns the schema of a collection as a document; null if it has none.</summary>
-    public (Position Applied, StoredDocument? Schema) GetSchema(string collection) => Read((reader, applied) =>
+    public (Position Applied, StoredDocument? Schema) GetSchema(string collection) => Read((reader, state) =>
     {
         var row = ConstraintRow.Find(reader.Connection, collection, ConstraintChange.SchemaId);
-        return (applied, row is null ? null : new StoredDocument(row.Name, row.Version, row.UpdatedAt, row.Definition));
+        return (state.Position, row is null ? null : new StoredDocument(row.Name, row.Version, row.UpdatedAt, row.Definition));
     });
 
     /// <summary>Returns null unless the schema with that number is compiled.</summary>
@@ -37,29 +37,28 @@ public sealed partial class DocumentReader
 
     /// <inheritdoc cref="Conflict.ToLeaveOut"/>
     internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) =>
-        Read((reader, _) => Conflict.ToLeaveOut(claimants, NewHolderFinder(reader.Connection)));
+        Read((reader, state) => Conflict.ToLeaveOut(claimants, NewHolderFinder(reader, state)));
 
     /// <summary>Returns the ids of the other documents that hold the values of a document.</summary>
-    internal List<string> FindHolders(Claimant claimant) => Read((reader, _) =>
+    internal List<string> FindHolders(Claimant claimant) => Read((reader, state) =>
     {
-        var holders = NewHolderFinder(reader.Connection);
+        var holders = NewHolderFinder(reader, state);
         return claimant.Claims.Select(each => holders.OtherHolder(claimant, each.Claim)).OfType<string>().Distinct().ToList();
     });
 
     /// <inheritdoc cref="HolderFinder.HolderOf"/>
     internal string? FindHolder(string collection, Claim claim) =>
-        Read((reader, _) => NewHolderFinder(reader.Connection).HolderOf(collection, claim));
+        Read((reader, state) => NewHolderFinder(reader, state).HolderOf(collection, claim));
 
     /// <summary>Whether a document has a value of the unique index with this number.</summary>
     internal bool HasClaims(long constraint) =>
         Read((reader, _) => ClaimRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);
 
     /// <summary>Returns the number of a constraint that has claims although it is not enforced; null if there is none.</summary>
-    internal long? FindAbandonedClaims() => Read((reader, _) =>
+    internal long? FindAbandonedClaims() => Read((reader, state) =>
     {
         var constraint = ClaimRow.NextConstraint(reader.Connection, after: 0);
-        var enforced = Constraints.Indexes.Where(index => index.State != ConstraintState.Failed).Select(index => index.Number).ToHashSet();
-        while (constraint is { } number && enforced.Contains(number))
+        while (constraint is { } number && state.Constraints.IsEnforced(number))
         {
             constraint = ClaimRow.NextConstraint(reader.Connection, number);
         }
@@ -80,7 +79,8 @@ public sealed partial class DocumentReader
         return index.ToStored(size) with { Unique = unique };
     }
 
-    private HolderFinder NewHolderFinder(SqliteConnection connection) => new(connection, () => directory.Hidden) { MayBeOutdated = true };
+    private static HolderFinder NewHolderFinder(ReadConnection reader, CommittedState state) =>
+        new(reader.Connection, state.Hidden) { MayBeOutdated = true };
 
     private StoredSchema? CompileSchema(SqliteConnection connection, string collection) =>
         ConstraintRow.Find(connection, collection, ConstraintChange.SchemaId) is { } row ? _schemas.Compile(row) : null;

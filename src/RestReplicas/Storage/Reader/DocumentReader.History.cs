@@ -30,13 +30,12 @@ public sealed partial class DocumentReader
         Read((reader, _) => RestorePoint.Find(reader.Connection, at, collection));
 
     /// <summary>Whether this node can read a collection at a restore point.</summary>
-    public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, _) =>
-        FileFormat.Of(reader.Connection).HasHistory
-            && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
+    public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, state) =>
+        state.Format.HasHistory && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
 
     /// <inheritdoc cref="HistoryStatus.Read"/>
     public HistoryStatus ReadHistoryStatus(long since) =>
-        Read((reader, _) => HistoryStatus.Read(reader.Connection, since, lastEntry: directory.Hidden.Now));
+        Read((reader, state) => HistoryStatus.Read(reader.Connection, since, lastEntry: state.Hidden.Now));
 
     /// <summary>
     /// Returns the time of a bound. For a position, that is the first millisecond after the last restore point before it.
@@ -44,10 +43,10 @@ public sealed partial class DocumentReader
     public long TimeOf(PointInTime at) => at.Position is null ? at.Time : FindRestorePoint(collection: "", at).Time + 1;
 
     /// <inheritdoc cref="HistoryReader.FindEnd"/>
-    public DocumentEnd? FindEnd(string collection, string id, Position version) => Read((reader, _) =>
+    public DocumentEnd? FindEnd(string collection, string id, Position version) => Read((reader, state) =>
     {
         using var history = new HistoryReader(reader.Connection, collection);
-        return history.FindEnd(id, version, directory.Hidden.Now);
+        return history.FindEnd(id, version, state.Hidden.Now);
     });
 
     /// <summary>
@@ -55,7 +54,7 @@ public sealed partial class DocumentReader
     /// counting would exceed the limits.
     /// </summary>
     public (Position Applied, RestorePoint At, IReadOnlyList<(string Collection, long? Count)> Collections) Collections(
-        PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, applied) =>
+        PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, state) =>
     {
         var point = RestorePoint.Find(reader.Connection, at, collection: "");
         var deadline = Deadline.After(limits.Time);
@@ -71,9 +70,9 @@ public sealed partial class DocumentReader
 
             var left = limits with { Documents = 1, Rows = Math.Max(1, rowsLeft), Time = deadline.Remaining };
             var query = ListAt(name, at, left) with { IsCounted = true };
-            var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
+            var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
             using var executor = new QueryExecutor(
-                reader.Connection, query, view, directory.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
+                reader.Connection, query, view, state.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
             var page = (QueryResult.Page)executor.Read();
             var mustStop = page.Stop is not null || limits.Pause?.Invoke(deadline.Remaining) is not null;
             rowsLeft = mustStop ? 0 : rowsLeft - page.Cost.Rows - (page.Cost.OfCount?.Rows ?? 0);
@@ -83,7 +82,7 @@ public sealed partial class DocumentReader
             }
         }
 
-        return (applied, point, found);
+        return (state.Position, point, found);
     });
 
     /// <summary>

@@ -1,5 +1,6 @@
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Reader;
 
@@ -40,18 +41,24 @@ public sealed partial class DocumentReader
 
     private (Position Applied, RestorePoint? At, T Result) Execute<T>(
         DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled) =>
-        Read((reader, applied) =>
+        Read((reader, state) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
-            var atLevel = comparesValues ? query.WithInstants(reader.Instants) : query;
-            var view = HistoryView.Of(reader.Connection, query, directory.Hidden.Now);
+            var atLevel = comparesValues ? query.WithInstants(state.Format.Instants) : query;
+            var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
-            return (applied, view?.RestorePoint, AvoidDamage(reader.Connection, withSchema, view, execute, cancelled));
+            var result = AvoidDamage(reader.Connection, withSchema, view, state.Hidden, execute, cancelled);
+            return (state.Position, view?.RestorePoint, result);
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
     private T AvoidDamage<T>(
-        SqliteConnection connection, DocumentQuery query, HistoryView? view, Func<QueryExecutor, T> execute, CancellationToken cancelled)
+        SqliteConnection connection,
+        DocumentQuery query,
+        HistoryView? view,
+        HiddenDocuments hidden,
+        Func<QueryExecutor, T> execute,
+        CancellationToken cancelled)
     {
         var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
         var distrusted = new HashSet<long>();
@@ -59,7 +66,7 @@ public sealed partial class DocumentReader
         {
             try
             {
-                using var executor = new QueryExecutor(connection, query, view, directory.Hidden, distrusted, pageBytes, cancelled);
+                using var executor = new QueryExecutor(connection, query, view, hidden, distrusted, pageBytes, cancelled);
                 return execute(executor);
             }
             catch (DamagedVersionException e)

@@ -17,32 +17,33 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     private readonly ReadConnectionPool _pool = new(directory, options.PooledReaders);
 
     /// <summary>The last entry that readers see.</summary>
-    public Position Applied => Read((_, applied) => applied);
+    public Position Applied => ReadLog((_, applied) => applied);
 
     /// <summary>The timestamp of the last entry that readers see. The states of all earlier restore points are final.</summary>
-    public long Time => Read((reader, _) => HiddenDocuments.Read(reader.Connection).Now);
+    public long Time => Read((_, state) => state.Hidden.Now);
 
     /// <summary>The cluster's level in the state that readers see.</summary>
-    public int Level => Use(reader => FileFormat.Of(reader.Connection).Level);
+    public int Level => Read((_, state) => state.Format.Level);
 
-    /// <inheritdoc cref="DataDirectory.LastErasure"/>
-    public long LastErasure => directory.LastErasure;
+    /// <summary>The index of the last entry that forgot versions; 0 if there is none. It rises before readers see that entry.</summary>
+    public long LastErasure => directory.States.Newest.LastErasure;
 
     public (Position Applied, StoredDocument? Document) Get(string collection, string id)
     {
-        var state = directory.Cache.Current;
-        if (directory.Cache.Find(state, collection, id) is { } cached)
+        var cache = directory.States.Cache;
+        var cachedState = cache.Current;
+        if (cache.Find(cachedState, collection, id) is { } cached)
         {
-            return (state!.Position, Visible(collection, cached));
+            return (cachedState!.Position, Visible(cachedState, collection, cached));
         }
 
-        var (applied, document) = Use(reader => reader.FindDocument(collection, id));
+        var (state, document) = Use(reader => reader.FindDocument(collection, id));
         if (document is not null)
         {
-            directory.Cache.Add(state, applied, collection, document);
+            cache.Add(cachedState, state.Position, collection, document);
         }
 
-        return (applied, Visible(collection, document));
+        return (state.Position, Visible(state, collection, document));
     }
 
     /// <summary>Returns a document as long as it has a row, also if it has expired or its collection was emptied.</summary>
@@ -50,37 +51,38 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     /// <summary>Returns the versions of documents in a single state; null for a document that does not exist.</summary>
     public (Position Applied, IReadOnlyList<Position?> Versions) Versions(IEnumerable<(string Collection, string Id)> names) =>
-        Read((reader, applied) => (applied, ReadVersions(reader.Connection, names)));
+        Read((reader, state) => (state.Position, ReadVersions(reader.Connection, state.Hidden, names)));
 
     /// <summary>Collections that have documents, indexes or a schema, ordered by name.</summary>
     public (Position Applied, IReadOnlyList<(string Collection, long Count)> Collections) Collections() =>
-        Read((reader, applied) => (applied, ReadCollections(reader.Connection)));
+        Read((reader, state) => (state.Position, ReadCollections(reader.Connection, state)));
 
     /// <summary>The indexes of a collection, ordered by name, with the progress of building them on this node.</summary>
-    public (Position Applied, IReadOnlyList<StoredIndex> Indexes) Indexes(string collection) => Read((reader, applied) =>
+    public (Position Applied, IReadOnlyList<StoredIndex> Indexes) Indexes(string collection) => Read((reader, state) =>
     {
         var size = CollectionCounts.Read(reader.Connection, collection);
-        return (applied, LocalIndex.ReadAll(reader.Connection, collection).ConvertAll(index => Describe(reader.Connection, index, size)));
+        var indexes = LocalIndex.ReadAll(reader.Connection, collection);
+        return (state.Position, indexes.ConvertAll(index => Describe(reader.Connection, index, size)));
     });
 
     /// <summary>Emptied collections that still have rows: the change feed reports these as deleted after the applied position.</summary>
     public (Position Applied, IEnumerable<string> Collections) Emptied() =>
-        Read((reader, applied) => (applied, HiddenDocuments.Read(reader.Connection).Emptied.Keys));
+        Read((_, state) => (state.Position, state.Hidden.Emptied.Keys));
 
     /// <inheritdoc cref="DueRemovals.Read"/>
     public DueRemovals ReadDue(long now, DueRemovals? before, int most) =>
-        Read((reader, _) => DueRemovals.Read(reader.Connection, now, before, most, Constraints));
+        Read((reader, state) => DueRemovals.Read(reader.Connection, now, before, most, state.Constraints));
 
     /// <inheritdoc cref="PositionReader.MayHaveTerm"/>
-    public bool MayHaveTerm(Term term) => Read((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
+    public bool MayHaveTerm(Term term) => ReadLog((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
 
     /// <summary>Whether so many expired documents still have rows that counting documents takes long.</summary>
-    public bool HasManyExpired() => Read((reader, _) => directory.Hidden.HasManyExpired(reader.Connection));
+    public bool HasManyExpired() => Read((reader, state) => state.Hidden.HasManyExpired(reader.Connection));
 
     public PositionState StateOf(Position position) => ReadState(position).State;
 
     public (Position Applied, PositionState State) ReadState(Position position) =>
-        Read((reader, applied) => (applied, PositionReader.StateOf(reader.Connection, applied, position)));
+        ReadLog((reader, applied) => (applied, PositionReader.StateOf(reader.Connection, applied, position)));
 
     /// <summary>Reads an entry for a peer whose copy is damaged. Null if this node has not applied it, or has no intact copy.</summary>
     public Entry? AppliedEntry(Position position)
@@ -112,7 +114,8 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     public void Dispose() => _pool.Dispose();
 
-    private List<Position?> ReadVersions(SqliteConnection connection, IEnumerable<(string Collection, string Id)> names)
+    private static List<Position?> ReadVersions(
+        SqliteConnection connection, HiddenDocuments hidden, IEnumerable<(string Collection, string Id)> names)
     {
         using var find = new SqliteStatement(
             connection, $"SELECT {DocumentRow.Header.Columns} FROM documents WHERE collection = ?1 AND id = ?2");
@@ -120,15 +123,15 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         foreach (var (collection, id) in names)
         {
             var found = DocumentRow.Header.Find(find.Bind(1, collection).Bind(2, id));
-            versions.Add(found is { } row && !directory.Hidden.Contains(collection, row.Version, row.ExpiresAt) ? row.Version : null);
+            versions.Add(found is { } row && !hidden.Contains(collection, row.Version, row.ExpiresAt) ? row.Version : null);
         }
 
         return versions;
     }
 
-    private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection)
+    private static List<(string Collection, long Count)> ReadCollections(SqliteConnection connection, CommittedState state)
     {
-        var ofConstraints = FileFormat.Of(connection).HasConstraints ? "UNION SELECT collection FROM rules" : "";
+        var ofConstraints = state.Format.HasConstraints ? "UNION SELECT collection FROM rules" : "";
         var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
             $"""
             WITH defined AS (SELECT DISTINCT collection FROM indexes {ofConstraints})
@@ -136,7 +139,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
             UNION ALL SELECT collection, 0, 1 FROM defined WHERE collection NOT IN (SELECT name FROM collections)
             ORDER BY 1
             """);
-        var expired = directory.Hidden.CountExpired(connection);
+        var expired = state.Hidden.CountExpired(connection);
         var collections = new List<(string, long)>();
         foreach (var (name, rows, isDefined) in stored)
         {
@@ -150,7 +153,10 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         return collections;
     }
 
-    private T Read<T>(Func<ReadConnection, Position, T> read) => Use(reader => reader.InTransaction(read));
+    private T Read<T>(Func<ReadConnection, CommittedState, T> read) => ReadLog((reader, applied) => read(reader, reader.StateAt(applied)));
+
+    /// <summary>Reads with only the applied position, which works even if the state is damaged.</summary>
+    private T ReadLog<T>(Func<ReadConnection, Position, T> read) => Use(reader => reader.InTransaction(read));
 
     private T Use<T>(Func<ReadConnection, T> read)
     {
@@ -164,7 +170,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         }
     }
 
-    /// <summary>Returns null for a hidden document. Must be called after the database was read.</summary>
-    private StoredDocument? Visible(string collection, StoredDocument? document) =>
-        document is not null && directory.Hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
+    /// <summary>Returns null for a hidden document.</summary>
+    private static StoredDocument? Visible(CommittedState state, string collection, StoredDocument? document) =>
+        document is not null && state.Hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
 }

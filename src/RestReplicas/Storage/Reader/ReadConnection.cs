@@ -1,11 +1,12 @@
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;
 
 /// <summary>A read-only connection with its prepared statements.</summary>
-internal sealed class ReadConnection(string file) : IDisposable
+internal sealed class ReadConnection(string file, PublishedStates states) : IDisposable
 {
     /// <summary>Selects the document, if it exists, and the applied position in one row: one statement reads a single state.</summary>
     private const string DocumentQuery = $"""
@@ -28,35 +29,36 @@ internal sealed class ReadConnection(string file) : IDisposable
 
     public ChangeLogReader Changes => _changes ??= new(Connection, Entries);
 
-    /// <summary>The times that this state compares as instants.</summary>
-    public InstantForms Instants => FileFormat.Of(Connection).Instants;
-
     /// <summary>Reads in a transaction, whose queries all see the state at the position that <paramref name="read"/> gets.</summary>
     public T InTransaction<T>(Func<ReadConnection, Position, T> read)
     {
         Run("BEGIN");
-        var result = read(this, ReadApplied());
+        var result = read(this, PositionReader.ReadApplied(Connection));
         Run("COMMIT");
         return result;
     }
 
+    /// <summary>Returns the state of the snapshot that this connection is reading. Throws <see cref="DamagedStateException"/>.</summary>
+    /// <param name="applied">The applied position in that snapshot.</param>
+    public CommittedState StateAt(Position applied) => states.Find(applied) ?? CommittedState.Read(Connection);
+
     /// <summary>Reads a document, even a hidden one. Throws <see cref="DamagedStateException"/> if it does not match its hash.</summary>
-    public (Position Applied, StoredDocument? Document) FindDocument(string collection, string id)
+    public (CommittedState State, StoredDocument? Document) FindDocument(string collection, string id)
     {
         _document ??= Connection.Prepare(DocumentQuery);
         try
         {
             _document.Bind(1, collection).Bind(2, id).Step();
-            var applied = new Position(new Term(_document.Long(AppliedTerm)), _document.Long(AppliedIndex));
+            var state = StateAt(new Position(new Term(_document.Long(AppliedTerm)), _document.Long(AppliedIndex)));
             var row = new DocumentRow(_document);
             if (!row.Exists)
             {
-                return (applied, null);
+                return (state, null);
             }
 
             var document = row.ToListed(id);
             row.Verify(collection, document);
-            return (applied, row.ToDocument(document));
+            return (state, row.ToDocument(document));
         }
         finally
         {
@@ -65,13 +67,6 @@ internal sealed class ReadConnection(string file) : IDisposable
     }
 
     public void Dispose() => Connection.Dispose();
-
-    private Position ReadApplied()
-    {
-        using var applied = Connection.Rent("SELECT term, idx FROM applied");
-        applied.Step();
-        return new Position(new Term(applied.Long(0)), applied.Long(1));
-    }
 
     private void Run(string sql)
     {

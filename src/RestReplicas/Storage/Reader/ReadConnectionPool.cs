@@ -24,7 +24,7 @@ internal sealed class ReadConnectionPool : IDisposable
     public T Use<T>(Func<ReadConnection, T> read)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        var connection = TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file));
+        var connection = TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, _directory.States));
 
         var usable = false;
         try

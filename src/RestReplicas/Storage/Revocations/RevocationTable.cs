@@ -14,12 +14,30 @@ internal sealed class RevocationTable(SqliteConnection connection, RunningDigest
     private ImmutableHashSet<string>? _keys;
 
     /// <summary>The hashes of the revoked keys. Throws <see cref="DamagedStateException"/>.</summary>
-    public ImmutableHashSet<string> Keys => _keys ??= Read();
+    public ImmutableHashSet<string> Keys => _keys ??= ReadAll(connection);
 
     /// <summary>Reads a row of <see cref="Query"/>. Throws <see cref="DamagedStateException"/> if it does not match its hash.</summary>
     public static (long Number, string Key, UInt128 Hash) ReadRow(SqliteStatement row) => RowHash.OfRevocation(row.Text(1)) == row.Sum(2)
         ? (row.Long(0), row.Text(1), row.Sum(2))
         : throw new DamagedStateException("The record of a revoked key does not match its hash.");
+
+    /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
+    public static ImmutableHashSet<string> ReadAll(SqliteConnection connection)
+    {
+        if (!FileFormat.Of(connection).HasRevocations)
+        {
+            return [];
+        }
+
+        var keys = ImmutableHashSet.CreateBuilder<string>();
+        using var rows = connection.Rent(Query);
+        while (rows.Step())
+        {
+            keys.Add(ReadRow(rows).Key);
+        }
+
+        return keys.ToImmutable();
+    }
 
     /// <summary>Writes the rows of a damaged table again. Returns the sum of their hashes.</summary>
     public static UInt128 Rebuild(SqliteConnection connection)
@@ -53,22 +71,5 @@ internal sealed class RevocationTable(SqliteConnection connection, RunningDigest
         insert.Bind(1, key).Bind(2, hash).Run();
         digest.Add(DigestTable.Revocations, insert.LastInserted, hash);
         _keys = Keys.Add(key);
-    }
-
-    private ImmutableHashSet<string> Read()
-    {
-        if (!FileFormat.Of(connection).HasRevocations)
-        {
-            return [];
-        }
-
-        var keys = ImmutableHashSet.CreateBuilder<string>();
-        using var rows = connection.Rent(Query);
-        while (rows.Step())
-        {
-            keys.Add(ReadRow(rows).Key);
-        }
-
-        return keys.ToImmutable();
     }
 }

@@ -24,21 +24,21 @@ internal sealed class DocumentCache(long maxBytes)
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<(string Collection, string Id), StoredDocument> _documents = [];
     private readonly int[] _readOnce = new int[ReadOnce];
-    private volatile State? _state;
+    private volatile CommittedState? _state;
     private long _bytes;
 
     /// <summary>The state that the cached documents belong to; null while it changes. Get it before reading the database.</summary>
-    public State? Current => _state;
+    public CommittedState? Current => _state;
 
     /// <summary>Returns null if the document is not cached, or if the cache is no longer at <paramref name="state"/>.</summary>
-    public StoredDocument? Find(State? state, string collection, string id) =>
-        state is not null && _documents.TryGetValue((collection, id), out var document) && _state == state ? document : null;
+    public StoredDocument? Find(CommittedState? state, string collection, string id) =>
+        state is not null && _documents.TryGetValue((collection, id), out var document) && IsAt(state) ? document : null;
 
     /// <param name="state">
     /// <see cref="Current"/> before the database was read. The document is not cached if the state has changed since.
     /// </param>
     /// <param name="applied">The applied position that the document was read at.</param>
-    public void Add(State? state, Position applied, string collection, StoredDocument document)
+    public void Add(CommittedState? state, Position applied, string collection, StoredDocument document)
     {
         var cost = Cost(collection, document);
         if (state?.Position != applied || cost > maxBytes / LargestPart)
@@ -53,7 +53,7 @@ internal sealed class DocumentCache(long maxBytes)
 
         lock (_changing)
         {
-            if (_state != state)
+            if (!IsAt(state))
             {
                 return;
             }
@@ -87,8 +87,8 @@ internal sealed class DocumentCache(long maxBytes)
         }
     }
 
-    /// <summary>Ends a <see cref="Change"/>, after the commit. The cached documents then belong to the state at this position.</summary>
-    public void Publish(Position applied) => _state = new(applied);
+    /// <summary>Ends a <see cref="Change"/>, after its commit or rollback. The cached documents then belong to this state.</summary>
+    public void Publish(CommittedState state) => _state = state;
 
     /// <summary>Clears the cache because another database may become current.</summary>
     public void Clear()
@@ -101,6 +101,9 @@ internal sealed class DocumentCache(long maxBytes)
         }
     }
 
+    /// <summary>States are compared by reference, because the same position can occur again with another database.</summary>
+    private bool IsAt(CommittedState state) => ReferenceEquals(_state, state);
+
     /// <summary>Remembers this read. Not synchronised: if threads overwrite each other's slot, a document is cached later.</summary>
     private bool IsReadAgain(int name)
     {
@@ -112,10 +115,4 @@ internal sealed class DocumentCache(long maxBytes)
 
     private static long Cost(string collection, StoredDocument document) =>
         Overhead + document.Body.Length + (2 * (collection.Length + document.Id.Length));
-
-    /// <summary>A published state. Compared by reference, because the same position can occur again with another database.</summary>
-    public sealed class State(Position position)
-    {
-        public Position Position => position;
-    }
 }

@@ -23,6 +23,7 @@ internal sealed class StateMachine
     private readonly IndexTable _indexes;
     private readonly ConstraintTable _constraints;
     private readonly ClaimTable _claims;
+    private readonly RevocationTable _revocations;
     private readonly UniqueIndexBuilder _uniqueIndexes;
     private readonly OutcomeRow _outcomeRow = new();
     private readonly List<(string Collection, string Id)> _changed = [];
@@ -30,6 +31,7 @@ internal sealed class StateMachine
     private readonly SqliteStatement _outcomes;
     private readonly SqliteStatement _position;
     private readonly SqliteStatement _applied;
+    private FileFormat _format;
 
     public StateMachine(SqliteConnection connection, HistoryOptions? history = null)
     {
@@ -46,7 +48,7 @@ internal sealed class StateMachine
         _indexes = new(connection, _digest, Indexes);
         _uniqueIndexes = new(connection, _indexes, _constraints, _claims, _removals);
         Keys = new(connection, _digest);
-        Revocations = new(connection, _digest);
+        _revocations = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
         _applied = connection.Prepare("SELECT term, idx, digest FROM applied");
@@ -69,11 +71,8 @@ internal sealed class StateMachine
     /// <summary>The digest of the state at <see cref="LastIndex"/>.</summary>
     public StateDigest Digest => new(LastIndex, _digest.Value);
 
-    /// <summary>The documents that are hidden although their rows still exist.</summary>
-    public HiddenDocuments Hidden => _removals.Hidden;
-
-    /// <summary>The unique indexes and schemas. Throws <see cref="DamagedStateException"/>.</summary>
-    public ConstraintSet Constraints => _constraints.Constraints;
+    /// <summary>The state at <see cref="Last"/>, as readers see it after the commit. Throws <see cref="DamagedStateException"/>.</summary>
+    public CommittedState State => new(Last, _format, _removals.Hidden, Constraints, _revocations.Keys, Erasures.LastIndex);
 
     public IdempotencyKeys Keys { get; }
 
@@ -81,7 +80,7 @@ internal sealed class StateMachine
 
     public ErasureTable Erasures { get; }
 
-    public RevocationTable Revocations { get; }
+    private ConstraintSet Constraints => _constraints.Constraints;
 
     /// <summary>Tells the state check about every change.</summary>
     public void Attach(RowChanges changes) => _digest.Changes = changes;
@@ -98,7 +97,7 @@ internal sealed class StateMachine
     {
         Ensure.That(entry.Index == LastIndex + 1, "entries are applied without gaps");
         _digest.Index = entry.Index;
-        var before = Hidden.Now;
+        var before = _removals.Hidden.Now;
         _removals.Advance(entry.Timestamp);
         if (entry.Kind == EntryKind.Configuration)
         {
@@ -142,13 +141,14 @@ internal sealed class StateMachine
         var digest = _applied.Sum(2);
         _applied.Reset();
         _digest.Load(LastIndex, digest);
+        _format = FileFormat.Of(_connection);
         _counts.Discard();
         _removals.Load();
         History.Load();
         Erasures.Load();
         Keys.Reload(LastIndex);
         _constraints.Reset();
-        Revocations.Reset();
+        _revocations.Reset();
         Indexes.Reset();
     }
 
@@ -168,14 +168,14 @@ internal sealed class StateMachine
 
     private void Raise(Entry entry)
     {
-        var before = FileFormat.Of(_connection);
         if (DatabaseFormat.Raise(_connection, ClusterConfiguration.Decode(entry.Payload.Span, OfferedLevel.Value).Level))
         {
-            if (!before.HasKeysInMemory)
+            if (!_format.HasKeysInMemory)
             {
                 Keys.Begin(entry.Index);
             }
 
+            _format = FileFormat.Of(_connection);
             History.Load();
             Erasures.Load();
             Indexes.Reset();
@@ -197,7 +197,7 @@ internal sealed class StateMachine
 
     private Outcome ApplyChanges(Command command, Entry entry) => command.Changes switch
     {
-        [Change.RevokeKey, ..] => Revocations.Apply(command.Changes),
+        [Change.RevokeKey, ..] => _revocations.Apply(command.Changes),
         [Change.PutIndex put] => _uniqueIndexes.Apply(put, entry),
         [Change.DeleteIndex deletion] => DeleteIndex(deletion, entry),
         [Change.DeleteAll empty] => Empty(empty, entry),

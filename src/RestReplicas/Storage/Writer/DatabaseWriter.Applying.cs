@@ -59,11 +59,7 @@ public sealed partial class DatabaseWriter
         }
 
         _stateMachine.Finish();
-        _directory.Cache.Change(_stateMachine.Changed);
-        _directory.Hidden = _stateMachine.Hidden;
-        _directory.Constraints = _stateMachine.Constraints;
-        _directory.RevokedKeys.SetStored(_stateMachine.Revocations.Keys);
-        _directory.LastErasure = _stateMachine.Erasures.LastIndex;
+        _directory.States.Announce(_stateMachine.State, _stateMachine.Changed);
         if (run.Digests.Count == 0 || run.Digests[^1] != _stateMachine.Digest)
         {
             run.Digests.Add(_stateMachine.Digest);
@@ -75,7 +71,7 @@ public sealed partial class DatabaseWriter
     private void ReportApplied(AppliedRun run)
     {
         _diskFull = false;
-        _directory.Cache.Publish(_stateMachine.Last);
+        _directory.States.Publish(_directory.States.Newest);
         _callbacks.Applied(run.Entries, run.Digests);
         var changed = false;
         for (var i = 0; i < run.Entries.Count; i++)
@@ -107,12 +103,12 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    /// <summary>Publishes the revoked keys of the state that was opened. Returns why they are damaged; null if they are not.</summary>
-    private string? LoadRevocations()
+    /// <summary>Publishes the state that was opened. Returns why it is damaged; null if it is not.</summary>
+    private string? PublishOpened()
     {
         try
         {
-            _directory.RevokedKeys.SetStored(_stateMachine.Revocations.Keys);
+            _directory.States.Publish(_stateMachine.State);
             return null;
         }
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason)

@@ -32,7 +32,6 @@ public sealed partial class DatabaseWriter
     {
         _callbacks = callbacks;
         _writer = new(Write) { IsBackground = true, Name = "storage" };
-        _directory.Cache.Publish(_stateMachine.Last);
         _writer.Start();
         if (_directory.Damage is null)
         {

@@ -29,7 +29,7 @@ public sealed partial class DatabaseWriter
         _log.Load();
         _stateMachine.Load();
         _unapplied.RemoveAfter(_log.LastIndex);
-        _directory.Hidden = _stateMachine.Hidden;
+        _directory.States.Publish(_directory.States.Current);
     }
 
     private void RunTransactionOnce(bool syncs, Action write)

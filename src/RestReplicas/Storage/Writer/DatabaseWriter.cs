@@ -65,8 +65,6 @@ public sealed partial class DatabaseWriter : IDisposable
             directory.Database, connection, options, _preallocation, directory.Readers, () => _reserve.Release(), () => Wake(() => { }));
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
-        directory.Hidden = _stateMachine.Hidden;
-        directory.LastErasure = _stateMachine.Erasures.LastIndex;
     }
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>
@@ -144,7 +142,7 @@ public sealed partial class DatabaseWriter : IDisposable
                 _stateMachine.Keys.EntrySkipped = index => LogKeyUnknown(_logger, index);
             }
 
-            return start with { Damaged = LoadRevocations() ?? _directory.Damage };
+            return start with { Damaged = PublishOpened() ?? _directory.Damage };
         }
         catch (Exception e) when (e is SqliteException or InvalidDataException or DamagedEntryException or JsonException)
         {
@@ -175,7 +173,7 @@ public sealed partial class DatabaseWriter : IDisposable
 
         _disposed = true;
         StopWriting();
-        _directory.Cache.Clear(); // another generation may be current before the next store opens
+        _directory.States.Cache.Clear(); // another generation may be current before the next store opens
         _reserve.Dispose();
         _stateChecker.Dispose();
         _checkpointer.Dispose();

@@ -37,12 +37,12 @@ public sealed class ReleasedStorageTests : StoreTest
             cache.Change([("things", "changes")]);
         }
 
-        cache.Publish(new(new(1), 1));
+        cache.Publish(CommittedState.Empty with { Position = new(new(1), 1) });
         Assert.NotNull(cache.Find(cache.Current, "things", "stays"));
 
         void Read(string id)
         {
-            cache.Publish(new(new(1), 1));
+            cache.Publish(CommittedState.Empty with { Position = new(new(1), 1) });
             for (var reading = 0; reading < 3; reading++)
             {
                 cache.Add(cache.Current, new(new(1), 1), "things", new(id, new(new(1), 1), 0, new byte[100]));

@@ -11,7 +11,7 @@ public sealed class CachingTests
 
     private readonly DocumentCache _cache = new(100_000);
 
-    public CachingTests() => _cache.Publish(At(1));
+    public CachingTests() => _cache.Publish(StateAt(1));
 
     /// <summary>The file is changed behind its back: what is still read as it was is not read from there.</summary>
     [Fact]
@@ -99,7 +99,7 @@ public sealed class CachingTests
         Add("a", 1, before);
         Add("a", 1, before);
         Add("a", 2, amidst);
-        _cache.Publish(At(2));
+        _cache.Publish(StateAt(2));
         Add("a", 1, before);
         Add("a", 2, before);
         Add("a", 2, amidst);
@@ -115,7 +115,7 @@ public sealed class CachingTests
         var before = _cache.Current;
         _cache.Change([]);
         Assert.Null(_cache.Current);
-        _cache.Publish(At(1));
+        _cache.Publish(StateAt(1));
         Keep("a", 1);
         Assert.NotNull(Find("a"));
         Assert.Null(_cache.Find(before, "things", "a"));
@@ -127,11 +127,11 @@ public sealed class CachingTests
         Keep("a", 1);
         Keep("b", 1);
         _cache.Change([("things", "a"), ("others", "b"), ("things", "none")]);
-        _cache.Publish(At(2));
+        _cache.Publish(StateAt(2));
         Assert.Null(Find("a"));
         Assert.NotNull(Find("b"));
         _cache.Clear();
-        _cache.Publish(At(2));
+        _cache.Publish(StateAt(2));
         Assert.Null(Find("b"));
     }
 
@@ -151,7 +151,7 @@ public sealed class CachingTests
         }
 
         _cache.Change([("things", "1950")]);
-        _cache.Publish(At(1));
+        _cache.Publish(StateAt(1));
         Keep("2000", 1, length);
         Assert.NotNull(Find("1951")); // there was room
     }
@@ -169,7 +169,7 @@ public sealed class CachingTests
     public void A_cache_of_size_zero_stores_nothing()
     {
         var none = new DocumentCache(0);
-        none.Publish(At(1));
+        none.Publish(StateAt(1));
         for (var i = 0; i < Readings; i++)
         {
             none.Add(none.Current, At(1), "things", Document("a", 1));
@@ -190,6 +190,8 @@ public sealed class CachingTests
 
     private static StoredDocument Document(string id, int length) => new(id, At(1), 0, new byte[length]);
 
+    private static CommittedState StateAt(long index) => CommittedState.Empty with { Position = At(index) };
+
     private StoredDocument? Find(string id) => _cache.Find(_cache.Current, "things", id);
 
     /// <summary>The cache keeps what is read twice.</summary>
@@ -201,5 +203,5 @@ public sealed class CachingTests
 
     private void Add(string id, long index, int length = 1) => _cache.Add(_cache.Current, At(index), "things", Document(id, length));
 
-    private void Add(string id, long index, DocumentCache.State? state) => _cache.Add(state, At(index), "things", Document(id, 1));
+    private void Add(string id, long index, CommittedState? state) => _cache.Add(state, At(index), "things", Document(id, 1));
 }
