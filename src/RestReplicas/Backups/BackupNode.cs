@@ -145,7 +145,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
             return new PreparedLog(entries[0].Index, end.Position, Times.Of(end.Timestamp), content);
         });
 
-    public KnownEntry? EntryAt(long index) => node.Store?.AppliedEntryAt(index) is var (position, timestamp)
+    public KnownEntry? EntryAt(long index) => node.Store?.Log.AppliedEntryAt(index) is var (position, timestamp)
         ? new(position, timestamp is { } known ? Times.Of(known) : null)
         : null;
 
@@ -166,14 +166,14 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         {
             while (true)
             {
-                first = Math.Max(first, store.FirstEntry());
+                first = Math.Max(first, store.Log.FirstEntry());
                 if (first > last)
                 {
                     return [];
                 }
 
-                var entries = store.ReadEntries(first, last, FileBytes);
-                if (entries.Count > 0 || store.FirstEntry() <= first) // otherwise they were trimmed just now
+                var entries = store.Log.ReadEntries(first, last, FileBytes);
+                if (entries.Count > 0 || store.Log.FirstEntry() <= first) // otherwise they were trimmed just now
                 {
                     return entries;
                 }

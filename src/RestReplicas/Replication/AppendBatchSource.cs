@@ -21,7 +21,7 @@ internal sealed class AppendBatchSource(LogTail tail, DatabaseWriter store, int 
         var entries = tail.Read(next, through, maxBytes);
         if (entries.Count == 0)
         {
-            entries = store.ReadEntries(next, Math.Min(through, tail.First - 1), maxBytes);
+            entries = store.Log.ReadEntries(next, Math.Min(through, tail.First - 1), maxBytes);
         }
 
         // Example, with entries as index:term: this node led term 5 with the log 1:2 2:5, and a batch from index 2 was due. Before

@@ -23,7 +23,7 @@ internal sealed class EntryRepair(PeerClient peers, ILogger log)
     {
         try
         {
-            var position = store.PositionAt(index);
+            var position = store.Log.PositionAt(index);
             if (await peers.FetchEntry(position) is { } intact)
             {
                 store.RepairEntry(intact);

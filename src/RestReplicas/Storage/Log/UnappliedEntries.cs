@@ -28,7 +28,7 @@ internal sealed class UnappliedEntries(long maxBytes)
         }
     }
 
-    /// <summary>Removes entries after an index, whose transaction was rolled back.</summary>
+    /// <summary>Removes the entries after an index.</summary>
     public void RemoveAfter(long index)
     {
         foreach (var after in _entries.Keys.Where(i => i > index).ToList())

@@ -18,14 +18,12 @@ public sealed partial class DatabaseWriter
     /// </summary>
     private const int LargeEntryBytes = 32 * 1024;
 
-    private const int ReadAheadBytes = 1 << 20;
-
     private StoreCallbacks _callbacks = null!; // until the start
     private int _damaged;
 
     private bool IsDamaged => Volatile.Read(ref _damaged) != 0;
 
-    private bool IsNextEntryLarge => _unapplied.Find(_stateMachine.LastIndex + 1) is { } next && IsLarge(next);
+    private bool IsNextEntryLarge => _log.PeekUnapplied(_stateMachine.LastIndex + 1) is { } next && IsLarge(next);
 
     private static bool IsLarge(Entry entry) => entry.Payload.Length >= LargeEntryBytes;
 
@@ -36,7 +34,7 @@ public sealed partial class DatabaseWriter
         var started = _time.GetTimestamp();
         Entry? first = null;
         _stateMachine.Begin();
-        foreach (var entry in ReadCommitted(_stateMachine.LastIndex + 1, through))
+        foreach (var entry in _log.ReadUnapplied(_stateMachine.LastIndex + 1, through))
         {
             first ??= entry;
             if (IsLarge(entry) && !IsLarge(first))
@@ -46,7 +44,6 @@ public sealed partial class DatabaseWriter
 
             run.Entries.Add(_stateMachine.Apply(entry));
             run.Bytes.Add(entry.Payload.Length + _stateMachine.OutcomeBytes);
-            _unapplied.Remove(entry.Index);
             if (entry.Index % _callbacks.DigestEvery == 0)
             {
                 run.Digests.Add(_stateMachine.Digest);
@@ -76,30 +73,12 @@ public sealed partial class DatabaseWriter
         var changed = false;
         for (var i = 0; i < run.Entries.Count; i++)
         {
-            changed |= _logSizes.Add(run.Entries[i].Position.Index, run.Bytes[i]);
+            changed |= _log.RecordApplied(run.Entries[i].Position.Index, run.Bytes[i]);
         }
 
         if (changed)
         {
-            _callbacks.Report(_logSizes.Bounds);
-        }
-    }
-
-    private IEnumerable<Entry> ReadCommitted(long first, long through)
-    {
-        for (var index = first; index <= through;)
-        {
-            var entries = _unapplied.Find(index) is { } entry ? [entry] : _entryReader.Read(index, through, ReadAheadBytes);
-            foreach (var next in entries)
-            {
-                index++;
-                yield return next;
-            }
-
-            if (entries.Count == 0)
-            {
-                throw new InvalidDataException($"The log entry at index {index} is missing.");
-            }
+            _callbacks.Report(_log.Bounds);
         }
     }
 

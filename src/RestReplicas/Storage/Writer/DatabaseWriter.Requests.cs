@@ -1,5 +1,3 @@
-using Dapper;
-
 namespace RestReplicas.Storage.Writer;
 
 // Requests to the writer thread besides saving, applying and trimming. Their senders do not wait.
@@ -31,35 +29,6 @@ public sealed partial class DatabaseWriter
             RunOptional(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Rebuild(number)));
         }
     });
-
-    /// <summary>The position of the entry at an index of the log. Can be called from any thread.</summary>
-    public Position PositionAt(long index) => _readers.Use(reader =>
-    {
-        var term = reader.Connection.QueryFirstOrDefault<long>(
-            "SELECT term FROM terms WHERE first <= @index ORDER BY first DESC LIMIT 1", new { index });
-        return new Position(new Term(term), index);
-    });
-
-    /// <summary>
-    /// The position of the applied entry at an index, and its timestamp unless it is trimmed or damaged. Null if it is not applied. Can be
-    /// called from any thread.
-    /// </summary>
-    public (Position Position, long? Timestamp)? AppliedEntryAt(long index) => _readers.Use<(Position, long?)?>(reader =>
-    {
-        var (term, baseTimestamp) = reader.Connection.QuerySingle<(long?, long?)>(
-            """
-            SELECT
-                (SELECT term FROM terms WHERE first <= @index AND @index <= (SELECT idx FROM applied) ORDER BY first DESC LIMIT 1),
-                (SELECT timestamp FROM base WHERE idx = @index)
-            """,
-            new { index });
-        return term is { } known ? (new(new(known), index), baseTimestamp ?? reader.Entries.ReadIntact(index)?.Timestamp) : null;
-    });
-
-    /// <summary>
-    /// The first index that the log has, including entries that are kept only for the archive. Can be called from any thread.
-    /// </summary>
-    public long FirstEntry() => _readers.Use(reader => reader.Connection.QuerySingle<long>("SELECT idx + 1 FROM base"));
 
     /// <summary>
     /// Replaces an applied entry with an intact copy. Ignores a copy whose position is not in the log. The entry can come from any node:

@@ -1,5 +1,4 @@
 using RestReplicas.Storage.Idempotency;
-using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Storage.Writer;
 
@@ -12,12 +11,6 @@ public sealed partial class DatabaseWriter
     private long _applyThrough;
     private bool _stopping;
     private Thread? _writer;
-
-    /// <summary>
-    /// The ticket of the last save whose removed commands were written to <c>rolled-back/</c>. A save runs again if it found no space, and
-    /// must not write the commands twice.
-    /// </summary>
-    private long _rolledBackTicket;
 
     /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
     private bool IsCommitDue => _outOfSpace ? !WaitsForSpace : HasEntriesToApply;
@@ -87,7 +80,7 @@ public sealed partial class DatabaseWriter
     {
         try
         {
-            _callbacks.Report(_logSizes.Bounds);
+            _callbacks.Report(_log.Bounds);
             RunOptional(() => SavedKeys.Check(_connection));
             CheckIndexWork();
             while (WaitForWork() is { } work)
@@ -192,7 +185,7 @@ public sealed partial class DatabaseWriter
         {
             RunTransaction(syncs: saves.Count > 0, () =>
             {
-                saves.ForEach(Save);
+                saves.ForEach(save => _log.Save(save, _stateMachine.LastIndex));
                 var through = Math.Min(applyThrough, _log.LastIndex);
                 var limit = saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit;
                 run = through > _stateMachine.LastIndex ? ApplyEntries(through, limit) : null;
@@ -202,8 +195,7 @@ public sealed partial class DatabaseWriter
         {
             // Only the state is damaged. The log is intact, so saving continues.
             _stateMachine.StopAt(before);
-            _log.Load();
-            _unapplied.RemoveAfter(_log.LastIndex);
+            _log.Reload();
             Commit(saves, applyThrough: 0);
             OnDamaged(reason);
             return;
@@ -221,52 +213,6 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    private void Save(Save save)
-    {
-        if (save.Hard is { } hard)
-        {
-            NodeRow.SaveHardState(_connection, hard);
-        }
-
-        if (save.RemoveFrom is { } from && from <= _log.LastIndex)
-        {
-            Ensure.That(from > _stateMachine.LastIndex, "what is applied is never removed (invariant 3)");
-            if (save.Ticket > _rolledBackTicket)
-            {
-                _rolledBackTicket = save.Ticket;
-                SaveRolledBack(from);
-            }
-
-            _unapplied.RemoveAfter(from - 1);
-            _log.RemoveFrom(from);
-        }
-
-        foreach (var entry in save.Entries)
-        {
-            _log.Append(entry);
-            _unapplied.Add(entry);
-        }
-    }
-
-    /// <summary>
-    /// Saves the removed commands before the removal commits, so that a crash cannot lose them. A failure is only logged.
-    /// </summary>
-    private void SaveRolledBack(long from)
-    {
-        try
-        {
-            var commands = RolledBackFile.Write(_directory.RolledBack, _entryReader.Read(from, _log.LastIndex));
-            if (commands > 0)
-            {
-                LogRolledBack(_logger, commands, from, _log.LastIndex);
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
-        {
-            LogRolledBackNotSaved(_logger, from, _log.LastIndex, e);
-        }
-    }
-
     private void StopWriting()
     {
         Wake(() => _stopping = true);
@@ -278,17 +224,6 @@ public sealed partial class DatabaseWriter
             _requests.GetValueOrDefault(DamageSubject)?.Invoke();
         }
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Rolled back {Count} writes in entries {First} to {Last}, which are not in the leader's log. "
-            + "They were never committed. GET /cluster/rolled-back shows them.")]
-    private static partial void LogRolledBack(ILogger logger, long count, long first, long last);
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "Entries {First} to {Last} are replaced by those of another leader, and could not be saved in rolled-back/.")]
-    private static partial void LogRolledBackNotSaved(ILogger logger, long first, long last, Exception exception);
 
     /// <summary>What the writer thread does in one round.</summary>
     /// <param name="TrimThrough">The last index to trim; 0 to trim nothing.</param>

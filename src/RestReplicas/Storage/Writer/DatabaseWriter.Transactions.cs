@@ -26,9 +26,8 @@ public sealed partial class DatabaseWriter
     /// <summary>Makes what is in memory match the file again, after a rollback.</summary>
     private void Reload()
     {
-        _log.Load();
+        _log.Reload();
         _stateMachine.Load();
-        _unapplied.RemoveAfter(_log.LastIndex);
         _directory.States.Publish(_directory.States.Current);
     }
 

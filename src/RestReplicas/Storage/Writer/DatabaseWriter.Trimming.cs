@@ -35,7 +35,7 @@ public sealed partial class DatabaseWriter
             }
 
             // Entries after _keepAfter stay, except those that make the log larger than its limit.
-            var beyondLimit = Math.Min(through, _logSizes.Bounds.Full);
+            var beyondLimit = Math.Min(through, _log.Bounds.Full);
             return Math.Max(_keepAfter, beyondLimit);
         }
     }
@@ -79,7 +79,7 @@ public sealed partial class DatabaseWriter
         if (TryWriteKeys(() => TrimAndSaveKeys(through, started)))
         {
             _trimFoundNoSpace = false;
-            _logSizes.Trim(_log.Base);
+            _log.RecordTrimmed();
         }
     }
 
@@ -96,7 +96,7 @@ public sealed partial class DatabaseWriter
         }
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
         {
-            _log.Load();
+            _log.Reload();
             OnDamaged(reason);
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)

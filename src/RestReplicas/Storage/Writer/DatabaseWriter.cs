@@ -19,8 +19,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger<DatabaseWriter> _logger;
     private readonly SqliteConnection _connection;
-    private readonly LogTable _log;
-    private readonly EntryReader _entryReader;
+    private readonly LogStore _log;
     private readonly StateMachine _stateMachine;
     private readonly WalCheckpointer _checkpointer;
     private readonly SqliteStatement _begin;
@@ -29,8 +28,6 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly FilePreallocation _preallocation;
     private readonly WalWriteBuffer? _walBuffer;
     private readonly ReadConnectionPool _readers;
-    private readonly UnappliedEntries _unapplied;
-    private readonly LogSizeTracker _logSizes;
     private readonly StateChecker _stateChecker;
     private readonly DiskReserve _reserve;
     private readonly long _pageSize;
@@ -50,8 +47,6 @@ public sealed partial class DatabaseWriter : IDisposable
         _time = time;
         _logger = logger;
         _connection = connection;
-        _log = new(connection);
-        _entryReader = new(connection);
         _stateMachine = new(connection, options.History);
         _begin = connection.Prepare("BEGIN IMMEDIATE");
         _commit = connection.Prepare("COMMIT");
@@ -59,13 +54,15 @@ public sealed partial class DatabaseWriter : IDisposable
         _preallocation = new(directory.Database);
         _walBuffer = options.JoinWalWrites ? new(connection) : null;
         _readers = new(directory, options.PooledReaders);
-        _unapplied = new(options.UnappliedBytes);
-        _logSizes = LogSizeTracker.Read(connection, options, _log.Base, _stateMachine.LastIndex);
+        Log = new(_readers);
+        _log = new(connection, options, _stateMachine.LastIndex, directory.RolledBack, logger);
         _checkpointer = new(
             directory.Database, connection, options, _preallocation, directory.Readers, () => _reserve.Release(), () => Wake(() => { }));
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
     }
+
+    public LogReader Log { get; }
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>
     public bool Knows(IdempotencyKey key) => _stateMachine.Keys.Knows(key);
@@ -151,14 +148,6 @@ public sealed partial class DatabaseWriter : IDisposable
             throw refusal;
         }
     }
-
-    /// <summary>
-    /// Reads consecutive entries from <paramref name="first"/> to <paramref name="last"/>: as many as fit in
-    /// <paramref name="maxBytes"/> of payload, but at least one if it exists. Can be called from any thread. Throws
-    /// <see cref="DamagedEntryException"/> for an entry that does not match its checksum.
-    /// </summary>
-    public IReadOnlyList<Entry> ReadEntries(long first, long last, int maxBytes) =>
-        _readers.Use(reader => reader.Entries.Read(first, last, maxBytes));
 
     /// <summary>
     /// Stops after the current transaction. Drops queued saves, which were never reported as durable. Waits even if the disk hangs, and

@@ -111,7 +111,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
             }
 
             // A poll that is under way may have read entries that are trimmed by now. It must have failed before the storage is back.
-            await Eventually.Holds(() => !hasGap || node.Node.Store!.FirstEntry() > archived + 1);
+            await Eventually.Holds(() => !hasGap || node.Node.Store!.Log.FirstEntry() > archived + 1);
             node.Node.Warnings.Set(LogArchiver.Topic, null);
 
             // Not by the status, which has the earlier warning until the node publishes the next one.

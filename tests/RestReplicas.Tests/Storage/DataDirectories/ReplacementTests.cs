@@ -89,9 +89,9 @@ public sealed class ReplacementTests : FolderTest
         world.Tamper("UPDATE log SET payload = x'00' WHERE idx = 3");
         world.Reopen();
         Assert.Equal((3L, 77L, false), (world.State.Applied.Index, world.State.LastTimestamp, world.State.Replacement));
-        Assert.Throws<DamagedEntryException>(() => world.Store.ReadEntries(3, 3, 1));
-        Assert.Throws<DamagedEntryException>(() => world.Store.ReadEntries(2, 3, 1 << 20));
-        Assert.Single(world.Store.ReadEntries(2, 2, 1));
+        Assert.Throws<DamagedEntryException>(() => world.Store.Log.ReadEntries(3, 3, 1));
+        Assert.Throws<DamagedEntryException>(() => world.Store.Log.ReadEntries(2, 3, 1 << 20));
+        Assert.Single(world.Store.Log.ReadEntries(2, 2, 1));
         await world.SaveAndApply(CommandEntry(2, 4, Put("d")));
     }
 

@@ -137,7 +137,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         world.Open();
         world.Store.Trim(3);
 
-        await Eventually.Holds(() => world.Failure is not null || world.Store.FirstEntry() == 4);
+        await Eventually.Holds(() => world.Failure is not null || world.Store.Log.FirstEntry() == 4);
         Assert.Null(world.Failure);
         Assert.IsType<Outcome.Replayed>(await world.Run(Put("b", key: Key("relay:1-k"))));
         await world.Trim(4);

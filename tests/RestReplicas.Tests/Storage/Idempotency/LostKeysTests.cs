@@ -177,7 +177,7 @@ public sealed class LostKeysTests : StoreTest
             await World.WaitForWriter();
             if (losesRow)
             {
-                await Eventually.Holds(() => World.Damage.Count > reports || World.Store.FirstEntry() == 1);
+                await Eventually.Holds(() => World.Damage.Count > reports || World.Store.Log.FirstEntry() == 1);
                 World.Install(await intact.SendSnapshot(World), new HardState(new Term(1), null));
             }
             else

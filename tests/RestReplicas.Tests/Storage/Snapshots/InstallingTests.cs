@@ -72,7 +72,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
 
         Assert.Equal((new Position(new(5), 9), 6L, 100L), (_target.State.Log.Last, _target.State.Applied.Index, _target.State.LastTimestamp));
         Assert.Equal([(1L, new Term(1)), (4, new Term(3)), (7, new Term(4)), (9, new Term(5))], _target.State.Log.Runs);
-        Assert.Equal(tail.Payload.ToArray(), _target.Store.ReadEntries(8, 8, 1 << 20).Single().Payload.ToArray());
+        Assert.Equal(tail.Payload.ToArray(), _target.Store.Log.ReadEntries(8, 8, 1 << 20).Single().Payload.ToArray());
         Assert.Equal("A", _target.Body("a"));
         await _target.ApplyThrough(9);
         Assert.Equal("L", _target.Body("late"));
@@ -82,7 +82,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task Installing_a_snapshot_saves_the_discarded_log_entries_to_a_file()
     {
-        var same = _source.Store.ReadEntries(3, 3, 1 << 20);
+        var same = _source.Store.Log.ReadEntries(3, 3, 1 << 20);
         await _target.Save(
             Configured(), Noop(1, 2), same[0], CommandEntry(2, 4, Put("x", "lost")), Noop(2, 5), CommandEntry(2, 6, Put("y")));
         await _target.ApplyThrough(2);

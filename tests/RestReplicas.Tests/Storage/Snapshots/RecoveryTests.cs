@@ -32,7 +32,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
         Assert.Equal((3L, 4L), (state.Applied.Index, recovered.Last.Index));
         await World.ApplyThrough(5);
         Assert.Equal(("1", "2"), (World.Body("a"), World.Body("b")));
-        Assert.All(World.Store.ReadEntries(1, 5, 1 << 20), entry => Assert.True(entry.IsIntact));
+        Assert.All(World.Store.Log.ReadEntries(1, 5, 1 << 20), entry => Assert.True(entry.IsIntact));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
         await Found(World);
         var raised = new ClusterConfiguration(_old, [new(new("n1"), World.State.Disk)]) { Level = ClusterLevel.Newest };
         await World.Save(Entry.Create(new(new(3), 5), EntryKind.Configuration, 5, raised.Encode()));
-        var (log, file, root) = (World.Store.ReadEntries(4, 5, 1 << 20), World.Data.Database, $"{World.Path}-restored");
+        var (log, file, root) = (World.Store.Log.ReadEntries(4, 5, 1 << 20), World.Data.Database, $"{World.Path}-restored");
         World.Close();
         if (isArchived)
         {

@@ -11,7 +11,7 @@ public sealed class SavingTests : StoreTest
     public void A_new_data_directory_has_an_empty_state_and_a_disk_id_that_survives_a_restart()
     {
         World = new(level: ClusterLevel.First);
-        Assert.Equal(new(Term.Zero, 7), World.Store.PositionAt(7)); // of a backup that was there before the disk
+        Assert.Equal(new(Term.Zero, 7), World.Store.Log.PositionAt(7)); // of a backup that was there before the disk
         var disk = World.State.Disk;
         Assert.NotEqual(default, disk);
         Assert.Equal(
@@ -127,7 +127,7 @@ public sealed class SavingTests : StoreTest
         using var second = JsonDocument.Parse(lines[1]);
         Assert.Equal("delete", second.RootElement.GetProperty("changes")[0].GetProperty("change").GetString());
 
-        Assert.Equal([new(new(1), 2), new(new(4), 3)], World.Store.ReadEntries(2, 9, 1 << 20).Select(e => e.Position));
+        Assert.Equal([new(new(1), 2), new(new(4), 3)], World.Store.Log.ReadEntries(2, 9, 1 << 20).Select(e => e.Position));
         Assert.Equal([(1, new Term(1)), (3, new Term(4))], World.ReopenAndGetState().Log.Runs);
     }
 
@@ -138,7 +138,7 @@ public sealed class SavingTests : StoreTest
         await World.Save(CommandEntry(1, 1, Put("a")));
         await World.WaitUntilSaved(World.Enqueue(null, removeFrom: 1, Noop(2, 1)));
         Assert.Null(World.Failure);
-        Assert.Equal(new Position(new(2), 1), Assert.Single(World.Store.ReadEntries(1, 9, 1)).Position);
+        Assert.Equal(new Position(new(2), 1), Assert.Single(World.Store.Log.ReadEntries(1, 9, 1)).Position);
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public sealed class SavingTests : StoreTest
         await World.SaveAndApply(Noop(1, 1), Noop(1, 2));
         World.Enqueue(null, removeFrom: 2, Noop(2, 2));
         await Eventually.Holds(() => World.Failure is InvariantBrokenException);
-        Assert.Equal(new Term(1), World.Store.ReadEntries(2, 2, 1)[0].Term);
+        Assert.Equal(new Term(1), World.Store.Log.ReadEntries(2, 2, 1)[0].Term);
     }
 
     [Fact]
@@ -187,11 +187,11 @@ public sealed class SavingTests : StoreTest
         var entries = Enumerable.Range(1, 10).Select(i => CommandEntry(1, i, Put("a", new string('x', 1000)))).ToArray();
         await World.Save(entries);
         var size = entries[0].Payload.Length;
-        Assert.Equal([2, 3, 4], World.Store.ReadEntries(2, 10, (3 * size) + 1).Select(e => e.Index));
-        Assert.Equal([2], World.Store.ReadEntries(2, 10, 1).Select(e => e.Index));
-        Assert.Equal([9, 10], World.Store.ReadEntries(9, 99, 1 << 20).Select(e => e.Index));
-        Assert.Empty(World.Store.ReadEntries(11, 99, 1 << 20));
-        var read = World.Store.ReadEntries(1, 1, 1)[0];
+        Assert.Equal([2, 3, 4], World.Store.Log.ReadEntries(2, 10, (3 * size) + 1).Select(e => e.Index));
+        Assert.Equal([2], World.Store.Log.ReadEntries(2, 10, 1).Select(e => e.Index));
+        Assert.Equal([9, 10], World.Store.Log.ReadEntries(9, 99, 1 << 20).Select(e => e.Index));
+        Assert.Empty(World.Store.Log.ReadEntries(11, 99, 1 << 20));
+        var read = World.Store.Log.ReadEntries(1, 1, 1)[0];
         Assert.True(read.IsIntact && read.Payload.Span.SequenceEqual(entries[0].Payload.Span));
     }
 

@@ -21,8 +21,8 @@ public sealed class TrimmingTests : StoreTest
         Assert.Equal([5], World.Query("SELECT last FROM outcomes"));
         Assert.Equal([(1, new Term(1)), (3, new Term(3))], World.ReopenAndGetState().Log.Runs);
         Assert.Equal((3L, 5L, 90L), (World.State.Log.Base, World.State.Log.LastIndex, World.State.LastTimestamp));
-        Assert.Empty(World.Store.ReadEntries(3, 5, 1 << 20));
-        Assert.Equal([4, 5], World.Store.ReadEntries(4, 5, 1 << 20).Select(e => e.Index));
+        Assert.Empty(World.Store.Log.ReadEntries(3, 5, 1 << 20));
+        Assert.Equal([4, 5], World.Store.Log.ReadEntries(4, 5, 1 << 20).Select(e => e.Index));
     }
 
     [Fact]
