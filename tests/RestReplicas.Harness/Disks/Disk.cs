@@ -30,6 +30,12 @@ internal sealed class Disk : IAsyncDisposable
         try
         {
             Directory.CreateDirectory(disk._mount);
+            if (Xfs.IsSelected)
+            {
+                Xfs.Mount(disk._mount, Mebibytes);
+                return disk;
+            }
+
             await using (var image = File.Create(disk._image))
             {
                 image.SetLength(Mebibytes * 1024L * 1024);

@@ -3,8 +3,15 @@ namespace RestReplicas.Harness.Disks;
 /// <summary>A real file system of a few megabytes, and a file that fills it. Only root can mount one.</summary>
 internal sealed class SmallDisk : IDisposable
 {
-    private SmallDisk(string path) => Path = path;
+    private readonly string _mount;
 
+    private SmallDisk(string mount)
+    {
+        _mount = mount;
+        Path = Directory.CreateDirectory(System.IO.Path.Combine(mount, "files")).FullName;
+    }
+
+    /// <summary>An empty folder on the file system.</summary>
     public string Path { get; }
 
     private string Filler => System.IO.Path.Combine(Path, "filler");
@@ -12,6 +19,11 @@ internal sealed class SmallDisk : IDisposable
     /// <summary>Null: this user, or this machine, mounts nothing.</summary>
     public static SmallDisk? TryMount(int megabytes)
     {
+        if (Xfs.IsSelected)
+        {
+            return MountXfs(megabytes);
+        }
+
         var path = Directory.CreateTempSubdirectory("disk-").FullName;
         if (Environment.UserName == "root" && Utility.Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m", "restreplicas-test", path).ExitCode == 0)
         {
@@ -20,6 +32,14 @@ internal sealed class SmallDisk : IDisposable
 
         Directory.Delete(path);
         return null;
+    }
+
+    /// <summary>Skips the test if this machine cannot mount XFS.</summary>
+    public static SmallDisk MountXfs(int megabytes)
+    {
+        var path = Directory.CreateTempSubdirectory("disk-").FullName;
+        Xfs.Mount(path, megabytes);
+        return new(path);
     }
 
     /// <summary>To the last byte.</summary>
@@ -43,7 +63,7 @@ internal sealed class SmallDisk : IDisposable
 
     public void Dispose()
     {
-        Assert.Equal(0, Utility.Run("umount", "--lazy", Path).ExitCode);
-        Directory.Delete(Path);
+        Assert.Equal(0, Utility.Run("umount", "--lazy", _mount).ExitCode);
+        Directory.Delete(_mount);
     }
 }

@@ -24,34 +24,49 @@ internal sealed class FilePreallocation(string file) : IDisposable
     private const int NoSpace = 28;
 
     private readonly SafeFileHandle _file = File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+
+    /// <summary>The offset up to which the file is known to have its space. Only the writer thread uses it.</summary>
     private long _reserved;
 
-    /// <summary>Preallocates space if needed. Throws <see cref="SqliteException"/> with SQLITE_FULL if the disk is full.</summary>
+    // The writer thread sets _needed and then reads _mayBeTruncated; the checkpoint thread does the reverse. So after a truncation, at
+    // least one of them allocates the space. With a lock, a commit would wait for a thread of low priority.
+    private long _needed;
+    private bool _mayBeTruncated;
+
+    /// <summary>
+    /// Preallocates space if needed. Throws <see cref="SqliteException"/> with SQLITE_FULL if the disk is full. Runs on the writer thread.
+    /// </summary>
     /// <param name="bytes">The length of the file after the next checkpoint.</param>
     public void Reserve(long bytes)
     {
-        if (bytes <= _reserved)
+        var neededBefore = Interlocked.Exchange(ref _needed, bytes);
+        if (Interlocked.Exchange(ref _mayBeTruncated, false))
         {
-            return;
+            Reset();
         }
 
-        var wholeChunks = ((bytes / ChunkBytes) + 1) * ChunkBytes;
-        if (TryReserve(wholeChunks))
+        if (bytes > _reserved && !TryReserve(Math.Min(neededBefore, bytes), bytes))
         {
-            _reserved = wholeChunks;
-        }
-        else if (TryReserve(bytes))
-        {
-            _reserved = bytes;
-        }
-        else
-        {
+            Volatile.Write(ref _needed, neededBefore);
             throw new SqliteException($"There is not enough disk space for {bytes} bytes in '{file}'.", SQLITE_FULL);
         }
     }
 
-    /// <summary>Must be called after a checkpoint, which truncates the file and so frees the preallocated space.</summary>
+    /// <summary>
+    /// Must be called after a checkpoint on the writer thread. A complete checkpoint truncates the file, and so frees the preallocated
+    /// space.
+    /// </summary>
     public void Reset() => _reserved = 0;
+
+    /// <summary>
+    /// Must be called after a checkpoint on another thread. Allocates the space of concurrent commits again, because the checkpoint may
+    /// have freed it. If the disk is full, the next <see cref="Reserve"/> reports that.
+    /// </summary>
+    public void Restore()
+    {
+        Interlocked.Exchange(ref _mayBeTruncated, true);
+        _ = TryAllocateInChunks(RandomAccess.GetLength(_file), Volatile.Read(ref _needed));
+    }
 
     /// <summary>
     /// Writes changed pages to the disk in small parts. Syncing some ten thousand pages together would delay syncs of the WAL, and so every
@@ -74,15 +89,59 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// </summary>
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Returns false if the disk is full. Does nothing on 32-bit Linux, where <c>fallocate</c> takes 32-bit lengths.</summary>
-    private bool TryReserve(long bytes)
+    /// <summary>
+    /// Allocates only what the file may lack, because XFS needs the whole length of a call free, even where the file has those blocks.
+    /// Returns false if the disk is full.
+    /// </summary>
+    private bool TryReserve(long neededBefore, long bytes)
     {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        var known = Math.Max(_reserved, RandomAccess.GetLength(_file));
+        if (!TryAllocateInChunks(known, neededBefore))
+        {
+            return false;
+        }
+
+        // The new part takes one call. In chunks, a transaction that does not fit would use up the rest of the disk.
+        var start = Math.Max(known, neededBefore);
+        var wholeChunks = ((bytes / ChunkBytes) + 1) * ChunkBytes;
+        if (TryAllocate(start, wholeChunks))
+        {
+            _reserved = wholeChunks;
+            return true;
+        }
+
+        if (TryAllocate(start, bytes))
+        {
+            _reserved = bytes;
+            return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Allocates a range that the file may still have. XFS then needs only one chunk free for the blocks that exist.</summary>
+    private bool TryAllocateInChunks(long start, long end)
+    {
+        for (var chunk = start; chunk < end; chunk += ChunkBytes)
+        {
+            if (!TryAllocate(chunk, Math.Min(chunk + ChunkBytes, end)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns false if the disk is full. Does nothing on 32-bit Linux, where <c>fallocate</c> takes 32-bit lengths.</summary>
+    private bool TryAllocate(long start, long end)
+    {
+        if (start >= end || !OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
         {
             return true;
         }
 
-        var failed = Allocate(_file, KeepSize, 0, bytes) != 0;
+        var failed = Allocate(_file, KeepSize, start, end - start) != 0;
         var isFull = failed && Marshal.GetLastPInvokeError() is (NoSpace or DiskErrors.QuotaExceeded);
         return !isFull;
     }

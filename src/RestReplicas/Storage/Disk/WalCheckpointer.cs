@@ -207,6 +207,7 @@ internal sealed class WalCheckpointer : IDisposable
                 for (var round = 0; round < Rounds && !_stopping; round++)
                 {
                     Checkpoint(_background, SQLITE_CHECKPOINT_PASSIVE, out _);
+                    _preallocation.Restore();
                     _preallocation.WriteBack();
                 }
             }
