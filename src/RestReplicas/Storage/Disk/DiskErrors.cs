@@ -6,6 +6,9 @@ namespace RestReplicas.Storage.Disk;
 /// <summary>Distinguishes a full disk from a failing one.</summary>
 internal static class DiskErrors
 {
+    /// <summary>ENOSPC on Linux.</summary>
+    public const int NoSpace = 28;
+
     /// <summary>EDQUOT on Linux. SQLite reports it like any failed write, as on a damaged disk.</summary>
     public const int QuotaExceeded = 122;
 
@@ -30,8 +33,10 @@ internal static class DiskErrors
 
     /// <summary>
     /// True if a copy could not be written. VACUUM INTO may report a full disk like any other write error (SQLITE_IOERR), so both count.
+    /// On a full XFS, even creating the empty file fails.
     /// </summary>
-    public static bool IsRefusedCopy(Exception e) => e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR };
+    public static bool IsRefusedCopy(Exception e) =>
+        e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR } or IOException { HResult: NoSpace or QuotaExceeded };
 
     /// <summary>Creates the exception for the last failure of a connection that was using its WAL.</summary>
     public static unsafe SqliteException Failure(sqlite3 connection, int result) =>

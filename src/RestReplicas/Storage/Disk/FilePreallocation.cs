@@ -21,8 +21,6 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER.</summary>
     private const uint WriteAndWait = 7;
 
-    private const int NoSpace = 28;
-
     private readonly SafeFileHandle _file = File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
 
     /// <summary>The offset up to which the file is known to have its space. Only the writer thread uses it.</summary>
@@ -142,7 +140,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
         }
 
         var failed = Allocate(_file, KeepSize, start, end - start) != 0;
-        var isFull = failed && Marshal.GetLastPInvokeError() is (NoSpace or DiskErrors.QuotaExceeded);
+        var isFull = failed && Marshal.GetLastPInvokeError() is (DiskErrors.NoSpace or DiskErrors.QuotaExceeded);
         return !isFull;
     }
 
