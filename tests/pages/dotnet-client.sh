@@ -46,6 +46,7 @@ if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
 else
     keeps_working bbcd822e
     keeps_working 9bc78a8d
+    keeps_working 5edd1175
 fi
 
 step "The shop and its test compile in empty projects, without a warning, and the test passes"

@@ -4,6 +4,6 @@ source tests/pages/lib.bash
 source tests/pages/upgrade.bash
 # docs/upgrades.md, from the newest release. After the next release, this commit moves to both lists of upgrade-others.sh.
 
-released=9bc78a8d
+released=5edd1175
 upgrade_from $released
 hand_over_backups $released

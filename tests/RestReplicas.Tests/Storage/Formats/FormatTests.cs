@@ -32,6 +32,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1517", 5)]
     [InlineData("1.0.1785", 6)]
+    [InlineData("1.0.1931", 7)]
     public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_before_and_after_format_upgrades(string version, int level)
     {
         await Extract(version);
@@ -51,6 +52,7 @@ public sealed class FormatTests : FolderTest
     [Theory]
     [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1785", 6)]
+    [InlineData("1.0.1931", 7)]
     public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version, int level)
     {
         await Extract(version);
@@ -70,6 +72,7 @@ public sealed class FormatTests : FolderTest
     [Theory]
     [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1785", 6)]
+    [InlineData("1.0.1931", 7)]
     public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version, int level)
     {
         await Extract(version);
@@ -93,15 +96,34 @@ public sealed class FormatTests : FolderTest
         }
     }
 
-    [Fact]
-    public async Task The_unique_index_and_the_schema_of_an_earlier_release_are_still_enforced()
+    [Theory]
+    [InlineData("1.0.1785")]
+    [InlineData("1.0.1931")]
+    public async Task The_unique_index_and_the_schema_of_an_earlier_release_are_still_enforced(string version)
     {
-        await Extract("1.0.1785");
+        await Extract(version);
         await using var node = await Start();
 
         (await node.Put("/v1/users/new", """{"email":"a@example.org"}""")).IsProblem(409, "not-unique");
         (await node.Put("/v1/users/new", """{"tone":"dark"}""")).Is(422);
         (await node.Put("/v1/users/new", """{"email":"a@example.org","left":true,"tone":"\ud83c\udfff"}""")).Is(201);
+    }
+
+    [Fact]
+    public async Task A_key_that_an_earlier_release_revoked_is_still_refused()
+    {
+        await Extract("1.0.1931");
+        using var expected = ReadExpected();
+        var revoked = expected.RootElement.GetProperty("revokedKey").GetString()!;
+        var valid = ApiKeys.Of("valid");
+        RaiseFormat(ClusterLevel.Newest);
+
+        await using var node = await Start([.. SettingsOfKey("revoked", revoked), .. SettingsOfKey("valid", valid)]);
+
+        (await node.Get("/v1/books/egil", ("X-Api-Key", valid))).Is(200);
+        (await node.Get("/v1/books/egil", ("X-Api-Key", revoked))).Is(401);
+        var stored = (await node.Get("/cluster/revocations", ("X-Api-Key", valid))).Is(200).Json.GetProperty("stored");
+        Assert.Equal([HashOf(revoked)], stored.EnumerateArray().Select(hash => hash.GetString()));
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>
@@ -244,13 +266,18 @@ public sealed class FormatTests : FolderTest
         }
     }
 
+    private static (string, string)[] SettingsOfKey(string name, string key) =>
+        [($"Access:Keys:{name}:Hash", HashOf(key)), ($"Access:Keys:{name}:Scopes", "read,monitor")];
+
+    private static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
+
     private JsonDocument ReadExpected() => JsonDocument.Parse(File.ReadAllText(Path.Combine(Node, "expected.json")));
 
-    private async Task<WebNode> Start()
+    private async Task<WebNode> Start(params (string, string)[] settings)
     {
         // As soon after its last write as today's keys still live.
         var ahead = File.GetLastWriteTimeUtc(Path.Combine(Node, "expected.json")) - DateTime.UtcNow;
-        var node = await WebNode.Start("n1", Folder, WebNode.Voters(1), ahead, [("Cluster:Name", "archive"), .. Patient]);
+        var node = await WebNode.Start("n1", Folder, WebNode.Voters(1), ahead, [("Cluster:Name", "archive"), .. Patient, .. settings]);
         try
         {
             await node.Until(status => status.Leads);

@@ -7,6 +7,7 @@ expected.json in the archive has that release's own responses. Add a function fo
 """
 import contextlib
 import datetime
+import hashlib
 import http.client
 import json
 import pathlib
@@ -24,6 +25,8 @@ DOCUMENTS = {
     "books/egil": '{"pages":10}',
     "books/wake": "{}",
 }
+SHORT_LOG = ("--Storage:LogWindowBytes=65536", "--Storage:LogBytes=65536")
+API_KEYS = {name: f"rr_{name}_{'a' * 43}" for name in ("admin", "leaked")}
 
 
 def free_port():
@@ -154,9 +157,20 @@ def use_level_6():
     ]
 
 
+def use_level_7(directory):
+    """Revokes an API key, and returns it. Only a node that requires keys can do that, so this starts its own."""
+    settings = []
+    for name, key in API_KEYS.items():
+        settings.append(f"--Access:Keys:{name}:Hash={hashlib.sha256(key.encode()).hexdigest()}")
+        settings.append(f"--Access:Keys:{name}:Scopes=read,write,monitor,admin")
+    with node(directory, *settings):
+        call("POST", "/cluster/revocations", '{"name":"leaked"}', {"X-Api-Key": API_KEYS["admin"]})
+    return API_KEYS["leaked"]
+
+
 def write(directory):
     """Returns the content of expected.json."""
-    with node(directory, "--Storage:LogWindowBytes=65536", "--Storage:LogBytes=65536"):
+    with node(directory, *SHORT_LOG):
         status = call("GET", "/cluster")
         with node(directory.with_name("n2")):
             wait_until(lambda: send("PUT", "/cluster/voters/n2").status == 200)
@@ -165,7 +179,10 @@ def write(directory):
             call("PUT", f"/v1/{path}", body)
         create_index("books", "pages", '{"path":"pages"}')
         features = {4: use_level_4, 5: use_level_5, 6: use_level_6}
-        reads = [path for level in range(4, status["level"] + 1) for path in features[level]()]
+        reads = [path for level, use in features.items() if level <= status["level"] for path in use()]
+
+    revoked_key = use_level_7(directory) if status["level"] >= 7 else None
+    with node(directory, *SHORT_LOG):
         saved_keys = use_keys("saved")
         for number in range(200):
             call("PUT", f"/v1/filler/{number}", json.dumps({"text": "x" * 1000}))
@@ -177,6 +194,7 @@ def write(directory):
         documents = {path: send("GET", f"/v1/{path}") for path in DOCUMENTS}
         return {
             "replay": {"key": "order-1", "position": order["version"]},
+            "revokedKey": revoked_key,
             "savedKeys": saved_keys,
             "loggedKeys": use_keys("logged"),
             "documents": {path: {"etag": response.getheader("ETag"), "body": response.text} for path, response in documents.items()},
