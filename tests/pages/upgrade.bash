@@ -25,6 +25,13 @@ upgrade_from() {
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests' -explicit only
 }
 
+# replay_with RELEASE: call upgrade_from first, which builds the release.
+replay_with() {
+    step "$1 and today's build replay one archived log to the same digest, schema and rows"
+    RESTREPLICAS_EARLIER=$(program "$1") \
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests' -explicit only
+}
+
 url=http://127.0.0.1:8081
 
 # serve RELEASE DATA SETTING...: starts the only node of a cluster, and sets "node" to its process.
