@@ -67,7 +67,6 @@ public sealed partial class DatabaseWriter
 
     private void ReportApplied(AppliedRun run)
     {
-        _diskFull = false;
         _directory.States.Publish(_directory.States.Newest);
         _callbacks.Applied(run.Entries, run.Digests);
         var changed = false;

@@ -1,3 +1,5 @@
+using RestReplicas.Storage.DataDirectories;
+
 namespace RestReplicas.Storage.Writer;
 
 // Trims the history, in short transactions between saves.
@@ -5,7 +7,7 @@ public sealed partial class DatabaseWriter
 {
     private long _fileBytes;
 
-    private bool TrimsHistory => _stateMachine.History.IsDue && !_diskFull && !IsDamaged;
+    private bool TrimsHistory => _stateMachine.History.IsDue && _disk.MayRun(StorageWork.TrimHistory) && !IsDamaged;
 
     /// <summary>Removes a damaged version of a document, and all earlier versions in its collection.</summary>
     /// <param name="through">The index of the entry that replaced or deleted the version.</param>
@@ -33,6 +35,6 @@ public sealed partial class DatabaseWriter
                 history.Trim(_time.GetUtcNow().ToUnixTimeMilliseconds(), _fileBytes - history.Bytes);
             }
             while (history.IsDue && _time.GetElapsedTime(started) < TrimLimit);
-        }));
+        }), StorageWork.TrimHistory);
     }
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Storage.Writer;
@@ -10,12 +11,8 @@ public sealed partial class DatabaseWriter
 
     private bool _hasIndexWork;
 
-    /// <summary>Whether storage is low. Then no indexes are built, because the remaining space is for the log.</summary>
-    private bool _storageLow;
-    private bool _diskFull;
-
     /// <summary>Whether the writer thread has index work to do, even if nothing is requested.</summary>
-    private bool BuildsIndexes => _hasIndexWork && !_storageLow && !_outOfSpace && !_diskFull && !IsDamaged;
+    private bool BuildsIndexes => _hasIndexWork && _disk.MayRun(StorageWork.BuildIndexes) && !IsDamaged;
 
     private void CheckIndexWork() => RunOptional(() => _hasIndexWork = !IsDamaged && _stateMachine.Indexes.HasWork);
 
@@ -35,7 +32,7 @@ public sealed partial class DatabaseWriter
     /// <summary>
     /// Runs work whose failure must not stop the log or the documents. A failed transaction is rolled back, and tried again later.
     /// </summary>
-    private void RunOptional(Action work)
+    private void RunOptional(Action work, StorageWork kind = StorageWork.BuildIndexes)
     {
         try
         {
@@ -47,10 +44,10 @@ public sealed partial class DatabaseWriter
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
         {
-            // The reserve is not used for indexes. Try again after entries were applied: there may be space then.
+            // The reserve is not used for indexes.
             _stateMachine.Indexes.Reset();
             _stateMachine.History.Load();
-            _diskFull = true;
+            _disk.RecordAttempt(kind, foundSpace: false);
         }
     }
 }

@@ -51,7 +51,7 @@ public sealed partial class DatabaseWriter
     }
 
     /// <summary>Whether the writer thread has work, must end, or must watch the time until the next attempt on a full disk.</summary>
-    private bool NeedsWriterThread => _stopping || _outOfSpace || HasWork;
+    private bool NeedsWriterThread => _stopping || IsFull || HasWork;
 
     /// <summary>
     /// Large entries, trimming, indexes and checkpoints are left to the writer thread, because the borrower has a reply to send.

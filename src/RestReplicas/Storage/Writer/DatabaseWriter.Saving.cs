@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Idempotency;
 
 namespace RestReplicas.Storage.Writer;
@@ -13,7 +14,7 @@ public sealed partial class DatabaseWriter
     private Thread? _writer;
 
     /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
-    private bool IsCommitDue => _outOfSpace ? !WaitsForSpace : HasEntriesToApply;
+    private bool IsCommitDue => IsFull ? _disk.MayRun(StorageWork.Commit) : HasEntriesToApply;
 
     private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
 
@@ -31,18 +32,7 @@ public sealed partial class DatabaseWriter
             _stateChecker.Start();
         }
 
-        _reserve.Watch(
-            Sizes,
-            low =>
-            {
-                callbacks.Report(new DiskSpace(low));
-                Wake(() => _storageLow = low);
-            },
-            (isShort, room) => Wake(() =>
-            {
-                _stateMachine.History.IsShort = isShort;
-                _stateMachine.History.Room = room;
-            }));
+        _disk.Watch(ReadSizes, OnDiskMeasured);
     }
 
     /// <summary>
@@ -110,7 +100,7 @@ public sealed partial class DatabaseWriter
 
     private void SaveAndApply(CommitWork work)
     {
-        if (IsNextEntryLarge && !_outOfSpace)
+        if (IsNextEntryLarge && !IsFull)
         {
             CommitWhatFits(work.Saves, applyThrough: 0);
             CommitWhatFits([], work.ApplyThrough);
@@ -143,7 +133,7 @@ public sealed partial class DatabaseWriter
             _user = ConnectionUser.Nobody;
             while (_user == ConnectionUser.Borrower || (!_stopping && !HasWork))
             {
-                Monitor.Wait(_lock, _outOfSpace ? SpaceRetryMilliseconds : Timeout.Infinite);
+                Monitor.Wait(_lock, _disk.HasPausedWork ? SpaceRetryMilliseconds : Timeout.Infinite);
             }
 
             _user = ConnectionUser.WriterThread;

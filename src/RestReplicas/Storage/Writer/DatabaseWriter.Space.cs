@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Storage.Writer;
@@ -6,19 +7,17 @@ namespace RestReplicas.Storage.Writer;
 // completely, so the store stays open and tries again.
 public sealed partial class DatabaseWriter
 {
-    private const int SpaceRetryMilliseconds = 1000;
+    private const int SpaceRetryMilliseconds = 250;
 
     /// <summary>The saves that are taken from the queue and not done yet, in order.</summary>
     private readonly List<QueuedSave> _unsaved = [];
-    private bool _outOfSpace;
-    private long _commitAgainAt;
 
-    private bool WaitsForSpace => _outOfSpace && Environment.TickCount64 < _commitAgainAt;
+    private bool IsFull => _disk.Level == DiskLevel.Full;
 
     /// <summary>Saves and applies in one transaction, or separately if there is no space for that.</summary>
     private void CommitWhatFits(List<QueuedSave> saves, long applyThrough)
     {
-        if (!_outOfSpace)
+        if (!IsFull)
         {
             if (TryCommit(saves.ConvertAll(queued => queued.Save), applyThrough) is null)
             {
@@ -29,12 +28,13 @@ public sealed partial class DatabaseWriter
         }
 
         _unsaved.AddRange(saves);
-        if (saves.Count > 0 || !WaitsForSpace)
+        if (saves.Count > 0 || _disk.MayRun(StorageWork.Commit))
         {
-            _reserve.StaysReleased = true;
+            var wasFull = IsFull;
+            _disk.RecordAttempt(StorageWork.Commit, foundSpace: false);
             var allSaved = SaveOneByOne();
             var applied = TryCommit([], applyThrough) is null;
-            SetOutOfSpace(!allSaved || !applied);
+            SetOutOfSpace(!allSaved || !applied, wasFull);
         }
     }
 
@@ -74,14 +74,11 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    private void SetOutOfSpace(bool outOfSpace)
+    private void SetOutOfSpace(bool outOfSpace, bool wasFull)
     {
-        _commitAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
-        _reserve.StaysReleased = outOfSpace;
-        _diskFull = false; // the history is trimmed again, which may make room
-        if (outOfSpace != _outOfSpace)
+        _disk.RecordAttempt(StorageWork.Commit, foundSpace: !outOfSpace);
+        if (outOfSpace != wasFull)
         {
-            _outOfSpace = outOfSpace;
             _callbacks.Report(new OutOfSpace(outOfSpace));
         }
     }

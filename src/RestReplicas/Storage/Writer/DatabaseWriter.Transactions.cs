@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using static SQLitePCL.raw;
 
@@ -16,7 +17,7 @@ public sealed partial class DatabaseWriter
         {
             RunTransactionOnce(syncs, write);
         }
-        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack && _reserve.Release())
+        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack && _disk.ReleaseReserve())
         {
             Reload();
             RunTransactionOnce(syncs, write);
@@ -34,7 +35,7 @@ public sealed partial class DatabaseWriter
     private void RunTransactionOnce(bool syncs, Action write)
     {
         LimitSize();
-        _checkpointer.LimitGrowth(_storageLow);
+        _checkpointer.LimitGrowth(_disk.Level >= DiskLevel.Low);
         if (syncs != _syncs)
         {
             // This pragma works only outside a transaction. The next synced commit also makes earlier unsynced ones
@@ -69,7 +70,7 @@ public sealed partial class DatabaseWriter
 
     private void LimitSize()
     {
-        var bytes = _reserve.DatabaseLimit;
+        var bytes = _disk.DatabaseLimit;
         if (bytes != _maxDatabaseBytes)
         {
             // SQLite does not shrink a file that is already larger.

@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Storage.Writer;
@@ -17,8 +18,6 @@ public sealed partial class DatabaseWriter
     private const int KeyRowPages = 16;
 
     private long _trimThrough;
-    private bool _trimFoundNoSpace;
-    private long _trimAgainAt;
     private long _keepAfter = long.MaxValue;
 
     /// <summary>
@@ -29,7 +28,7 @@ public sealed partial class DatabaseWriter
         get
         {
             var through = Math.Min(_trimThrough, _stateMachine.LastIndex);
-            if (through <= _keepAfter || _storageLow)
+            if (through <= _keepAfter || _disk.Level >= DiskLevel.Low)
             {
                 return through;
             }
@@ -44,7 +43,7 @@ public sealed partial class DatabaseWriter
     /// Whether there are entries to trim. Trimming needs a little space itself, and pauses if it has found none. A damaged state cannot
     /// save the entries' idempotency keys, and a restart needs them if the damage was only a failed read.
     /// </summary>
-    private bool TrimsLog => !IsDamaged && Trimmable > _log.Base && Environment.TickCount64 >= _trimAgainAt;
+    private bool TrimsLog => !IsDamaged && Trimmable > _log.Base && _disk.MayRun(StorageWork.TrimLog);
 
     /// <summary>Keeps entries after this index while the disk is not low, up to <see cref="StorageOptions.LogBytes"/>.</summary>
     public void KeepAfter(long index) => Wake(() => _keepAfter = index);
@@ -78,7 +77,7 @@ public sealed partial class DatabaseWriter
         var started = _time.GetTimestamp();
         if (TryWriteKeys(() => TrimAndSaveKeys(through, started)))
         {
-            _trimFoundNoSpace = false;
+            _disk.RecordAttempt(StorageWork.TrimLog, foundSpace: true);
             _log.RecordTrimmed();
         }
     }
@@ -102,8 +101,7 @@ public sealed partial class DatabaseWriter
         catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
         {
             Reload();
-            _trimFoundNoSpace = true;
-            _trimAgainAt = Environment.TickCount64 + SpaceRetryMilliseconds;
+            _disk.RecordAttempt(StorageWork.TrimLog, foundSpace: false);
         }
 
         return false;
@@ -126,6 +124,6 @@ public sealed partial class DatabaseWriter
         _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
 
         bool LacksSpaceForKeys() =>
-            _trimFoundNoSpace && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _pageSize);
+            _disk.FoundNoSpace(StorageWork.TrimLog) && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _pageSize);
     }
 }

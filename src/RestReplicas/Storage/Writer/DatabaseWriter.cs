@@ -29,7 +29,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly WalWriteBuffer? _walBuffer;
     private readonly ReadConnectionPool _readers;
     private readonly StateChecker _stateChecker;
-    private readonly DiskReserve _reserve;
+    private readonly DiskState _disk;
     private readonly long _pageSize;
     private bool _disposed;
 
@@ -39,9 +39,9 @@ public sealed partial class DatabaseWriter : IDisposable
         TimeProvider time,
         ILogger<DatabaseWriter> logger,
         SqliteConnection connection,
-        DiskReserve reserve)
+        DiskState disk)
     {
-        _reserve = reserve;
+        _disk = disk;
         _pageSize = connection.QuerySingle<long>("PRAGMA page_size");
         _directory = directory;
         _time = time;
@@ -57,7 +57,7 @@ public sealed partial class DatabaseWriter : IDisposable
         Log = new(_readers);
         _log = new(connection, options, _stateMachine.LastIndex, directory.RolledBack, logger);
         _checkpointer = new(
-            directory.Database, connection, options, _preallocation, directory.Readers, () => _reserve.Release(), () => Wake(() => { }));
+            directory.Database, connection, options, _preallocation, directory.Readers, () => _disk.ReleaseReserve(), () => Wake(() => { }));
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
     }
@@ -80,10 +80,10 @@ public sealed partial class DatabaseWriter : IDisposable
     public static DatabaseWriter Open(DataDirectory directory, StorageOptions options, TimeProvider time, ILogger<DatabaseWriter> log)
     {
         SqliteConnection? connection = null;
-        DiskReserve? reserve = null;
+        DiskState? disk = null;
         try
         {
-            reserve = new(directory, options, log);
+            disk = new(directory, options, log);
             connection = SqliteConnections.OpenWriter(directory.Database, create: false);
             try
             {
@@ -93,14 +93,14 @@ public sealed partial class DatabaseWriter : IDisposable
             {
                 // The file has preallocated space for the content of the WAL, so a checkpoint works on a full disk, and
                 // frees space.
-                reserve.Release();
+                disk.ReleaseReserve();
                 WalCheckpointer.CheckpointFully(connection);
                 CheckpointAtStart(connection);
             }
 
             // Only the end of a checkpoint waits for readers. Saves are delayed meanwhile, so limit the wait.
             Run(connection, "PRAGMA busy_timeout = 20");
-            return new(directory, options, time, log, connection, reserve);
+            return new(directory, options, time, log, connection, disk);
         }
         catch (Exception e)
         {
@@ -108,7 +108,7 @@ public sealed partial class DatabaseWriter : IDisposable
             var isStorageError = e is SqliteException or IOException;
             var refusal = isStorageError ? DamageEvidence.Refusal(directory.Database, e, connection?.Handle) : null;
             connection?.Dispose();
-            reserve?.Dispose();
+            disk?.Dispose();
             if (refusal is not null)
             {
                 throw refusal;
@@ -163,7 +163,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _disposed = true;
         StopWriting();
         _directory.States.Cache.Clear(); // another generation may be current before the next store opens
-        _reserve.Dispose();
+        _disk.Dispose();
         _stateChecker.Dispose();
         _checkpointer.Dispose();
         _readers.Dispose();
@@ -179,17 +179,20 @@ public sealed partial class DatabaseWriter : IDisposable
         WalCheckpointer.CheckpointFully(connection);
     }
 
-    /// <summary>
-    /// Returns the bytes that the database uses, the part of them that is history, and the free bytes in its file. Can be called from any
-    /// thread.
-    /// </summary>
-    private (long Used, long History, long Free) Sizes() => _readers.Use(reader =>
+    private (DatabaseSize Database, long History) ReadSizes() =>
+        (_readers.Use(reader => DatabaseSize.Of(reader.Connection)), _stateMachine.History.Bytes);
+
+    private void OnDiskMeasured(DiskReading reading)
     {
-        var (pages, freePages) = reader.Connection.QuerySingle<(long, long)>(
-            "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count");
-        var usedBytes = (pages - freePages) * _pageSize;
-        return (usedBytes, _stateMachine.History.Bytes, freePages * _pageSize);
-    });
+        _stateMachine.History.IsShort = reading.Level >= DiskLevel.Short;
+        _stateMachine.History.Room = reading.HistoryRoom;
+        if (reading.HasLowChanged)
+        {
+            _callbacks.Report(new DiskSpace(reading.Level == DiskLevel.Low));
+        }
+
+        Wake(() => { });
+    }
 
     private static void Run(SqliteConnection connection, string sql)
     {

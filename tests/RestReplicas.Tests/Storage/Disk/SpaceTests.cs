@@ -54,7 +54,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public async Task An_index_build_that_ran_out_of_disk_space_completes_once_space_is_freed()
+    public async Task An_index_build_that_ran_out_of_disk_space_completes_once_space_is_freed_also_without_writes()
     {
         const long Most = 1 << 20;
         using var world = new StoreWorld(new() { MaxDatabaseBytes = Most, Reserve = 0 });
@@ -70,7 +70,6 @@ public sealed class SpaceTests
 
         world.Store.Trim(documents);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM log").Single() < 10);
-        await world.Run(Delete("d1"));
 
         await Eventually.Holds(() => IsFilled(world));
         Assert.Null(world.Failure);

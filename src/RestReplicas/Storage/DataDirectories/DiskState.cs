@@ -1,0 +1,159 @@
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.DataDirectories;
+
+/// <summary>How much space the disk has (PROTOCOL.md, Disks that fail). The levels are in order.</summary>
+internal enum DiskLevel
+{
+    Normal,
+
+    /// <summary>Less than twice the reserve is free. The history is removed.</summary>
+    Short,
+
+    /// <summary>The reserve is released, or less than its size is free even without the history. The rest is for the log.</summary>
+    Low,
+
+    /// <summary>A commit has found no space. The reserve stays released until a commit succeeds.</summary>
+    Full,
+}
+
+/// <summary>
+/// Measures the free space every second, and says which work may run now. Work that has found no space pauses, and then tries again. Can be
+/// used from any thread; only the thread that has the write connection records results.
+/// </summary>
+internal sealed partial class DiskState(DataDirectory directory, StorageOptions options, ILogger log) : IDisposable
+{
+    private const int PauseMilliseconds = 1000;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _checking = new();
+    private readonly Func<long> _freeBytes = directory.FreeBytes;
+    private readonly DiskReserve _reserve = new(directory.Root, options.Reserve, log);
+    private readonly HistoryRoom _historyRoom = new(options);
+
+    /// <summary>For each kind of work whose last attempt found no space, the time when it may try again; 0 for the others.</summary>
+    private readonly long[] _pausedUntil = new long[Enum.GetValues<StorageWork>().Length];
+    private Func<(DatabaseSize Database, long History)>? _readSizes;
+    private Action<DiskReading>? _measured;
+    private volatile DiskLevel _measuredLevel;
+    private Timer? _timer;
+
+    public DiskLevel Level => FoundNoSpace(StorageWork.Commit) ? DiskLevel.Full : _measuredLevel;
+
+    /// <summary>Whether some work has found no space, so that it becomes due again by time alone.</summary>
+    public bool HasPausedWork => _pausedUntil.AsSpan().ContainsAnyExcept(0);
+
+    /// <summary>The current maximum size of the database in bytes; 0 for no limit. The setting includes a reserve, too.</summary>
+    public long DatabaseLimit =>
+        options.MaxDatabaseBytes > 0 && _reserve.IsAllocated ? options.MaxDatabaseBytes - options.Reserve : options.MaxDatabaseBytes;
+
+    /// <summary>Indexes can wait, so they get no space that the log may need.</summary>
+    public static bool MayUseReserve(StorageWork work) => work != StorageWork.BuildIndexes;
+
+    public bool MayRun(StorageWork work) =>
+        Environment.TickCount64 >= Volatile.Read(ref _pausedUntil[(int)work]) && (Level < DiskLevel.Low || MayUseReserve(work));
+
+    /// <summary>Whether the last attempt at this work found no space.</summary>
+    public bool FoundNoSpace(StorageWork work) => Volatile.Read(ref _pausedUntil[(int)work]) != 0;
+
+    public void RecordAttempt(StorageWork work, bool foundSpace) =>
+        Volatile.Write(ref _pausedUntil[(int)work], foundSpace ? 0 : Environment.TickCount64 + PauseMilliseconds);
+
+    /// <summary>Measures now, and then regularly. Without a reserve, nothing is measured.</summary>
+    /// <param name="readSizes">Returns the size of the database, and the bytes of it that are history.</param>
+    /// <param name="measured">Called with each reading, one at a time.</param>
+    public void Watch(Func<(DatabaseSize Database, long History)> readSizes, Action<DiskReading> measured)
+    {
+        if (options.Reserve > 0)
+        {
+            _readSizes = readSizes;
+            _measured = measured;
+            Check();
+            _timer = new(_ => Check(), null, CheckInterval, CheckInterval);
+        }
+    }
+
+    /// <summary>Called after a write has found no space. Returns true if there may be some now, so that it should be repeated.</summary>
+    public bool ReleaseReserve()
+    {
+        lock (_checking)
+        {
+            var wasAllocated = _reserve.IsAllocated;
+            var mayHaveSpace = _reserve.Release();
+            if (wasAllocated)
+            {
+                Check();
+            }
+
+            return mayHaveSpace;
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_timer is { } timer)
+        {
+            using var done = new ManualResetEvent(false);
+            timer.Dispose(done);
+            done.WaitOne();
+        }
+    }
+
+    private void Check()
+    {
+        try
+        {
+            if (_readSizes?.Invoke() is var (database, history))
+            {
+                lock (_checking)
+                {
+                    Measure(database, history);
+                }
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
+        {
+            DiskReserve.LogUnknown(log, directory.Root, e);
+        }
+    }
+
+    private void Measure(DatabaseSize database, long history)
+    {
+        var freeOnDisk = _freeBytes();
+        var belowLimit = options.MaxDatabaseBytes == 0 ? long.MaxValue : options.MaxDatabaseBytes - database.Used;
+
+        // A commit that waits needs more space than there is beside the reserve.
+        _reserve.Check(mayRestore: Level != DiskLevel.Full && Math.Min(freeOnDisk, belowLimit) >= 2 * options.Reserve);
+
+        var level = LevelWith(free: Math.Min(freeOnDisk + database.Unused, belowLimit), history);
+        var isLow = level == DiskLevel.Low;
+        var hasLowChanged = isLow != (_measuredLevel == DiskLevel.Low);
+        _measuredLevel = level;
+        if (hasLowChanged)
+        {
+            LogLow(log, directory.Root, isLow ? "low" : "sufficient again");
+        }
+
+        _measured!(new DiskReading(level, hasLowChanged, _historyRoom.Measure(database, history, freeOnDisk)));
+    }
+
+    private DiskLevel LevelWith(long free, long history)
+    {
+        if (!_reserve.IsAllocated || free + history < options.Reserve)
+        {
+            return DiskLevel.Low;
+        }
+
+        return free < 2 * options.Reserve ? DiskLevel.Short : DiskLevel.Normal;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Free space on the disk of '{Directory}' is {State}")]
+    private static partial void LogLow(ILogger log, string directory, string state);
+}
+
+/// <summary>One measurement of the free space.</summary>
+/// <param name="Level">Never <see cref="DiskLevel.Full"/>, which only a commit finds out.</param>
+/// <param name="HasLowChanged">Whether the level has become, or has ceased to be, <see cref="DiskLevel.Low"/>.</param>
+/// <param name="HistoryRoom">The maximum size of the history in bytes.</param>
+internal readonly record struct DiskReading(DiskLevel Level, bool HasLowChanged, long HistoryRoom);
