@@ -75,7 +75,9 @@ internal sealed class StoreWorld : IDisposable
 
     public DatabaseWriter Store { get; private set; } = null!;
 
-    public SqliteConnection WriterConnection => ConnectionOf(Store);
+    public WriteConnection Writes => WritesOf(Store);
+
+    public SqliteConnection WriterConnection => ConnectionOf(Writes);
 
     public DocumentReader Reader { get; private set; } = null!;
 
@@ -350,7 +352,7 @@ internal sealed class StoreWorld : IDisposable
 
     /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
     public void WaitUntilIdle() =>
-        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !TrimsHistory(Store), Eventually.Limit));
+        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !(TrimsHistory(Store) || BuildsIndexes(Store)), Eventually.Limit));
 
     public static int Execute(string file, string sql)
     {
@@ -384,13 +386,19 @@ internal sealed class StoreWorld : IDisposable
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_connection")]
-    private static extern ref SqliteConnection ConnectionOf(DatabaseWriter store);
+    private static extern ref SqliteConnection ConnectionOf(WriteConnection writes);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writes")]
+    private static extern ref WriteConnection WritesOf(DatabaseWriter store);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]
     private static extern ref Thread? WriterOf(DatabaseWriter store);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_TrimsHistory")]
     private static extern bool TrimsHistory(DatabaseWriter store);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_BuildsIndexes")]
+    private static extern bool BuildsIndexes(DatabaseWriter store);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
     private static extern void OnDamaged(DatabaseWriter store, StateDamaged damage);

@@ -90,6 +90,24 @@ internal static class SqliteConnections
         return pool is { Count: > 0 } ? pool.Pop() : new(connection, sql) { Pool = pool };
     }
 
+    /// <summary>Runs one statement. Unlike Dapper, it reports a failed read and an exceeded quota as such.</summary>
+    public static void Run(this SqliteConnection connection, string sql)
+    {
+        using var statement = new SqliteStatement(connection, sql);
+        statement.Run();
+    }
+
+    /// <summary>Ends the statements that an exception has left in the middle of their rows. They would keep their snapshot.</summary>
+    public static void ResetStatements(this SqliteConnection connection)
+    {
+        var statement = raw.sqlite3_next_stmt(connection.Handle, null);
+        while (statement is not null)
+        {
+            _ = raw.sqlite3_reset(statement);
+            statement = raw.sqlite3_next_stmt(connection.Handle, statement);
+        }
+    }
+
     private static OwningConnection Open(string file, SqliteOpenMode mode, string setup)
     {
         // Without the driver's pool, because closing the last connection must copy the WAL to the file.

@@ -12,7 +12,7 @@ internal sealed partial class IndexContents
         var content = _unfinished.FirstOrDefault() ?? _unchecked.FirstOrDefault();
         switch (content?.State)
         {
-            case null: // a write has shown the last unknown shape
+            case null:
                 break;
             case IndexState.Complete:
                 FindShape(content, isOver);

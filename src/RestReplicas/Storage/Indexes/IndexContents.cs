@@ -24,15 +24,8 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private bool _isLoaded;
     private InstantForms _instants;
 
-    /// <summary>True if an index must be built or cleared, or its shape must be found.</summary>
-    public bool HasWork
-    {
-        get
-        {
-            Load();
-            return _unfinished.Count > 0 || _unchecked.Count > 0;
-        }
-    }
+    /// <summary>False if no index must be built or cleared, and no shape must be found. It does not read the file.</summary>
+    public bool MayHaveWork => !_isLoaded || _unfinished.Count > 0 || _unchecked.Count > 0;
 
     /// <summary>Starts to build a new index.</summary>
     public void Begin(long number)

@@ -152,9 +152,6 @@ internal sealed class StateMachine
         Indexes.Reset();
     }
 
-    /// <summary>Sets the position after a rollback, when no more entries will be applied.</summary>
-    public void StopAt(Position position) => Last = position;
-
     /// <summary>
     /// <see cref="SavedKeys"/> accepts keys that end before a restore. With one more row, the loss of the row before it is a gap.
     /// </summary>

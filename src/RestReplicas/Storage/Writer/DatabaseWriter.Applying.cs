@@ -1,5 +1,4 @@
 using RestReplicas.Storage.State;
-using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Writer;
 
@@ -94,8 +93,6 @@ public sealed partial class DatabaseWriter
             return reason.Why;
         }
     }
-
-    private bool IsRolledBack => sqlite3_get_autocommit(_connection.Handle) != 0;
 
     /// <summary>
     /// Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.

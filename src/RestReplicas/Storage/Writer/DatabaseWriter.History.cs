@@ -5,8 +5,6 @@ namespace RestReplicas.Storage.Writer;
 // Trims the history, in short transactions between saves.
 public sealed partial class DatabaseWriter
 {
-    private long _fileBytes;
-
     private bool TrimsHistory => _stateMachine.History.IsDue && _disk.MayRun(StorageWork.TrimHistory) && !IsDamaged;
 
     /// <summary>Removes a damaged version of a document, and all earlier versions in its collection.</summary>
@@ -15,7 +13,7 @@ public sealed partial class DatabaseWriter
     {
         if (!IsDamaged)
         {
-            RunTransaction(syncs: false, () => _stateMachine.History.Drop(collection, through));
+            RunOptional(StorageWork.Repair, () => _stateMachine.History.Drop(collection, through));
         }
     });
 
@@ -28,13 +26,13 @@ public sealed partial class DatabaseWriter
 
         var started = _time.GetTimestamp();
         var history = _stateMachine.History;
-        RunOptional(() => RunTransaction(syncs: false, () =>
+        RunOptional(StorageWork.TrimHistory, () =>
         {
             do
             {
-                history.Trim(_time.GetUtcNow().ToUnixTimeMilliseconds(), _fileBytes - history.Bytes);
+                history.Trim(_time.GetUtcNow().ToUnixTimeMilliseconds(), _writes.FileBytes - history.Bytes);
             }
             while (history.IsDue && _time.GetElapsedTime(started) < TrimLimit);
-        }), StorageWork.TrimHistory);
+        });
     }
 }

@@ -69,15 +69,8 @@ public sealed partial class DatabaseWriter
             work = TakeCommitWork();
         }
 
-        try
-        {
-            CommitWhatFits(work.Saves, IsNextEntryLarge ? 0 : work.ApplyThrough);
-            CheckIndexWork();
-        }
-        catch (Exception e)
-        {
-            Fail(e);
-        }
+        CommitWhatFits(work.Saves, IsNextEntryLarge ? 0 : work.ApplyThrough);
+        ReportFailure();
     }
 
     private void GiveBack()

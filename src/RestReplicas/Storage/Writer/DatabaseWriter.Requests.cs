@@ -1,3 +1,5 @@
+using RestReplicas.Storage.DataDirectories;
+
 namespace RestReplicas.Storage.Writer;
 
 // Requests to the writer thread besides saving, applying and trimming. Their senders do not wait.
@@ -26,7 +28,7 @@ public sealed partial class DatabaseWriter
     {
         if (!IsDamaged)
         {
-            RunOptional(() => RunTransactionOnce(syncs: false, () => _stateMachine.Indexes.Rebuild(number)));
+            RunOptional(StorageWork.Repair, () => _stateMachine.Indexes.Rebuild(number));
         }
     });
 
@@ -38,7 +40,7 @@ public sealed partial class DatabaseWriter
     {
         if (entry.Index <= _stateMachine.LastIndex)
         {
-            RunTransaction(syncs: false, () => _log.Repair(entry));
+            RunOptional(StorageWork.Repair, () => _log.Repair(entry));
         }
     });
 

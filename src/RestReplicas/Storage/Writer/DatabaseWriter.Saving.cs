@@ -19,7 +19,7 @@ public sealed partial class DatabaseWriter
     private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
 
     private bool HasWork =>
-        _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue || _checkpointer.IsDue;
+        _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue || _writes.IsCheckpointDue;
 
     /// <summary>Starts the writer thread and the state checker.</summary>
     public void Start(StoreCallbacks callbacks)
@@ -68,33 +68,26 @@ public sealed partial class DatabaseWriter
 
     private void Write()
     {
-        try
+        _callbacks.Report(_log.Bounds);
+        RunOptional(StorageWork.Repair, () => SavedKeys.Check(_connection));
+        ReportFailure();
+        while (WaitForWork() is { } work)
         {
-            _callbacks.Report(_log.Bounds);
-            RunOptional(() => SavedKeys.Check(_connection));
-            CheckIndexWork();
-            while (WaitForWork() is { } work)
+            SaveAndApply(work.Commit);
+            if (work.TrimThrough > _log.Base && !IsDamaged)
             {
-                SaveAndApply(work.Commit);
-                if (work.TrimThrough > _log.Base && !IsDamaged)
-                {
-                    TrimEntries(work.TrimThrough);
-                }
-
-                foreach (var request in work.Requests)
-                {
-                    request();
-                }
-
-                TrimHistory();
-                BuildIndexes();
-                CheckIndexWork();
-                _checkpointer.AfterCommit();
+                TrimEntries(work.TrimThrough);
             }
-        }
-        catch (Exception e)
-        {
-            Fail(e);
+
+            foreach (var request in work.Requests)
+            {
+                request();
+            }
+
+            TrimHistory();
+            BuildIndexes();
+            _writes.Checkpoint();
+            ReportFailure();
         }
     }
 
@@ -111,8 +104,13 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    private void Fail(Exception cause)
+    private void ReportFailure()
     {
+        if (_writes.Failure is not { Cause: var cause })
+        {
+            return;
+        }
+
         lock (_lock)
         {
             _stopping = true;
@@ -161,34 +159,31 @@ public sealed partial class DatabaseWriter
     // Step 4 of a write (PROTOCOL.md, The life of a write): all queued entries become durable in one transaction. The same transaction also
     // applies committed entries, so that no second one is needed.
     /// <param name="applyThrough">The last committed index; 0 to apply nothing.</param>
-    private void Commit(List<Save> saves, long applyThrough)
+    private TransactionResult Commit(List<Save> saves, long applyThrough)
     {
         if (saves.Count == 0 && Math.Min(applyThrough, _log.LastIndex) <= _stateMachine.LastIndex)
         {
-            return;
+            return TransactionResult.Committed.Instance;
         }
 
-        var before = _stateMachine.Last;
         AppliedRun? run = null;
         var started = Stopwatch.GetTimestamp();
-        try
+        var result = _writes.Transact(StorageWork.Commit, Write, syncs: saves.Count > 0);
+        if (result is TransactionResult.Damaged damaged)
         {
-            RunTransaction(syncs: saves.Count > 0, () =>
+            // If only the state is damaged, saving continues.
+            var saved = applyThrough > 0 ? Commit(saves, applyThrough: 0) : _writes.Require(damaged);
+            if (saved is not TransactionResult.Failed)
             {
-                saves.ForEach(save => _log.Save(save, _stateMachine.LastIndex));
-                var through = Math.Min(applyThrough, _log.LastIndex);
-                var limit = saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit;
-                run = through > _stateMachine.LastIndex ? ApplyEntries(through, limit) : null;
-            });
+                OnDamaged(damaged.Damage);
+            }
+
+            return saved;
         }
-        catch (Exception e) when (applyThrough > 0 && DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
+
+        if (result is not TransactionResult.Committed)
         {
-            // Only the state is damaged. The log is intact, so saving continues.
-            _stateMachine.StopAt(before);
-            _log.Reload();
-            Commit(saves, applyThrough: 0);
-            OnDamaged(reason);
-            return;
+            return result;
         }
 
         if (saves.Count > 0)
@@ -200,6 +195,16 @@ public sealed partial class DatabaseWriter
         if (run is not null)
         {
             ReportApplied(run);
+        }
+
+        return result;
+
+        void Write()
+        {
+            saves.ForEach(save => _log.Save(save, _stateMachine.LastIndex));
+            var through = Math.Min(applyThrough, _log.LastIndex);
+            var limit = saves.Count > 0 ? ApplyLimitBesideSaves : ApplyLimit;
+            run = through > _stateMachine.LastIndex ? ApplyEntries(through, limit) : null;
         }
     }
 

@@ -1,5 +1,4 @@
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Storage.Writer;
 
@@ -24,7 +23,7 @@ public sealed partial class DatabaseWriter
                 return;
             }
 
-            _checkpointer.Truncate();
+            _writes.TruncateWal();
         }
 
         _unsaved.AddRange(saves);
@@ -38,7 +37,7 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    /// <summary>Returns false if a save found no space. Throws instead if that save, or one behind it, must not wait.</summary>
+    /// <summary>Returns false if a save found no space. The store fails if that save, or one behind it, must not wait.</summary>
     private bool SaveOneByOne()
     {
         while (_unsaved.Count > 0)
@@ -47,7 +46,7 @@ public sealed partial class DatabaseWriter
             {
                 if (!_unsaved.TrueForAll(queued => queued.WaitsForSpace))
                 {
-                    throw full;
+                    _writes.Require(full);
                 }
 
                 return false;
@@ -59,25 +58,13 @@ public sealed partial class DatabaseWriter
         return true;
     }
 
-    /// <returns>The error if there was no space, and nothing was changed; otherwise null.</returns>
-    private SqliteException? TryCommit(List<Save> saves, long applyThrough)
-    {
-        try
-        {
-            Commit(saves, applyThrough);
-            return null;
-        }
-        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
-        {
-            Reload();
-            return e;
-        }
-    }
+    private TransactionResult.NoSpace? TryCommit(List<Save> saves, long applyThrough) =>
+        Commit(saves, applyThrough) as TransactionResult.NoSpace;
 
     private void SetOutOfSpace(bool outOfSpace, bool wasFull)
     {
         _disk.RecordAttempt(StorageWork.Commit, foundSpace: !outOfSpace);
-        if (outOfSpace != wasFull)
+        if (outOfSpace != wasFull && _writes.Failure is null)
         {
             _callbacks.Report(new OutOfSpace(outOfSpace));
         }

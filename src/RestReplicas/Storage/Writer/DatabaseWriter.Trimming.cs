@@ -64,7 +64,7 @@ public sealed partial class DatabaseWriter
         {
             if (!IsDamaged)
             {
-                TryWriteKeys(() => _stateMachine.Keys.SaveThrough(_stateMachine.LastIndex, _stateMachine.LastIndex));
+                RunOptional(StorageWork.Repair, () => _stateMachine.Keys.SaveThrough(_stateMachine.LastIndex, _stateMachine.LastIndex));
             }
 
             tried.SetResult();
@@ -75,36 +75,10 @@ public sealed partial class DatabaseWriter
     private void TrimEntries(long through)
     {
         var started = _time.GetTimestamp();
-        if (TryWriteKeys(() => TrimAndSaveKeys(through, started)))
+        if (RunOptional(StorageWork.TrimLog, () => TrimAndSaveKeys(through, started)))
         {
-            _disk.RecordAttempt(StorageWork.TrimLog, foundSpace: true);
             _log.RecordTrimmed();
         }
-    }
-
-    /// <summary>
-    /// Runs a transaction that saves keys, and returns false if it has found damage or no space. It needs no sync: the WAL keeps
-    /// transactions in order, so if a trim survives a crash, the saves before it do too.
-    /// </summary>
-    private bool TryWriteKeys(Action write)
-    {
-        try
-        {
-            RunTransaction(syncs: false, write);
-            return true;
-        }
-        catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason && IsRolledBack)
-        {
-            _log.Reload();
-            OnDamaged(reason);
-        }
-        catch (SqliteException e) when (DiskErrors.IsFull(e) && IsRolledBack)
-        {
-            Reload();
-            _disk.RecordAttempt(StorageWork.TrimLog, foundSpace: false);
-        }
-
-        return false;
     }
 
     /// <summary>
@@ -124,6 +98,6 @@ public sealed partial class DatabaseWriter
         _stateMachine.Keys.SaveThrough(through, _stateMachine.LastIndex);
 
         bool LacksSpaceForKeys() =>
-            _disk.FoundNoSpace(StorageWork.TrimLog) && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _pageSize);
+            _disk.FoundNoSpace(StorageWork.TrimLog) && keyBytes > 0 && DatabaseSize.Of(_connection).Unused < keyBytes + (KeyRowPages * _writes.PageSize);
     }
 }

@@ -19,18 +19,12 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger<DatabaseWriter> _logger;
     private readonly SqliteConnection _connection;
+    private readonly WriteConnection _writes;
     private readonly LogStore _log;
     private readonly StateMachine _stateMachine;
-    private readonly WalCheckpointer _checkpointer;
-    private readonly SqliteStatement _begin;
-    private readonly SqliteStatement _commit;
-    private readonly SqliteStatement _pages;
-    private readonly FilePreallocation _preallocation;
-    private readonly WalWriteBuffer? _walBuffer;
     private readonly ReadConnectionPool _readers;
     private readonly StateChecker _stateChecker;
     private readonly DiskState _disk;
-    private readonly long _pageSize;
     private bool _disposed;
 
     private DatabaseWriter(
@@ -42,22 +36,15 @@ public sealed partial class DatabaseWriter : IDisposable
         DiskState disk)
     {
         _disk = disk;
-        _pageSize = connection.QuerySingle<long>("PRAGMA page_size");
         _directory = directory;
         _time = time;
         _logger = logger;
         _connection = connection;
         _stateMachine = new(connection, options.History);
-        _begin = connection.Prepare("BEGIN IMMEDIATE");
-        _commit = connection.Prepare("COMMIT");
-        _pages = connection.Prepare("PRAGMA page_count");
-        _preallocation = new(directory.Database);
-        _walBuffer = options.JoinWalWrites ? new(connection) : null;
         _readers = new(directory, options.PooledReaders);
         Log = new(_readers);
         _log = new(connection, options, _stateMachine.LastIndex, directory.RolledBack, logger);
-        _checkpointer = new(
-            directory.Database, connection, options, _preallocation, directory.Readers, () => _disk.ReleaseReserve(), () => Wake(() => { }));
+        _writes = new(connection, directory, options, disk, new(_log.Reload, ReloadState, OnDamaged), () => Wake(() => { }));
         _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
     }
@@ -99,7 +86,7 @@ public sealed partial class DatabaseWriter : IDisposable
             }
 
             // Only the end of a checkpoint waits for readers. Saves are delayed meanwhile, so limit the wait.
-            Run(connection, "PRAGMA busy_timeout = 20");
+            connection.Run("PRAGMA busy_timeout = 20");
             return new(directory, options, time, log, connection, disk);
         }
         catch (Exception e)
@@ -165,17 +152,14 @@ public sealed partial class DatabaseWriter : IDisposable
         _directory.States.Cache.Clear(); // another generation may be current before the next store opens
         _disk.Dispose();
         _stateChecker.Dispose();
-        _checkpointer.Dispose();
         _readers.Dispose();
-        _walBuffer?.Dispose();
-        _connection.Dispose();
-        _preallocation.Dispose();
+        _writes.Dispose();
     }
 
     private static void CheckpointAtStart(SqliteConnection connection)
     {
         // This commit writes a page to the WAL, so that the checkpoint syncs the file even after a clean stop.
-        Run(connection, "UPDATE node SET starts = starts + 1");
+        connection.Run("UPDATE node SET starts = starts + 1");
         WalCheckpointer.CheckpointFully(connection);
     }
 
@@ -194,10 +178,23 @@ public sealed partial class DatabaseWriter : IDisposable
         Wake(() => { });
     }
 
-    private static void Run(SqliteConnection connection, string sql)
+    private void ReloadState()
     {
-        using var statement = new SqliteStatement(connection, sql);
-        statement.Run();
+        _directory.States.Publish(_directory.States.Current);
+        _stateMachine.Load();
+    }
+
+    /// <summary>Runs work whose failure must not stop the log. Returns whether it has committed.</summary>
+    private bool RunOptional(StorageWork kind, Action work)
+    {
+        var result = _writes.Transact(kind, work);
+        _disk.RecordAttempt(kind, foundSpace: result is not TransactionResult.NoSpace);
+        if (result is TransactionResult.Damaged damaged)
+        {
+            OnDamaged(damaged.Damage);
+        }
+
+        return result is TransactionResult.Committed;
     }
 
     [LoggerMessage(

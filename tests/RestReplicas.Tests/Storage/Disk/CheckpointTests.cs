@@ -22,8 +22,8 @@ public sealed class CheckpointTests
         using var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, JoinWalWrites = joins, Reserve = 0 }, isChecked: false);
         world.Close();
         world.Open(start: false);
-        SetPagesWritten(ConnectionOf(world.Store), end - 100);
-        PagesAtBeginOf(CheckpointerOf(world.Store)) = PagesWritten(ConnectionOf(world.Store)); // else the jump would cause a checkpoint, which counts anew
+        SetPagesWritten(world.WriterConnection, end - 100);
+        PagesAtBeginOf(CheckpointerOf(world.Writes)) = PagesWritten(world.WriterConnection); // else the jump would cause a checkpoint, which counts anew
         world.Start();
         var wal = new FileInfo(world.Data.Database + "-wal");
         for (var i = 1; i <= 200; i++)
@@ -33,7 +33,7 @@ public sealed class CheckpointTests
             Assert.InRange(wal.Length, 0, MaxWal + (1 << 20));
         }
 
-        Assert.InRange(PagesWritten(ConnectionOf(world.Store)), 1, 1_000_000);
+        Assert.InRange(PagesWritten(world.WriterConnection), 1, 1_000_000);
         Assert.Equal(200, world.ReopenAndGetState().Log.LastIndex);
     }
 
@@ -44,7 +44,7 @@ public sealed class CheckpointTests
     public async Task A_failed_background_checkpoint_stops_the_store_unless_the_cause_is_a_full_disk(int error, bool isReported)
     {
         var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 });
-        BreakWrites(BackgroundOf(CheckpointerOf(world.Store)), error);
+        BreakWrites(BackgroundOf(CheckpointerOf(world.Writes)), error);
         for (var i = 1; i <= 100 && world.Failure is null; i++)
         {
             await world.TrySave(CommandEntry(1, i, Put($"d{i}", new string('x', 100_000))));
@@ -55,7 +55,7 @@ public sealed class CheckpointTests
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_checkpointer")]
-    private static extern ref WalCheckpointer CheckpointerOf(DatabaseWriter store);
+    private static extern ref WalCheckpointer CheckpointerOf(WriteConnection writes);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_pagesAtBegin")]
     private static extern ref int PagesAtBeginOf(WalCheckpointer checkpointer);
@@ -78,9 +78,6 @@ public sealed class CheckpointTests
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static unsafe int Fail(NativeFile* file, byte* bytes, int length, long offset) => SQLITE_IOERR;
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_connection")]
-    private static extern ref SqliteConnection ConnectionOf(DatabaseWriter store);
 
     private static int PagesWritten(SqliteConnection connection)
     {

@@ -125,7 +125,7 @@ public sealed partial class IndexTests
         contents.Continue(isOver: () => true);
         contents.Continue(isOver: () => true);
 
-        Assert.False(contents.HasWork);
+        Assert.False(contents.MayHaveWork);
         Assert.Equal(isFlat, LocalIndex.ReadAll(connection, "things").Single().IsFlat);
     }
 

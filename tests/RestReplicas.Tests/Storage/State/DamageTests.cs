@@ -174,7 +174,7 @@ public sealed class DamageTests : StoreTest
                     continue;
                 }
 
-                if (state.Indexes.HasWork)
+                if (state.Indexes.MayHaveWork)
                 {
                     state.Indexes.Continue(() => false);
                 }

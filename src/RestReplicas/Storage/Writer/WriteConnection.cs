@@ -1,0 +1,202 @@
+using Dapper;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using static RestReplicas.Storage.Writer.TransactionResult;
+using static SQLitePCL.raw;
+
+namespace RestReplicas.Storage.Writer;
+
+/// <summary>
+/// The only connection that writes to a node's database, with its WAL. Every transaction goes through <see cref="Transact"/>, which decides
+/// what a failure means. One thread at a time may use it.
+/// </summary>
+internal sealed class WriteConnection : IDisposable
+{
+    private readonly SqliteConnection _connection;
+    private readonly DiskState _disk;
+    private readonly WriterCaches _caches;
+    private readonly SqliteStatement _begin;
+    private readonly SqliteStatement _commit;
+    private readonly SqliteStatement _pages;
+    private readonly FilePreallocation _preallocation;
+    private readonly WalWriteBuffer? _walBuffer;
+    private readonly WalCheckpointer _checkpointer;
+    private bool _syncs = true;
+    private long _maxDatabaseBytes;
+
+    /// <param name="connection">An open connection, which this object closes.</param>
+    /// <param name="wake">Called on any thread when <see cref="IsCheckpointDue"/> may have become true without a commit.</param>
+    public WriteConnection(
+        SqliteConnection connection, DataDirectory directory, StorageOptions options, DiskState disk, WriterCaches caches, Action wake)
+    {
+        _connection = connection;
+        _disk = disk;
+        _caches = caches;
+        PageSize = connection.QuerySingle<long>("PRAGMA page_size");
+        _begin = connection.Prepare("BEGIN IMMEDIATE");
+        _commit = connection.Prepare("COMMIT");
+        _pages = connection.Prepare("PRAGMA page_count");
+        _preallocation = new(directory.Database);
+        _walBuffer = options.JoinWalWrites ? new(connection) : null;
+        _checkpointer = new(directory.Database, connection, options, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
+    }
+
+    public long PageSize { get; }
+
+    /// <summary>The size of the database as of the last transaction, including the pages that are still in the WAL.</summary>
+    public long FileBytes { get; private set; }
+
+    /// <summary>The first failure; null if there was none. All later calls return it, and do nothing.</summary>
+    public Failed? Failure { get; private set; }
+
+    public bool IsCheckpointDue => _checkpointer.IsDue;
+
+    /// <summary>Runs a transaction. Unless it commits or fails, the file and all caches are then as they were before.</summary>
+    /// <param name="write">The changes. If the disk is full and the reserve can be released, this runs a second time.</param>
+    /// <param name="syncs">Whether the commit is durable. It then makes all earlier commits durable, too.</param>
+    public TransactionResult Transact(StorageWork work, Action write, bool syncs = false)
+    {
+        var result = Attempt(write, syncs);
+        if (result is not NoSpace || !DiskState.MayUseReserve(work))
+        {
+            return result;
+        }
+
+        var mayHaveSpace = false;
+        Try(() => mayHaveSpace = _disk.ReleaseReserve());
+        return mayHaveSpace ? Attempt(write, syncs) : Failure ?? result;
+    }
+
+    /// <inheritdoc cref="WalCheckpointer.AfterCommit"/>
+    public void Checkpoint() => Require(Try(_checkpointer.AfterCommit));
+
+    /// <inheritdoc cref="WalCheckpointer.Truncate"/>
+    public void TruncateWal() => Require(Try(_checkpointer.Truncate));
+
+    /// <summary>Makes the connection fail unless work that cannot wait or be left out has committed. Returns the final result.</summary>
+    public TransactionResult Require(TransactionResult result) => result switch
+    {
+        NoSpace(var cause) => Failure ??= new(cause),
+        Damaged(_, var cause) => Failure ??= new(cause),
+        _ => result,
+    };
+
+    public void Dispose()
+    {
+        _checkpointer.Dispose();
+        _walBuffer?.Dispose();
+        _connection.Dispose();
+        _preallocation.Dispose();
+    }
+
+    private TransactionResult Attempt(Action write, bool syncs)
+    {
+        var result = Try(() => RunTransaction(write, syncs));
+        if (result is NoSpace or Damaged)
+        {
+            ReloadCaches();
+        }
+
+        return Failure ?? result;
+    }
+
+    /// <summary>Without the log, nothing can be saved. Without the state, entries and votes still can.</summary>
+    private void ReloadCaches()
+    {
+        Require(Try(_caches.ReloadLog));
+        var reloaded = Try(_caches.ReloadState);
+        if (reloaded is Damaged(var damage, _))
+        {
+            _caches.OnStateDamaged(damage);
+        }
+        else
+        {
+            Require(reloaded);
+        }
+    }
+
+    private TransactionResult Try(Action work)
+    {
+        if (Failure is not null)
+        {
+            return Failure;
+        }
+
+        try
+        {
+            work();
+            return Committed.Instance;
+        }
+        catch (Exception e)
+        {
+            // Dapper's queries report a failed read as damage.
+            var cause = e is SqliteException failure ? ReadFailureException.Convert(failure, _connection.Handle) : e;
+            var result = RollBack() ? Classify(cause) : new Failed(cause);
+            Failure = result as Failed;
+            return result;
+        }
+    }
+
+    private static TransactionResult Classify(Exception cause)
+    {
+        if (cause is SqliteException failure && DiskErrors.IsFull(failure))
+        {
+            return new NoSpace(cause);
+        }
+
+        return DamageEvidence.Evidence(cause) is { } damage ? new Damaged(damage, cause) : new Failed(cause);
+    }
+
+    /// <summary>Returns whether the connection is outside a transaction now. SQLite may have rolled it back already.</summary>
+    private bool RollBack()
+    {
+        _connection.ResetStatements();
+        _ = sqlite3_exec(_connection.Handle, "ROLLBACK");
+        return sqlite3_get_autocommit(_connection.Handle) != 0;
+    }
+
+    private void RunTransaction(Action write, bool syncs)
+    {
+        LimitSize();
+        _checkpointer.LimitGrowth(isDiskLow: _disk.Level >= DiskLevel.Low);
+        SetDurability(syncs);
+        _begin.Run();
+        write();
+        ReserveSpace();
+        _commit.Run();
+    }
+
+    /// <summary>This pragma works only outside a transaction.</summary>
+    private void SetDurability(bool syncs)
+    {
+        if (syncs != _syncs)
+        {
+            _connection.Run(syncs ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+            _syncs = syncs;
+        }
+    }
+
+    private void ReserveSpace()
+    {
+        _pages.Step();
+        var bytes = _pages.Long(0) * PageSize;
+        _pages.Reset();
+        _preallocation.Reserve(bytes);
+        FileBytes = bytes;
+    }
+
+    private void LimitSize()
+    {
+        var bytes = _disk.DatabaseLimit;
+        if (bytes != _maxDatabaseBytes)
+        {
+            // SQLite does not shrink a file that is already larger.
+            _connection.Run($"PRAGMA max_page_count = {Math.Max(1, bytes / PageSize)}");
+            _maxDatabaseBytes = bytes;
+        }
+    }
+}
+
+/// <summary>What is kept in memory beside the file, and must be read again after a rollback.</summary>
+/// <param name="OnStateDamaged">Called if the state cannot be read again.</param>
+internal sealed record WriterCaches(Action ReloadLog, Action ReloadState, Action<StateDamaged> OnStateDamaged);
