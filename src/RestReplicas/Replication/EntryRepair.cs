@@ -26,7 +26,7 @@ internal sealed class EntryRepair(PeerClient peers, ILogger log)
             var position = store.Log.PositionAt(index);
             if (await peers.FetchEntry(position) is { } intact)
             {
-                store.RepairEntry(intact);
+                store.Repairs.ReplaceEntry(intact);
                 log.EntryRepaired(position);
             }
         }

@@ -87,7 +87,7 @@ public sealed partial class Node
     {
         _status.LastError = $"The state here is damaged: {damage.Why}";
         _log.StateDamaged(damage.Why);
-        _store!.MarkDamaged(damage);
+        _store!.Repairs.MarkDamaged(damage);
     }
 
     private void SendToPeer(Send send)

@@ -207,10 +207,10 @@ public sealed partial class Node : IHostedService, IDisposable
     public void ReportDamage(StateDamaged damage) => PostTo(Volatile.Read(ref _incarnation), () => Step(damage));
 
     /// <summary>Reports that a read found an index that does not match the documents.</summary>
-    public void ReportDamagedIndex(long number) => Store?.RebuildIndex(number);
+    public void ReportDamagedIndex(long number) => Store?.Repairs.RebuildIndex(number);
 
     /// <summary>Reports that a read found a damaged version of a document in the history.</summary>
-    public void ReportDamagedVersion(string collection, long through) => Store?.DropHistory(collection, through);
+    public void ReportDamagedVersion(string collection, long through) => Store?.Repairs.DropHistory(collection, through);
 
     /// <summary>Reports that a read found a damaged entry in the log. It is replaced with a copy from a peer.</summary>
     public void RepairEntry(long index)

@@ -165,7 +165,7 @@ internal sealed class StoreWorld : IDisposable
     public void Open(bool start = true)
     {
         Data = DataDirectory.Open(Path, "test", _options.CacheBytes);
-        Reader = new(Data, _options) { IndexDamaged = number => Store.RebuildIndex(number), VersionDamaged = (collection, through) => Store.DropHistory(collection, through) };
+        Reader = new(Data, _options) { IndexDamaged = number => Store.Repairs.RebuildIndex(number), VersionDamaged = (collection, through) => Store.Repairs.DropHistory(collection, through) };
         OpenStore(start);
     }
 
@@ -338,8 +338,8 @@ internal sealed class StoreWorld : IDisposable
     {
         var failure = new ReadFailureException("Input/output error", new SqliteException("", SQLitePCL.raw.SQLITE_CORRUPT));
         var evidence = DamageEvidence.Evidence(failure)!;
-        OnDamaged(Store, evidence);
-        Store.MarkDamaged(new(evidence.Why) { IsPermanent = evidence.IsPermanent });
+        DamageOf(Store).Report(evidence);
+        Store.Repairs.MarkDamaged(new(evidence.Why) { IsPermanent = evidence.IsPermanent });
     }
 
     /// <summary>Waits until the writer thread has finished a round that began after this call.</summary>
@@ -352,7 +352,7 @@ internal sealed class StoreWorld : IDisposable
 
     /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
     public void WaitUntilIdle() =>
-        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !(TrimsHistory(Store) || BuildsIndexes(Store)), Eventually.Limit));
+        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !MaintenanceOf(Store).IsDue, Eventually.Limit));
 
     public static int Execute(string file, string sql)
     {
@@ -394,14 +394,11 @@ internal sealed class StoreWorld : IDisposable
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]
     private static extern ref Thread? WriterOf(DatabaseWriter store);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_TrimsHistory")]
-    private static extern bool TrimsHistory(DatabaseWriter store);
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_maintenance")]
+    private static extern ref Maintenance MaintenanceOf(DatabaseWriter store);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_BuildsIndexes")]
-    private static extern bool BuildsIndexes(DatabaseWriter store);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void OnDamaged(DatabaseWriter store, StateDamaged damage);
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_damage")]
+    private static extern ref DamageLatch DamageOf(DatabaseWriter store);
 
     /// <summary>The next entry, as a leader on this store would write it.</summary>
     private Entry Next(Command command, long? timestamp)

@@ -116,7 +116,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
             if (!hasAllKeys)
             {
                 // The running node still has the key of the damaged entry in memory.
-                node.Store?.SaveKeys().Wait(SaveKeysLimit, cancellation);
+                node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
                 hasAllKeys = TryCopyWithAllKeys(file, cancellation);
             }
 

@@ -76,6 +76,9 @@ internal sealed class IdempotencyKeys(
         return hasAllKeys;
     }
 
+    /// <inheritdoc cref="SavedKeys.Check"/>
+    public void CheckSaved() => SavedKeys.Check(connection);
+
     /// <summary>
     /// Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.
     /// </summary>

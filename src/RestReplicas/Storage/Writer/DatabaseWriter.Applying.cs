@@ -18,9 +18,8 @@ public sealed partial class DatabaseWriter
     private const int LargeEntryBytes = 32 * 1024;
 
     private StoreCallbacks _callbacks = null!; // until the start
-    private int _damaged;
 
-    private bool IsDamaged => Volatile.Read(ref _damaged) != 0;
+    private bool IsDamaged => _damage.IsDamaged;
 
     private bool IsNextEntryLarge => _log.PeekUnapplied(_stateMachine.LastIndex + 1) is { } next && IsLarge(next);
 
@@ -91,17 +90,6 @@ public sealed partial class DatabaseWriter
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } reason)
         {
             return reason.Why;
-        }
-    }
-
-    /// <summary>
-    /// Stops applying entries, and reports the damage once. Called on the writer thread or the thread of the state checker.
-    /// </summary>
-    private void OnDamaged(StateDamaged damage)
-    {
-        if (Interlocked.Exchange(ref _damaged, 1) == 0)
-        {
-            _callbacks.Report(damage);
         }
     }
 

@@ -1,5 +1,4 @@
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Idempotency;
 
 namespace RestReplicas.Storage.Writer;
 
@@ -18,8 +17,7 @@ public sealed partial class DatabaseWriter
 
     private bool HasEntriesToApply => !IsDamaged && Math.Min(_applyThrough, _log.LastIndex) > _stateMachine.LastIndex;
 
-    private bool HasWork =>
-        _queue.Count > 0 || _requests.Count > 0 || BuildsIndexes || TrimsHistory || TrimsLog || IsCommitDue || _writes.IsCheckpointDue;
+    private bool HasWork => _queue.Count > 0 || _maintenance.IsDue || IsCommitDue || _writes.IsCheckpointDue;
 
     /// <summary>Starts the writer thread and the state checker.</summary>
     public void Start(StoreCallbacks callbacks)
@@ -69,23 +67,10 @@ public sealed partial class DatabaseWriter
     private void Write()
     {
         _callbacks.Report(_log.Bounds);
-        RunOptional(StorageWork.Repair, () => SavedKeys.Check(_connection));
-        ReportFailure();
         while (WaitForWork() is { } work)
         {
-            SaveAndApply(work.Commit);
-            if (work.TrimThrough > _log.Base && !IsDamaged)
-            {
-                TrimEntries(work.TrimThrough);
-            }
-
-            foreach (var request in work.Requests)
-            {
-                request();
-            }
-
-            TrimHistory();
-            BuildIndexes();
+            SaveAndApply(work);
+            _maintenance.Step();
             _writes.Checkpoint();
             ReportFailure();
         }
@@ -124,7 +109,7 @@ public sealed partial class DatabaseWriter
     /// Waits for work; returns null when the store stops. All parts are read under one lock, so that saves requested before
     /// an apply are written before it.
     /// </summary>
-    private Work? WaitForWork()
+    private CommitWork? WaitForWork()
     {
         lock (_lock)
         {
@@ -140,10 +125,7 @@ public sealed partial class DatabaseWriter
                 return null;
             }
 
-            var trimThrough = TrimsLog ? Trimmable : 0;
-            var work = new Work(TakeCommitWork(), trimThrough, _requests.Values);
-            _requests = [];
-            return work;
+            return TakeCommitWork();
         }
     }
 
@@ -175,7 +157,7 @@ public sealed partial class DatabaseWriter
             var saved = applyThrough > 0 ? Commit(saves, applyThrough: 0) : _writes.Require(damaged);
             if (saved is not TransactionResult.Failed)
             {
-                OnDamaged(damaged.Damage);
+                _damage.Report(damaged.Damage);
             }
 
             return saved;
@@ -212,17 +194,8 @@ public sealed partial class DatabaseWriter
     {
         Wake(() => _stopping = true);
         _writer?.Join();
-        lock (_lock)
-        {
-            // Record damage now, because the next start must know about it. Other waiting requests are dropped, and made again when their
-            // causes are found again.
-            _requests.GetValueOrDefault(DamageSubject)?.Invoke();
-        }
+        Repairs.Close();
     }
-
-    /// <summary>What the writer thread does in one round.</summary>
-    /// <param name="TrimThrough">The last index to trim; 0 to trim nothing.</param>
-    private readonly record struct Work(CommitWork Commit, long TrimThrough, IEnumerable<Action> Requests);
 
     /// <param name="ApplyThrough">The last committed index; 0 to apply nothing.</param>
     private readonly record struct CommitWork(List<QueuedSave> Saves, long ApplyThrough);

@@ -25,6 +25,9 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly ReadConnectionPool _readers;
     private readonly StateChecker _stateChecker;
     private readonly DiskState _disk;
+    private readonly DamageLatch _damage;
+    private readonly LogTrimming _trimming;
+    private readonly Maintenance _maintenance;
     private bool _disposed;
 
     private DatabaseWriter(
@@ -44,12 +47,33 @@ public sealed partial class DatabaseWriter : IDisposable
         _readers = new(directory, options.PooledReaders);
         Log = new(_readers);
         _log = new(connection, options, _stateMachine.LastIndex, directory.RolledBack, logger);
-        _writes = new(connection, directory, options, disk, new(_log.Reload, ReloadState, OnDamaged), () => Wake(() => { }));
-        _stateChecker = new(directory.Database, options.CheckBytesPerSecond, OnDamaged, RebuildIndex, logger);
+        _damage = new(damage => _callbacks.Report(damage));
+        _writes = new(connection, directory, options, disk, new(_log.Reload, ReloadState, _damage.Report), () => Wake(() => { }));
+        _trimming = new(_writes, disk, _log, _stateMachine, time);
+        Repairs = new(_writes, directory, _log, _stateMachine, _damage, logger, () => Wake(() => { }));
+        _maintenance = new(
+            disk,
+            _damage,
+            Repairs,
+            _trimming,
+            new HistoryTrimming(_writes, _stateMachine.History, time),
+            new IndexBuilding(_writes, _stateMachine.Indexes, time));
+        Repairs.CheckKeys();
+        _stateChecker = new(directory.Database, options.CheckBytesPerSecond, _damage.Report, Repairs.RebuildIndex, logger);
         _stateMachine.Attach(_stateChecker.Changes);
     }
 
     public LogReader Log { get; }
+
+    internal Repairs Repairs { get; }
+
+    /// <inheritdoc cref="LogTrimming.KeepAfter"/>
+    public void KeepAfter(long index) => Wake(() => _trimming.KeepAfter(index));
+
+    /// <summary>
+    /// Requests, without waiting, to remove entries up to this index and their outcomes, once they are applied. Their terms stay.
+    /// </summary>
+    public void Trim(long through) => Wake(() => _trimming.Request(through));
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered. Can be called from any thread.</summary>
     public bool Knows(IdempotencyKey key) => _stateMachine.Keys.Knows(key);
@@ -182,19 +206,6 @@ public sealed partial class DatabaseWriter : IDisposable
     {
         _directory.States.Publish(_directory.States.Current);
         _stateMachine.Load();
-    }
-
-    /// <summary>Runs work whose failure must not stop the log. Returns whether it has committed.</summary>
-    private bool RunOptional(StorageWork kind, Action work)
-    {
-        var result = _writes.Transact(kind, work);
-        _disk.RecordAttempt(kind, foundSpace: result is not TransactionResult.NoSpace);
-        if (result is TransactionResult.Damaged damaged)
-        {
-            OnDamaged(damaged.Damage);
-        }
-
-        return result is TransactionResult.Committed;
     }
 
     [LoggerMessage(

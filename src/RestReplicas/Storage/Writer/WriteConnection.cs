@@ -67,6 +67,9 @@ internal sealed class WriteConnection : IDisposable
         return mayHaveSpace ? Attempt(write, syncs) : Failure ?? result;
     }
 
+    /// <summary>Reads the size inside a transaction.</summary>
+    public DatabaseSize ReadSize() => DatabaseSize.Of(_connection);
+
     /// <inheritdoc cref="WalCheckpointer.AfterCommit"/>
     public void Checkpoint() => Require(Try(_checkpointer.AfterCommit));
 

@@ -30,7 +30,7 @@ public sealed class HistoryProperties
         try
         {
             var model = new Model();
-            worlds[0].Store.DropHistory("", through: 0); // as in a restored backup, all collections have a beginning beside their own
+            worlds[0].Store.Repairs.DropHistory("", through: 0); // as in a restored backup, all collections have a beginning beside their own
             for (var step = 0; step < 250; step++)
             {
                 var world = worlds[^1];

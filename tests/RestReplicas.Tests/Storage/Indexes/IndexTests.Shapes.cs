@@ -77,13 +77,13 @@ public sealed partial class IndexTests
     public async Task An_index_that_is_built_again_has_the_shape_of_the_present_documents()
     {
         await RunAndFill([Put("a", WithArray), Put("b", WithObject), Index("sku", "lines.sku")]);
-        World.Store.RebuildIndex(3);
+        World.Store.Repairs.RebuildIndex(3);
         await World.Run(Put("c", WithObject));
         await Ready(World);
         Assert.Equal("", FlatIndexes(World));
         await World.Run(Delete("a"));
 
-        World.Store.RebuildIndex(3);
+        World.Store.Repairs.RebuildIndex(3);
 
         await Eventually.Holds(() => FlatIndexes(World) == "sku");
         await World.Run(NoIndex("sku"));

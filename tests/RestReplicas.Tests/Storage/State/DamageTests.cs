@@ -206,7 +206,7 @@ public sealed class DamageTests : StoreTest
     {
         await World.Run(Put("a"));
         Assert.Null(World.State.Damaged);
-        World.Store.MarkDamaged(new("for a reason"));
+        World.Store.Repairs.MarkDamaged(new("for a reason"));
         await Eventually.Holds(() => File.Exists(Path.Combine(World.Data.Generation, "damaged")));
         Assert.Equal("for a reason", World.ReopenAndGetState().Damaged);
     }
@@ -216,7 +216,7 @@ public sealed class DamageTests : StoreTest
     {
         World.Close();
         World.Open(start: false);
-        World.Store.MarkDamaged(new("for a reason"));
+        World.Store.Repairs.MarkDamaged(new("for a reason"));
         Assert.Equal("for a reason", World.ReopenAndGetState().Damaged);
     }
 }

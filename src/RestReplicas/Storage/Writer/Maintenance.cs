@@ -1,0 +1,47 @@
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.State;
+
+namespace RestReplicas.Storage.Writer;
+
+/// <summary>Work on the database that no client waits for. Only the thread that has the write connection calls a job.</summary>
+internal interface IMaintenanceJob
+{
+    StorageWork Work { get; }
+
+    /// <summary>Whether there is something to do. It is asked before every wait, and does not read the file.</summary>
+    bool IsDue { get; }
+
+    /// <summary>Does a part of the work, in a transaction that is short, because votes and clients' writes may be waiting.</summary>
+    TransactionResult Step();
+}
+
+/// <summary>Runs the jobs between commits. A job that finds no space pauses, and does not stop the log or the other jobs.</summary>
+internal sealed class Maintenance(DiskState disk, DamageLatch damage, params IMaintenanceJob[] jobs)
+{
+    public bool IsDue => Array.Exists(jobs, MayRun);
+
+    /// <summary>Does one step of each job that is due.</summary>
+    public void Step()
+    {
+        foreach (var job in jobs)
+        {
+            if (MayRun(job))
+            {
+                Step(job);
+            }
+        }
+    }
+
+    /// <summary>A damaged state is not changed. That includes trimming the log, which a restart needs if only a read has failed.</summary>
+    private bool MayRun(IMaintenanceJob job) => job.IsDue && disk.MayRun(job.Work) && (!damage.IsDamaged || job.Work == StorageWork.Repair);
+
+    private void Step(IMaintenanceJob job)
+    {
+        var result = job.Step();
+        disk.RecordAttempt(job.Work, foundSpace: result is not TransactionResult.NoSpace);
+        if (result is TransactionResult.Damaged damaged)
+        {
+            damage.Report(damaged.Damage);
+        }
+    }
+}
