@@ -26,7 +26,7 @@ public sealed partial class Node
                 StartSave(save);
                 break;
             case Apply(var through):
-                _store!.Apply(through);
+                _storage.Apply(through);
                 break;
             case Trim(var through):
                 _store!.Trim(through);
@@ -80,7 +80,7 @@ public sealed partial class Node
         _tail.Take(save);
 
         // Votes and clients' writes do not wait for space. The restart after a failed save drops the entries in their way.
-        _store!.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
+        _storage.Enqueue(save, waitsForSpace: save.Hard is null && !View.Serving);
     }
 
     private void OnDamaged(MarkDamaged damage)

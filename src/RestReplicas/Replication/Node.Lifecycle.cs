@@ -19,7 +19,6 @@ public sealed partial class Node
     private readonly CancellationTokenSource _stopping = new();
     private DatabaseWriter? _store;
     private LeaseClient? _lease;
-    private Task _closing = Task.CompletedTask;
     private Task _watching = Task.CompletedTask;
     private CancellationTokenRegistration _drainsOnStopping;
     private int _incarnation;
@@ -53,8 +52,7 @@ public sealed partial class Node
         }
         catch (StartupException)
         {
-            CloseStore();
-            _closing.Wait();
+            CloseStore().Wait();
             throw;
         }
     }
@@ -104,14 +102,14 @@ public sealed partial class Node
             await _lease.DisposeAsync();
         }
 
-        await Task.WhenAny(_closing, Task.Delay(CloseTimeout, CancellationToken.None));
-        if (_closing.IsCompletedSuccessfully)
+        var closing = _storage.Stop();
+        if (await Task.WhenAny(closing, Task.Delay(CloseTimeout, CancellationToken.None)) == closing)
         {
             _log.Stopped();
         }
         else
         {
-            _log.CloseFailed(_closing.Exception);
+            _log.CloseFailed();
         }
     }
 
@@ -140,16 +138,19 @@ public sealed partial class Node
     /// <summary>A disk that is too damaged to start from is quarantined and replaced with an empty one.</summary>
     private void OpenOrReplace()
     {
+        DatabaseWriter store;
         try
         {
-            Open(saveFailed: false);
+            store = _storage.Open();
         }
         catch (DamagedDiskException e)
         {
             _directory.Quarantine(e.Message);
-            Open(saveFailed: false);
+            store = _storage.Open();
         }
 
+        UpdateDirectory(store.StartState);
+        StartReplica(store, saveFailed: false);
         if (_directory.IsOpenToOthers)
         {
             _log.DirectoryOpenToOthers(_directory.Root);
@@ -162,16 +163,12 @@ public sealed partial class Node
         }
     }
 
-    /// <summary>Starts a new incarnation: opens the store, and creates a replica from what it contains.</summary>
-    private void Open(bool saveFailed)
+    /// <summary>Updates the files beside a database that was opened. It waits for the disk, so the loop must not call it.</summary>
+    private void UpdateDirectory(StartState state)
     {
-        var store = DatabaseWriter.Open(_directory, _storage, TimeProvider.System, new CategoryLogger<DatabaseWriter>(_logs));
-        var state = store.Load(_cluster.Found);
-        var incarnation = ++_incarnation;
-        _disk = state.Disk;
         if (state.Cluster is { } cluster)
         {
-            var votes = state is { Damaged: null, Configurations: [.., var (_, inForce)] } && inForce.Names(_name, _disk);
+            var votes = state is { Damaged: null, Configurations: [.., var (_, inForce)] } && inForce.Names(_name, state.Disk);
             _directory.BelongsTo(cluster, votes);
         }
 
@@ -179,7 +176,14 @@ public sealed partial class Node
         {
             _directory.RevokedKeys.MarkIncomplete();
         }
+    }
 
+    /// <summary>Starts a new incarnation: a replica with what the store contains.</summary>
+    private void StartReplica(DatabaseWriter store, bool saveFailed)
+    {
+        var state = store.StartState;
+        var incarnation = ++_incarnation;
+        _disk = state.Disk;
         _applied = state.Applied;
         _digest = new StateDigest(state.Applied.Index, state.Digest!.Value);
         _tail = new LogTail(_options.TailBytes, state.Log.LastIndex);
@@ -194,8 +198,9 @@ public sealed partial class Node
 
         var options = _replicaOptions with { StopsTime = StopsTime, MaxLevel = _cluster.MaxLevel };
         _replica = new Replica(options, state with { SaveFailed = saveFailed, Yields = _identity.Obstacle }, Now);
+        _store = store;
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));
-        store.Start(new StoreCallbacks
+        _storage.Start(new StoreCallbacks
         {
             DigestEvery = _options.DigestEvery,
             Report = PostForIncarnation(incarnation),
@@ -203,7 +208,6 @@ public sealed partial class Node
             Applied = (entries, digests) => PostTo(incarnation, () => OnApplied(entries, digests)),
             Failed = cause => PostTo(incarnation, () => OnStoreFailed(cause)),
         });
-        _store = store;
     }
 
     private ReplicaOptions ReplicaOptionsOf(NodeOptions node) => new()
@@ -229,6 +233,7 @@ public sealed partial class Node
     /// <summary>Stops the replica. Peers get no reply and ask again, and the status shows that this node does not lead.</summary>
     private void StopReplica(string why)
     {
+        _incarnation++; // also without a replica, so that none starts with a store that is being opened
         if (_replica is null)
         {
             return;
@@ -252,7 +257,6 @@ public sealed partial class Node
         }
 
         _replica = null;
-        _incarnation++;
         _peerRequests.ReplyToNobody();
     }
 
@@ -262,23 +266,16 @@ public sealed partial class Node
         _log.Halted(alarm, cause);
         _status.LastError = alarm;
         _draining = true;
-        _restartAt = null;
         StopReplica(alarm);
+        _ = CloseStore();
         Environment.ExitCode = ExitCode;
         _lifetime.StopApplication();
     }
 
-    /// <summary>Closes the store on another thread, because closing waits for the disk.</summary>
-    private void CloseStore(Action? then = null)
+    /// <inheritdoc cref="StorageThread.Stop"/>
+    private Task CloseStore()
     {
-        if (_store is { } store)
-        {
-            _store = null;
-            _closing = Task.Run(() =>
-            {
-                store.Dispose();
-                then?.Invoke();
-            });
-        }
+        _store = null;
+        return _storage.Stop();
     }
 }

@@ -50,7 +50,7 @@ public sealed partial class Node
         _reads.Notify();
         CompleteAdministration();
         _drainWaiters.ForEach(completed => completed.TrySetResult());
-        CloseStore();
+        _ = CloseStore();
     }
 
     private void RunIteration()
@@ -59,7 +59,6 @@ public sealed partial class Node
         _now = Now;
         messages.ForEach(message => message());
         _proposer.QueueArrived();
-        RestartWhenDue();
         ApplyLineage();
         var isTick = _now.Clock >= _tickAt;
         if (isTick)

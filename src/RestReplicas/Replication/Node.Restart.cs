@@ -1,18 +1,13 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 
 /// <summary>Restarts the replica from its database: after a failed save, and when another database replaces it.</summary>
 public sealed partial class Node
 {
-    /// <summary>The delay between attempts to restart. A full disk makes every attempt fail.</summary>
-    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
-
-    private TimeSpan? _restartAt;
-    private TimeSpan? _restartedAt;
-    private bool _saveFailed;
-
     /// <summary>Why the last attempt to restart failed. The same reason is logged only once.</summary>
     private string? _restartFailure;
 
@@ -38,12 +33,9 @@ public sealed partial class Node
             _log.SaveFailed(cause);
         }
 
-        _saveFailed = true;
         _status.LastError = $"A save failed: {cause.Message}";
         StopReplica("a save failed");
-        CloseStore(DiskErrors.IsFailure(cause) ? Rebuild : null);
-        var earliest = _restartedAt + RestartDelay;
-        _restartAt = earliest > _now.Clock ? earliest : _now.Clock;
+        Reopen(DiskErrors.IsFailure(cause) ? Rebuild : null, saveFailed: true);
     }
 
     private void OnSaveFoundNoSpace(Exception cause)
@@ -62,56 +54,62 @@ public sealed partial class Node
         Writes.GiveUpProposed();
     }
 
-    private void RestartWhenDue()
+    /// <summary>
+    /// Has the storage thread close the store and open a new one. The loop goes on without a replica meanwhile, so requests time out even
+    /// if the disk hangs.
+    /// </summary>
+    /// <param name="replace">See <see cref="Reopening.Replace"/>.</param>
+    private void Reopen(Action? replace, bool saveFailed)
     {
-        if (_restartAt is not { } at || _now.Clock < at || !_closing.IsCompleted)
+        var incarnation = _incarnation;
+        var pending = Writes.ListProposed();
+        _store = null;
+        _storage.Reopen(new Reopening
         {
-            return;
-        }
+            IsAfterFailure = saveFailed,
+            Replace = replace,
+            Opened = store =>
+            {
+                UpdateDirectory(store.StartState);
+                var outcomes = ReadOutcomes(pending, store.StartState.Applied);
+                PostTo(incarnation, () => OnReopened(store, outcomes, saveFailed));
+            },
+            NotOpened = cause => PostTo(incarnation, () => OnNotReopened(cause)),
+        });
+    }
 
-        _restartAt = null;
-        _restartedAt = _now.Clock;
-        switch (_closing.Exception?.InnerException)
-        {
-            case InvariantBrokenException broken:
-                // It is not known which database is current. The next process will find out.
-                throw broken;
-            case StartupException damaged:
-                RestartFailed(damaged);
-                _closing = Task.Run(Rebuild);
-                return;
-            default:
-                break;
-        }
+    /// <summary>Reads what became of the writes that may have been applied without a report. Runs on the storage thread.</summary>
+    private Dictionary<Position, PositionState> ReadOutcomes(List<Position> pending, Position applied)
+    {
+        using var reader = new DocumentReader(_directory, _storageOptions);
+        return pending.Where(position => position.Index <= applied.Index).ToDictionary(position => position, reader.StateOf);
+    }
 
-        try
-        {
-            Open(_saveFailed);
-            _saveFailed = false;
-            _restartFailure = null;
-        }
-        catch (StartupException e)
-        {
-            RestartFailed(e);
-            return;
-        }
-
-        _log.Restarted(_replica!.View.Last, _applied);
-        using var reader = new DocumentReader(_directory, _storage);
-        Writes.Resolve(_applied.Index, reader.StateOf, _replica.View);
+    private void OnReopened(DatabaseWriter store, Dictionary<Position, PositionState> outcomes, bool saveFailed)
+    {
+        StartReplica(store, saveFailed);
+        _restartFailure = null;
+        _log.Restarted(View.Last, _applied);
+        Writes.Resolve(_applied.Index, position => outcomes[position], View);
         _reads.Restarted(_now.Clock);
     }
 
-    private void RestartFailed(StartupException e)
+    private void OnNotReopened(Exception cause)
     {
-        if (e.Message != _restartFailure)
+        if (cause is not StartupException)
         {
-            _restartFailure = e.Message;
-            _log.RestartFailed(e.Message, DiskErrors.IsCausedByFullDisk(e) ? null : e);
+            // A bug, or it is not known which database is current. The next process will find out.
+            Halt(cause.Message, cause);
+            return;
         }
 
-        _status.LastError = e.Message;
-        _restartAt = _now.Clock + RestartDelay;
+        if (cause.Message != _restartFailure)
+        {
+            _restartFailure = cause.Message;
+            _log.RestartFailed(cause.Message, DiskErrors.IsCausedByFullDisk(cause) ? null : cause);
+        }
+
+        _status.LastError = cause.Message;
     }
 
     private void Rebuild()
@@ -136,7 +134,9 @@ public sealed partial class Node
     {
         _log.SwitchingDatabase(why);
         StopReplica(why);
-        CloseStore(() =>
+        Reopen(TryChange, saveFailed: false);
+
+        void TryChange()
         {
             try
             {
@@ -147,7 +147,6 @@ public sealed partial class Node
                 _log.DatabaseNotReplaced(e);
                 ReportError($"The database could not be replaced: {e.Message}");
             }
-        });
-        _restartAt = _now.Clock;
+        }
     }
 }

@@ -4,6 +4,7 @@ using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 
@@ -17,7 +18,8 @@ public sealed partial class Node : IHostedService, IDisposable
     private readonly NodeName _name;
     private readonly ClusterOptions _cluster;
     private readonly ReplicationOptions _options;
-    private readonly StorageOptions _storage;
+    private readonly StorageOptions _storageOptions;
+    private readonly StorageThread _storage;
     private readonly LeaseOptions _leaseOptions;
     private readonly ReplicaOptions _replicaOptions;
     private readonly DataDirectory _directory;
@@ -51,7 +53,9 @@ public sealed partial class Node : IHostedService, IDisposable
         _name = new NodeName(node.Name);
         _cluster = cluster;
         _options = replication;
-        _storage = storage;
+        _storageOptions = storage;
+        var storeLog = new CategoryLogger<DatabaseWriter>(logs);
+        _storage = new StorageThread(new StoreSetup(directory, storage, TimeProvider.System, storeLog) { Bootstraps = cluster.Found });
         _leaseOptions = lease;
         _replicaOptions = ReplicaOptionsOf(node);
         _snapshots = snapshots;
@@ -237,7 +241,7 @@ public sealed partial class Node : IHostedService, IDisposable
     /// </summary>
     internal List<Response>? SaveBatches(List<AppendRequest> batches, CancellationToken cancellationToken)
     {
-        var pending = Store?.CommitOnThisThread(PostAll);
+        var pending = Store is null ? null : _storage.CommitOnThisThread(PostAll);
         var responses = pending?.Select(response => response.GetAwaiter().GetResult()).OfType<Response>().ToList();
         return responses?.Count == batches.Count ? responses : null;
 

@@ -28,7 +28,7 @@ internal static partial class NodeLogMessages
     public static partial void Rebuilt(this ILogger log, string generation);
 
     [LoggerMessage(6, LogLevel.Warning, "The database did not close cleanly; the next start will recover it")]
-    public static partial void CloseFailed(this ILogger log, Exception? cause);
+    public static partial void CloseFailed(this ILogger log);
 
     [LoggerMessage(8, LogLevel.Error, "The entries after {Previous} cannot be read for a follower")]
     public static partial void BatchUnreadable(this ILogger log, Position previous, Exception cause);

@@ -34,6 +34,36 @@ public sealed class RestartTests : FolderTest
         await Task.WhenAll(clients).WaitAsync(Eventually.Limit, Cancelled);
     }
 
+    [Fact]
+    public async Task Requests_time_out_while_the_disk_hangs_during_a_restart()
+    {
+        await using var node = await WebNode.StartAlone(Folder);
+        using var resumed = new ManualResetEventSlim();
+        var hangs = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Data.FreeBytes = () =>
+        {
+            hangs.TrySetResult();
+            resumed.Wait(Limit);
+            return long.MaxValue;
+        };
+
+        try
+        {
+            _ = Task.Run(() => node.Node.Post(() => node.Node.OnStoreFailed(new IOException("The disk fails."))), Cancelled);
+            await hangs.Task.WaitAsync(Eventually.Limit, Cancelled);
+            var read = node.Node.ConfirmRead(TimeSpan.FromMilliseconds(10), Cancelled);
+
+            Assert.Null(await read.WaitAsync(Eventually.Limit, Cancelled));
+            Assert.IsType<WriteResult.NotLeader>(await node.Write("a"));
+        }
+        finally
+        {
+            resumed.Set();
+        }
+
+        await node.Until(status => status.Leads);
+    }
+
     /// <summary>Its next start would meet the same, or finds out which database counts. So the supervisor must see it.</summary>
     [Theory]
     [InlineData(true, "a rule")]

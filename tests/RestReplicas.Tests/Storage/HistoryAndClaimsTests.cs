@@ -105,7 +105,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
         world.Tamper("UPDATE documents SET updated_at = 7 WHERE collection = 'others'");
         var before = ReadRows(world);
 
-        world.Store.Apply(log.Length);
+        world.Storage.Apply(log.Length);
         await Eventually.Holds(() => world.Damage.Count > 0 || world.Applied.Count > 100);
         Assert.Equal(before, ReadRows(world));
 
@@ -126,7 +126,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
         await world.ApplyThrough(200);
         await world.Trim(100);
 
-        world.Store.Dispose();
+        world.Storage.Dispose();
         world.Data.Rebuild();
         world.OpenStore();
         await world.ApplyThrough(log.Length);
@@ -150,7 +150,7 @@ public sealed class HistoryAndClaimsTests : FolderTest
         await world.Save(log);
         await world.ApplyThrough(applied);
 
-        world.Store.Apply(log.Length);
+        world.Storage.Apply(log.Length);
         await Eventually.Holds(() => world.IsOutOfSpace || world.Applied.Count > applied || world.Failure is not null);
         Assert.Equal((true, applied), (world.IsOutOfSpace, world.Applied.Count));
 

@@ -73,11 +73,11 @@ internal sealed class StoreWorld : IDisposable
 
     public DataDirectory Data { get; private set; } = null!;
 
+    public StorageThread Storage { get; private set; } = null!;
+
     public DatabaseWriter Store { get; private set; } = null!;
 
-    public WriteConnection Writes => WritesOf(Store);
-
-    public SqliteConnection WriterConnection => ConnectionOf(Writes);
+    public SqliteConnection WriterConnection => ConnectionOf(Store.Connection);
 
     public DocumentReader Reader { get; private set; } = null!;
 
@@ -162,6 +162,16 @@ internal sealed class StoreWorld : IDisposable
 
     public static Entry Noop(long term, long index) => Entry.Create(new(new(term), index), EntryKind.Noop, index, default);
 
+    public static StorageThread NewStorage(DataDirectory directory, StorageOptions options, TimeProvider time, bool bootstraps = false) =>
+        new(new StoreSetup(directory, options, time, NullLogger<DatabaseWriter>.Instance) { Bootstraps = bootstraps });
+
+    /// <summary>Opens a store, and closes it again.</summary>
+    public static StartState Load(DataDirectory directory, bool bootstraps = false)
+    {
+        using var storage = NewStorage(directory, new() { Reserve = 0 }, TimeProvider.System, bootstraps);
+        return storage.Open().StartState;
+    }
+
     public void Open(bool start = true)
     {
         Data = DataDirectory.Open(Path, "test", _options.CacheBytes);
@@ -176,8 +186,9 @@ internal sealed class StoreWorld : IDisposable
             Data.MarkDamaged("A state that is known to be damaged is not checked.");
         }
 
-        Store = DatabaseWriter.Open(Data, _options, _time, NullLogger<DatabaseWriter>.Instance);
-        State = Store.Load();
+        Storage = NewStorage(Data, _options, _time);
+        Store = Storage.Open();
+        State = Store.StartState;
         Locked(_asked.Clear);
         Locked(_bounds.Clear);
         _last = State.Log.LastIndex;
@@ -187,7 +198,7 @@ internal sealed class StoreWorld : IDisposable
         }
     }
 
-    public void Start() => Store.Start(new()
+    public void Start() => Storage.Start(new()
     {
         DigestEvery = _digestEvery,
         Report = input => Locked(() => Keep(input)),
@@ -202,7 +213,7 @@ internal sealed class StoreWorld : IDisposable
     public void Close()
     {
         Reader.Dispose();
-        Store.Dispose();
+        Storage.Dispose();
         Data.Dispose();
     }
 
@@ -222,7 +233,7 @@ internal sealed class StoreWorld : IDisposable
     public long Enqueue(HardState? hard, long? removeFrom, params Entry[] entries)
     {
         Locked(() => _asked.Add(++_ticket));
-        Store.Enqueue(new Save(_ticket, hard, removeFrom, entries), SavesWaitForSpace);
+        Storage.Enqueue(new Save(_ticket, hard, removeFrom, entries), SavesWaitForSpace);
         return _ticket;
     }
 
@@ -236,7 +247,7 @@ internal sealed class StoreWorld : IDisposable
 
     public async Task ApplyThrough(long index)
     {
-        Store.Apply(index);
+        Storage.Apply(index);
         await Eventually.Holds(() => ThrowFailure() && Applied.Any(a => a.Position.Index == index));
     }
 
@@ -289,7 +300,7 @@ internal sealed class StoreWorld : IDisposable
     /// <summary>As a node does it: the store is closed meanwhile, the reader is not.</summary>
     public long Install(Snapshot snapshot, HardState hard, bool keepsLog = false)
     {
-        Store.Dispose();
+        Storage.Dispose();
         try
         {
             return Data.Install(snapshot, hard, keepsLog, NullLogger.Instance);
@@ -337,6 +348,7 @@ internal sealed class StoreWorld : IDisposable
     public void FailBackgroundRead()
     {
         var failure = new ReadFailureException("Input/output error", new SqliteException("", SQLitePCL.raw.SQLITE_CORRUPT));
+        WaitUntilIdle();
         var evidence = DamageEvidence.Evidence(failure)!;
         DamageOf(Store).Report(evidence);
         Store.Repairs.MarkDamaged(new(evidence.Why) { IsPermanent = evidence.IsPermanent });
@@ -350,9 +362,8 @@ internal sealed class StoreWorld : IDisposable
         await Save();
     }
 
-    /// <summary>Waits until the store begins no more transactions to trim the history, as it does after a start or a new moment.</summary>
-    public void WaitUntilIdle() =>
-        Assert.True(SpinWait.SpinUntil(() => WriterOf(Store) is not { IsAlive: true } || !MaintenanceOf(Store).IsDue, Eventually.Limit));
+    /// <summary>Waits until the store begins no more transactions of its own, as it does after a start or a new restore point.</summary>
+    public void WaitUntilIdle() => Assert.True(SpinWait.SpinUntil(IsIdle, Eventually.Limit));
 
     public static int Execute(string file, string sql)
     {
@@ -388,17 +399,28 @@ internal sealed class StoreWorld : IDisposable
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_connection")]
     private static extern ref SqliteConnection ConnectionOf(WriteConnection writes);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writes")]
-    private static extern ref WriteConnection WritesOf(DatabaseWriter store);
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_callbacks")]
+    private static extern ref StoreCallbacks? CallbacksOf(StorageThread storage);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_writer")]
-    private static extern ref Thread? WriterOf(DatabaseWriter store);
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern bool TryBorrow(StorageThread storage);
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_maintenance")]
-    private static extern ref Maintenance MaintenanceOf(DatabaseWriter store);
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern void GiveBack(StorageThread storage);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_damage")]
     private static extern ref DamageLatch DamageOf(DatabaseWriter store);
+
+    private bool IsIdle()
+    {
+        if (!TryBorrow(Storage))
+        {
+            return CallbacksOf(Storage) is null;
+        }
+
+        GiveBack(Storage);
+        return true;
+    }
 
     /// <summary>The next entry, as a leader on this store would write it.</summary>
     private Entry Next(Command command, long? timestamp)

@@ -129,6 +129,9 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         }
     }
 
+    /// <summary>Returns the positions of the writes that are in the log, and not applied.</summary>
+    public List<Position> ListProposed() => [.. _proposed.Select(write => write.Position!.Value)];
+
     /// <summary>
     /// Completes writes after a restart of the replica: entries up to <paramref name="applied"/> may have been applied without a report, so
     /// their outcomes are looked up in the database.

@@ -185,7 +185,7 @@ public class QueryProperties
 
         void OpenWith(long room)
         {
-            world.Store.Dispose();
+            world.Storage.Dispose();
             world.Data.FreeBytes = () => room;
             world.OpenStore();
         }

@@ -53,7 +53,7 @@ public sealed class ConstraintDamageTests : StoreTest, IAsyncLifetime
         World.Reopen();
 
         await World.Save(CommandEntry(1, last + 1, id == "a" ? PutN("a", 3) : PutN(id, 1)));
-        World.Store.Apply(last + 1);
+        World.Storage.Apply(last + 1);
 
         await Eventually.Holds(() => World.Damage.Count > 0 || World.Failure is not null);
         Assert.Null(World.Failure);
@@ -109,7 +109,7 @@ public sealed class ConstraintDamageTests : StoreTest, IAsyncLifetime
         using var world = new StoreWorld(isChecked: false, level: ClusterLevel.First);
         await world.RaiseLevel(ClusterLevel.History);
         await world.Run(PutDocuments(20, i => i));
-        world.Store.Dispose();
+        world.Storage.Dispose();
         using var writer = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         using var reader = SqliteConnections.OpenReader(world.Data.Database);
         var changes = new RowChanges { IsReading = true };

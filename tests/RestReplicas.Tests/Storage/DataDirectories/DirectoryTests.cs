@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Tests.Storage.DataDirectories;
 
@@ -83,7 +82,7 @@ public sealed class DirectoryTests : FolderTest
         using (var directory = DataDirectory.Open(path, "test"))
         {
             Assert.True(File.Exists(Path.Combine(path, "gen-1", "replica.db")));
-            using var store = DatabaseWriter.Open(directory, new(), TimeProvider.System, Microsoft.Extensions.Logging.Abstractions.NullLogger<DatabaseWriter>.Instance);
+            StoreWorld.Load(directory);
             using var reader = SqliteConnections.OpenReader(directory.Database);
             Assert.Equal(directory.Database, reader.DataSource);
         }

@@ -1,7 +1,5 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Writer;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.DataDirectories;
@@ -172,11 +170,7 @@ public sealed class ReplacementTests : FolderTest
         }
     }
 
-    private static StartState Load(DataDirectory directory, bool founds)
-    {
-        using var store = DatabaseWriter.Open(directory, new() { Reserve = 0 }, TimeProvider.System, NullLogger<DatabaseWriter>.Instance);
-        return store.Load(founds);
-    }
+    private static StartState Load(DataDirectory directory, bool founds) => StoreWorld.Load(directory, founds);
 
     private List<string> Aside() => [.. Directory.EnumerateDirectories(Root, "damaged-*").Order(StringComparer.Ordinal)];
 }

@@ -1,6 +1,5 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
@@ -51,11 +50,12 @@ public sealed class CheckpointStress : IDisposable
         do
         {
             using var directory = DataDirectory.Open(Path.Combine(_folder, "data"), "test");
-            using (var store = DatabaseWriter.Open(directory, options, TimeProvider.System, NullLogger<DatabaseWriter>.Instance))
+            using (var storage = NewStorage(directory, options, TimeProvider.System))
             {
-                Check(store.Load(), directory);
+                var store = storage.Open();
+                Check(store.StartState, directory);
                 using var copying = new Copying(directory.Database);
-                Commit(store);
+                Commit(storage, store);
             }
 
             restarts++;
@@ -63,15 +63,14 @@ public sealed class CheckpointStress : IDisposable
         while (watch.Elapsed < Lasts);
 
         using var last = DataDirectory.Open(Path.Combine(_folder, "data"), "test");
-        using var end = DatabaseWriter.Open(last, options, TimeProvider.System, NullLogger<DatabaseWriter>.Instance);
-        Check(end.Load(), last);
+        Check(Load(last), last);
         TestContext.Current.SendDiagnosticMessage($"{_index} commits and {restarts} restarts in {watch.Elapsed.TotalSeconds:0} s, {(joins ? "joined" : "single")} writes");
     }
 
     /// <summary>Each with a vote and a document, new or not.</summary>
-    private void Commit(DatabaseWriter store)
+    private void Commit(StorageThread storage, DatabaseWriter store)
     {
-        store.Start(new()
+        storage.Start(new()
         {
             Report = input =>
             {
@@ -93,10 +92,10 @@ public sealed class CheckpointStress : IDisposable
             _promised = new(new(1 + (_index / 100)), new(Guid.NewGuid()));
             var (id, body) = ($"d{_index * 7919 % Documents}", $$"""{"n":{{_index}},"x":"{{new string('x', (int)(_index % 3000))}}"}""");
             _documents[id] = body;
-            store.Enqueue(new Save(_index, _promised, null, [CommandEntry(_promised.Term.Value, _index, Put(id, body))]));
+            storage.Enqueue(new Save(_index, _promised, null, [CommandEntry(_promised.Term.Value, _index, Put(id, body))]));
             Assert.True(_told.Wait(TimeSpan.FromSeconds(60)), "a commit takes more than a minute");
             Assert.Null(_failure);
-            store.Apply(_index);
+            storage.Apply(_index);
             store.Trim(_index - Documents);
         }
 

@@ -23,7 +23,7 @@ public sealed class CheckpointTests
         world.Close();
         world.Open(start: false);
         SetPagesWritten(world.WriterConnection, end - 100);
-        PagesAtBeginOf(CheckpointerOf(world.Writes)) = PagesWritten(world.WriterConnection); // else the jump would cause a checkpoint, which counts anew
+        PagesAtBeginOf(CheckpointerOf(world.Store.Connection)) = PagesWritten(world.WriterConnection); // else the jump would cause a checkpoint, which counts anew
         world.Start();
         var wal = new FileInfo(world.Data.Database + "-wal");
         for (var i = 1; i <= 200; i++)
@@ -44,7 +44,7 @@ public sealed class CheckpointTests
     public async Task A_failed_background_checkpoint_stops_the_store_unless_the_cause_is_a_full_disk(int error, bool isReported)
     {
         var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 });
-        BreakWrites(BackgroundOf(CheckpointerOf(world.Writes)), error);
+        BreakWrites(BackgroundOf(CheckpointerOf(world.Store.Connection)), error);
         for (var i = 1; i <= 100 && world.Failure is null; i++)
         {
             await world.TrySave(CommandEntry(1, i, Put($"d{i}", new string('x', 100_000))));

@@ -17,7 +17,7 @@ public sealed class OutOfSpaceTests
         using var world = new StoreWorld(_small);
         await world.Run(Put("a", _large));
         await world.Save(CommandEntry(1, 2, Put("b", _large)));
-        world.Store.Apply(2);
+        world.Storage.Apply(2);
         await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
 
         await world.WaitUntilSaved(world.Enqueue(new(new(2), world.State.Disk), null));
@@ -109,7 +109,7 @@ public sealed class OutOfSpaceTests
         var body = new string('x', 4_000_000);
         world.Enqueue(null, null, CommandEntry(1, 2, Put("b", body)));
         await Eventually.Holds(() => world.IsOutOfSpace || world.Failure is not null);
-        world.Store.Apply(2);
+        world.Storage.Apply(2);
         world.Store.Trim(1);
         Assert.Equal("1", world.Body("a"));
 

@@ -56,7 +56,7 @@ public sealed class ReleasedStorageTests : StoreTest
     public void Expired_idempotency_keys_free_capacity_for_new_keys()
     {
         World = new(level: ClusterLevel.HashedVotes);
-        World.Store.Dispose();
+        World.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         var table = new IdempotencyTable(connection, new RunningDigest(), most: 3);
         var day = (long)IdempotencyTable.Lifetime.TotalMilliseconds;
@@ -115,7 +115,7 @@ public sealed class ReleasedStorageTests : StoreTest
         var idle = pool.Use(reader => reader);
         Assert.True(IsOpen(idle));
 
-        World.Store.Dispose();
+        World.Storage.Dispose();
         World.Data.Rebuild();
 
         Assert.False(IsOpen(idle));

@@ -126,7 +126,7 @@ public sealed class SpaceTests
         Needs.Root(disk is not null, "mount a file system");
         using var world = new StoreWorld(
             new() { Reserve = 4 << 20, JoinWalWrites = joins }, root: Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
-        world.Store.Dispose();
+        world.Storage.Dispose();
         world.Data.FreeBytes = () => long.MaxValue;
         world.OpenStore();
         disk.Fill();

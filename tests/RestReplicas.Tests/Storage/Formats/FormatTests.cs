@@ -2,11 +2,9 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Dapper;
 using Microsoft.Data.Sqlite;
-using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Idempotency;
-using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Tests.Storage.Formats;
 
@@ -230,14 +228,10 @@ public sealed class FormatTests : FolderTest
         DataDirectory.Open(Node, "test").Dispose();
         Write(connection => DatabaseFormat.Raise(connection, ClusterLevel.Newest));
         using var directory = DataDirectory.Open(Node, "test");
-        using (var store = DatabaseWriter.Open(directory, new(), TimeProvider.System, NullLogger<DatabaseWriter>.Instance))
-        {
-            store.Load();
-        }
+        StoreWorld.Load(directory);
 
         Write(connection => connection.Execute($"UPDATE node SET {damage}"));
-        var refused = Assert.Throws<DamagedDiskException>(() =>
-            DatabaseWriter.Open(directory, new(), TimeProvider.System, NullLogger<DatabaseWriter>.Instance).Load());
+        var refused = Assert.Throws<DamagedDiskException>(() => StoreWorld.Load(directory));
         Assert.Contains("term and vote", refused.Message, StringComparison.Ordinal);
     }
 

@@ -56,7 +56,7 @@ public sealed class HistoryProperties
             }
 
             Assert.Empty(worlds.SelectMany(world => world.Damage));
-            worlds[^1].Store.Dispose();
+            worlds[^1].Storage.Dispose();
             using var connection = SqliteConnections.OpenWriter(worlds[^1].Data.Database, create: false);
             Assert.Equal(connection.QuerySingle<long>("SELECT total(length(body) + 100) FROM versions"), new StateMachine(connection).History.Bytes);
         }
@@ -117,7 +117,7 @@ public sealed class HistoryProperties
             await world.Run(StoreWorld.Put("a", $"{i}"), i * 10_000L);
         }
 
-        world.Store.Dispose();
+        world.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         var history = new StateMachine(connection).History;
         history.Drop("things", through: 6); // as each write does while the disk is short

@@ -93,7 +93,7 @@ public sealed class RestorePointTests
         }
 
         await world.Run(StoreWorld.Put("later"), 30 * Hour);
-        world.Store.Dispose();
+        world.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         var history = new StateMachine(connection, options).History;
 
@@ -114,7 +114,7 @@ public sealed class RestorePointTests
         var puts = Enumerable.Range(0, 6).Select(i => new Change.Put("things", $"d{i}", null, body)).ToList();
         await world.Run(new(null, puts), 1);
         await world.Run(new(null, [.. puts[..5], new Change.Delete("things", "d5", null)]), Hour);
-        world.Store.Dispose();
+        world.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
 
         Trim(new StateMachine(connection, options).History, now: Hour);
@@ -137,7 +137,7 @@ public sealed class RestorePointTests
 
         await world.Run(StoreWorld.Delete("a"), 12 * Hour);
         await world.Run(StoreWorld.Put("later"), 20 * Hour);
-        world.Store.Dispose();
+        world.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(world.Data.Database, create: false);
         var options = reason switch
         {

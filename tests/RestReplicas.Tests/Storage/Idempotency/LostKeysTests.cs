@@ -83,7 +83,7 @@ public sealed class LostKeysTests : StoreTest
         World.Reopen();
 
         await World.Save(CommandEntry(1, 3, Pay("k")));
-        World.Store.Apply(3);
+        World.Storage.Apply(3);
         await World.WaitForWriter();
 
         Assert.Contains("index 1", Assert.Single(World.Damage), StringComparison.Ordinal);

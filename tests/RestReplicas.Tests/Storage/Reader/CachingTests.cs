@@ -58,7 +58,7 @@ public sealed class CachingTests
         for (var i = 1; i <= entries; i++)
         {
             world.Enqueue(null, null, CommandEntry(1, i, Put($"d{i % documents}", $"{i}")));
-            world.Store.Apply(i);
+            world.Storage.Apply(i);
         }
 
         await Task.WhenAll(Enumerable.Range(0, 3).Select(reader => RunOnOwnThread(() =>

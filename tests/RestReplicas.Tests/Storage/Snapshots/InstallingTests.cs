@@ -245,7 +245,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     {
         await _source.WaitUntilSaved(_source.Enqueue(_hard, null, CommandEntry(4, 7, Put("late"))));
         var before = _source.State;
-        _source.Store.Dispose();
+        _source.Storage.Dispose();
         _source.Data.Rebuild();
         _source.OpenStore();
 
@@ -264,7 +264,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     {
         await _source.Save(CommandEntry(4, 7, Put("late")));
         _source.Tamper("UPDATE log SET payload = x'00' WHERE idx = 7");
-        _source.Store.Dispose();
+        _source.Storage.Dispose();
         Assert.Contains("damaged", Assert.Throws<StartupException>(_source.Data.Rebuild).Message, StringComparison.Ordinal);
         Assert.EndsWith("gen-1", _source.Data.Generation, StringComparison.Ordinal);
         Assert.Equal([_source.Data.Generation], Generations(_source.Path));
@@ -275,7 +275,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [InlineData(false)]
     public async Task A_rebuilt_database_is_marked_as_damaged_if_the_old_state_was_damaged(bool wasMarked)
     {
-        _source.Store.Dispose();
+        _source.Storage.Dispose();
         Assert.Null(_source.Data.Damage);
         if (wasMarked)
         {

@@ -97,7 +97,7 @@ public sealed class RoomForCopiesTests : FolderTest
         const long Disk = 16 << 20;
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
         await Rewrite(world, rounds: 1, documents: 2_000, bytes: 400);
-        world.Store.Dispose();
+        world.Storage.Dispose();
         world.Data.FreeBytes = () => Disk - FileBytes();
         world.OpenStore();
 

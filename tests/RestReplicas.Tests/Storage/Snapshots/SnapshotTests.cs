@@ -44,7 +44,7 @@ public sealed class SnapshotTests : StoreTest
             var body = BitConverter.GetBytes(index);
             World.Enqueue(null, null, CommandEntry(1, index, new(null, [
                 new Change.Put("things", "a", null, body), new Change.Put("things", "b", null, body), new Change.Put("things", $"n{index}", null, body)])));
-            World.Store.Apply(index);
+            World.Storage.Apply(index);
         }
 
         await Eventually.Holds(() => World.Applied.Count > 50);

@@ -30,7 +30,7 @@ public sealed class ApplyingTests : StoreTest
     public async Task No_log_entry_is_applied_before_it_is_saved()
     {
         await World.Save(Noop(1, 1));
-        World.Store.Apply(3);
+        World.Storage.Apply(3);
         await Eventually.Holds(() => World.Applied.Count == 1);
         await World.Save(CommandEntry(1, 2, Put("a")));
         await Eventually.Holds(() => World.Applied.Count == 2);
@@ -78,7 +78,7 @@ public sealed class ApplyingTests : StoreTest
     public async Task A_log_entry_of_an_unknown_kind_or_format_stops_the_node(byte kind)
     {
         await World.Save(CommandEntry(1, 1, Put("a")), Entry.Create(new(new(1), 2), (EntryKind)kind, 2, new byte[] { 200, 1, 2 }));
-        World.Store.Apply(2);
+        World.Storage.Apply(2);
         await Eventually.Holds(() => World.Failure is InvariantBrokenException);
         Assert.Empty(World.Applied);
         Assert.Equal(0, World.ReopenAndGetState().Applied.Index);
@@ -164,7 +164,7 @@ public sealed class ApplyingTests : StoreTest
     public void The_oldest_idempotency_key_is_evicted_early_when_the_key_limit_is_reached()
     {
         World = new(level: KeysInTable);
-        World.Store.Dispose();
+        World.Storage.Dispose();
         var digest = new RunningDigest();
         for (var index = 1; index <= 8; index++)
         {

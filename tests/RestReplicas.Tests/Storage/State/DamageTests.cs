@@ -43,7 +43,7 @@ public sealed class DamageTests : StoreTest
         World.Tamper("UPDATE documents SET idx = 7 WHERE id = 'a'");
         await World.Save(
             CommandEntry(1, 3, Put("c")), CommandEntry(1, 4, Put("a", "2", new Condition.Present())), CommandEntry(1, 5, Put("d")));
-        World.Store.Apply(5);
+        World.Storage.Apply(5);
         await Eventually.Holds(() => World.Damage.Count == 1);
         Assert.Contains("things/a", World.Damage[0], StringComparison.Ordinal);
 
@@ -64,7 +64,7 @@ public sealed class DamageTests : StoreTest
         World.Open(start: false);
         var ticket = World.Enqueue(
             new(new(3), World.State.Disk), null, CommandEntry(3, 3, Put("c")), CommandEntry(3, 4, Put("a", "2", new Condition.Present())));
-        World.Store.Apply(4);
+        World.Storage.Apply(4);
         World.Start();
         await World.WaitUntilSaved(ticket);
         await Eventually.Holds(() => World.Damage.Count == 1);
@@ -93,7 +93,7 @@ public sealed class DamageTests : StoreTest
         World.Tamper(damage);
 
         await World.Save(CommandEntry(1, 4, repeated, level: recordedAt));
-        World.Store.Apply(4);
+        World.Storage.Apply(4);
 
         await Eventually.Holds(() => World.Damage.Count > 0 || World.Applied.Count > 3 || World.Failure is not null);
         Assert.Equal([1, 2, 3], World.Applied.Select(applied => applied.Position.Index));
@@ -143,7 +143,7 @@ public sealed class DamageTests : StoreTest
     public void The_integrity_check_never_reports_concurrent_writes_as_damage(int level)
     {
         World = new(level: level);
-        World.Store.Dispose();
+        World.Storage.Dispose();
         using var connection = SqliteConnections.OpenWriter(World.Data.Database, create: false);
         using var reader = SqliteConnections.OpenReader(World.Data.Database);
         var (random, changes, state) = (new Random(7), new RowChanges(), new StateMachine(connection));

@@ -13,9 +13,9 @@ public sealed class BorrowedCommitTests : StoreTest
         var savers = new ConcurrentDictionary<long, Thread>();
         World.Close();
         World.Open(start: false);
-        World.Store.Start(new() { Report = Record, Applied = (_, _) => { }, Failed = _ => { } });
+        World.Storage.Start(new() { Report = Record, Applied = (_, _) => { }, Failed = _ => { } });
 
-        await Eventually.Holds(() => savers.GetValueOrDefault(World.Store.CommitOnThisThread(Write)) == Thread.CurrentThread);
+        await Eventually.Holds(() => savers.GetValueOrDefault(World.Storage.CommitOnThisThread(Write)) == Thread.CurrentThread);
 
         void Record(Input input)
         {
@@ -32,7 +32,7 @@ public sealed class BorrowedCommitTests : StoreTest
         var random = new Random(7);
         while (_index < 500)
         {
-            var ticket = random.Next(3) == 0 ? Write() : World.Store.CommitOnThisThread(Write);
+            var ticket = random.Next(3) == 0 ? Write() : World.Storage.CommitOnThisThread(Write);
             if (random.Next(20) == 0)
             {
                 await World.WaitUntilSaved(ticket);
@@ -51,7 +51,7 @@ public sealed class BorrowedCommitTests : StoreTest
         while (_index < 100)
         {
             var entry = CommandEntry(1, ++_index, Put("a", body));
-            await World.WaitUntilSaved(World.Store.CommitOnThisThread(() => World.Enqueue(null, null, entry)));
+            await World.WaitUntilSaved(World.Storage.CommitOnThisThread(() => World.Enqueue(null, null, entry)));
         }
 
         Assert.InRange(new FileInfo($"{World.Data.Database}-wal").Length, 1, 5 << 20);
@@ -60,7 +60,7 @@ public sealed class BorrowedCommitTests : StoreTest
     private long Write()
     {
         var ticket = World.Enqueue(null, null, CommandEntry(1, ++_index, Put("a")));
-        World.Store.Apply(_index);
+        World.Storage.Apply(_index);
         return ticket;
     }
 }

@@ -13,7 +13,7 @@ public sealed class LargeEntryTests : StoreTest
         var runs = new ConcurrentQueue<long[]>();
         World.Close();
         World.Open(start: false);
-        World.Store.Start(new()
+        World.Storage.Start(new()
         {
             Report = _ => { },
             Applied = (entries, _) => runs.Enqueue([.. entries.Select(entry => entry.Position.Index)]),
@@ -24,7 +24,7 @@ public sealed class LargeEntryTests : StoreTest
         for (var index = 2; index <= 10; index += 2)
         {
             World.Enqueue(null, null, CommandEntry(1, index - 1, Put("small")), CommandEntry(1, index, Put("large", LargeBody)));
-            World.Store.Apply(index);
+            World.Storage.Apply(index);
             await Eventually.Holds(() => runs.Sum(run => run.Length) == index);
         }
 
@@ -38,7 +38,7 @@ public sealed class LargeEntryTests : StoreTest
         World.Close();
         World.Open(start: false);
         var first = World.Enqueue(null, null, CommandEntry(1, 1, Put("large", LargeBody)));
-        World.Store.Start(new() { Report = OnReport, Applied = (_, _) => { }, Failed = _ => { } });
+        World.Storage.Start(new() { Report = OnReport, Applied = (_, _) => { }, Failed = _ => { } });
 
         Assert.Null(await largeBodyAtSave.Task.WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken));
         await Eventually.Holds(() => World.Body("large") == LargeBody);
@@ -49,7 +49,7 @@ public sealed class LargeEntryTests : StoreTest
             if (input == new Saved(first))
             {
                 World.Enqueue(null, null, CommandEntry(1, 2, Put("small")));
-                World.Store.Apply(1);
+                World.Storage.Apply(1);
             }
             else if (input is Saved)
             {

@@ -63,7 +63,7 @@ public sealed class SavingTests : StoreTest
             var body = new byte[index];
             World.Enqueue(null, null, CommandEntry(1, index, new(null, [
                 .. Enumerable.Range(0, documents).Select(i => new Change.Put("things", $"d{i}", null, body))])));
-            World.Store.Apply(index);
+            World.Storage.Apply(index);
         }
 
         await Eventually.Holds(() => World.Applied.Count > 100);
@@ -205,7 +205,7 @@ public sealed class SavingTests : StoreTest
             if (index % 20 == 0)
             {
                 await World.WaitUntilSaved(index);
-                World.Store.Apply(index);
+                World.Storage.Apply(index);
             }
         }
 

@@ -1,0 +1,82 @@
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.Writer;
+
+// Opens the file, or says why a node cannot start from it.
+public sealed partial class DatabaseWriter
+{
+    /// <inheritdoc cref="StorageThread.Open"/>
+    /// <param name="wake">Called on any thread when the store may have new work.</param>
+    internal static DatabaseWriter Open(StoreSetup setup, Action wake)
+    {
+        var file = setup.Directory.Database;
+        SqliteConnection? connection = null;
+        try
+        {
+            var disk = new DiskState(setup.Directory, setup.Options, setup.Logger);
+            connection = SqliteConnections.OpenWriter(file, create: false);
+            SyncFile(connection, disk);
+            if (setup.Bootstraps)
+            {
+                using var transaction = connection.BeginTransaction();
+                NodeRow.Change(connection, node => node with { Replacement = 0 });
+                transaction.Commit();
+            }
+
+            // Only the end of a checkpoint waits for readers. Saves are delayed meanwhile, so limit the wait.
+            connection.Run("PRAGMA busy_timeout = 20");
+            return new(setup, connection, disk, wake);
+        }
+        catch (Exception e)
+        {
+            // The cause is read from the connection, so the connection must still be open.
+            var isCausedByFile = e is SqliteException or IOException or InvalidDataException or JsonException;
+            var refusal = isCausedByFile ? DamageEvidence.Refusal(file, e, connection?.Handle) : null;
+            connection?.Dispose();
+            if (refusal is not null)
+            {
+                throw refusal;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Makes a full checkpoint, so that all data is known to be synced (PROTOCOL.md, Disks that fail).</summary>
+    private static void SyncFile(SqliteConnection connection, DiskState disk)
+    {
+        try
+        {
+            WriteAndCheckpoint();
+        }
+        catch (SqliteException e) when (DiskErrors.IsFull(e))
+        {
+            // The file has preallocated space for the content of the WAL, so a checkpoint works on a full disk, and frees space.
+            disk.ReleaseReserve();
+            WalCheckpointer.CheckpointFully(connection);
+            WriteAndCheckpoint();
+        }
+
+        void WriteAndCheckpoint()
+        {
+            // This commit writes a page to the WAL, so that the checkpoint syncs the file even after a clean stop.
+            connection.Run("UPDATE node SET starts = starts + 1");
+            WalCheckpointer.CheckpointFully(connection);
+        }
+    }
+
+    /// <summary>Returns why the state is damaged; null if it is not. The node then starts, because its log is intact.</summary>
+    private string? PublishOpenedState()
+    {
+        try
+        {
+            _directory.States.Publish(_state.State);
+            return null;
+        }
+        catch (Exception e) when (DamageEvidence.Evidence(e) is { } damage)
+        {
+            return damage.Why;
+        }
+    }
+}

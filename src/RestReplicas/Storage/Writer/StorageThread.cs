@@ -1,0 +1,197 @@
+namespace RestReplicas.Storage.Writer;
+
+/// <summary>
+/// Queues saves and applies, and decides which thread has the write connection. Callers do not wait; <see cref="StoreCallbacks"/> report
+/// when their work is done. The thread outlives each store, because it also closes and reopens the file.
+/// </summary>
+public sealed partial class StorageThread(StoreSetup setup) : IDisposable
+{
+    /// <summary>How often the thread asks whether work that has found no space may try again.</summary>
+    private const int PausedWorkPollMilliseconds = 250;
+
+    private readonly object _lock = new();
+    private List<QueuedSave> _queue = [];
+    private long _applyThrough;
+    private ConnectionUser _user = ConnectionUser.StorageThread;
+    private DatabaseWriter? _store;
+    private Committer? _committer;
+
+    /// <summary>Null unless the store was started, and has neither failed nor been told to close.</summary>
+    private StoreCallbacks? _callbacks;
+
+    private enum ConnectionUser
+    {
+        Nobody,
+        StorageThread,
+        Borrower,
+    }
+
+    /// <summary>Must be asked under the lock, while nobody else has the connection.</summary>
+    private bool HasWork =>
+        _callbacks is not null
+        && (_queue.Count > 0 || _committer!.IsDue(_applyThrough) || _store!.Maintenance.IsDue || _store.Connection.IsCheckpointDue);
+
+    /// <summary>Whether the storage thread has work, must close the store, or must watch the time until the next attempt.</summary>
+    private bool IsThreadNeeded => MustClose || HasWork || _store!.IsDiskFull;
+
+    /// <summary>Lets the thread work on the store that was opened last.</summary>
+    public void Start(StoreCallbacks callbacks) => Wake(() => _callbacks = MustClose ? null : callbacks);
+
+    /// <summary>Queues a save. The caller limits how much is queued, and must not change the payloads. A failed store does no saves.</summary>
+    /// <inheritdoc cref="QueuedSave"/>
+    public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() => _queue.Add(new QueuedSave(save, waitsForSpace)));
+
+    /// <summary>Requests that committed entries up to this index are applied once they are saved.</summary>
+    public void Apply(long through) => Wake(() => _applyThrough = Math.Max(_applyThrough, through));
+
+    /// <summary>
+    /// Runs <paramref name="request"/>, and then commits the requested saves and applies on this thread, which also gets the callbacks.
+    /// That saves waking the storage thread, but blocks for as long as the disk hangs. If that thread is busy, the commit is left to it. So
+    /// are large entries, maintenance and checkpoints, because the caller has a reply to send.
+    /// </summary>
+    public T CommitOnThisThread<T>(Func<T> request)
+    {
+        if (!TryBorrow())
+        {
+            return request();
+        }
+
+        try
+        {
+            var result = request();
+            if (TakeWork() is var (saves, applyThrough))
+            {
+                _committer!.CommitBriefly(saves, applyThrough);
+                ReportFailure();
+            }
+
+            return result;
+        }
+        finally
+        {
+            GiveBack();
+        }
+    }
+
+    /// <summary>Works on one store until it must be closed.</summary>
+    private void Serve(DatabaseWriter store)
+    {
+        if (WaitForStart() is not { } callbacks)
+        {
+            return;
+        }
+
+        _committer = store.Begin(callbacks);
+        while (WaitForWork() is var (saves, applyThrough))
+        {
+            _committer.Commit(saves, applyThrough);
+            store.Maintenance.Step();
+            store.Connection.Checkpoint();
+            ReportFailure();
+        }
+    }
+
+    /// <summary>Returns null if the store must be closed instead.</summary>
+    private StoreCallbacks? WaitForStart()
+    {
+        lock (_lock)
+        {
+            while (_callbacks is null && !MustClose)
+            {
+                Monitor.Wait(_lock);
+            }
+
+            return _callbacks;
+        }
+    }
+
+    /// <summary>Returns null if the store must be closed. Either way, this thread has the connection afterwards.</summary>
+    private (List<QueuedSave> Saves, long ApplyThrough)? WaitForWork()
+    {
+        lock (_lock)
+        {
+            _user = ConnectionUser.Nobody;
+            while (_user == ConnectionUser.Borrower || !(MustClose || HasWork))
+            {
+                Monitor.Wait(_lock, _store!.HasPausedWork ? PausedWorkPollMilliseconds : Timeout.Infinite);
+            }
+
+            _user = ConnectionUser.StorageThread;
+            return TakeWork();
+        }
+    }
+
+    /// <summary>Takes both under one lock, so that saves requested before an apply are written before it. Null if the store stops.</summary>
+    private (List<QueuedSave> Saves, long ApplyThrough)? TakeWork()
+    {
+        lock (_lock)
+        {
+            if (_callbacks is null)
+            {
+                return null;
+            }
+
+            var saves = _queue;
+            _queue = [];
+            return (saves, _applyThrough);
+        }
+    }
+
+    private void ReportFailure()
+    {
+        if (_store!.Connection.Failure is not { } failure)
+        {
+            return;
+        }
+
+        StoreCallbacks? callbacks;
+        lock (_lock)
+        {
+            callbacks = _callbacks;
+            _callbacks = null;
+        }
+
+        callbacks?.Failed(failure.Cause);
+    }
+
+    private bool TryBorrow()
+    {
+        lock (_lock)
+        {
+            if (_user != ConnectionUser.Nobody || IsThreadNeeded)
+            {
+                return false;
+            }
+
+            _user = ConnectionUser.Borrower;
+            return true;
+        }
+    }
+
+    private void GiveBack()
+    {
+        lock (_lock)
+        {
+            _user = ConnectionUser.Nobody;
+            if (IsThreadNeeded)
+            {
+                Monitor.Pulse(_lock);
+            }
+        }
+    }
+
+    private void Wake() => Wake(static () => { });
+
+    /// <summary>Changes what the thread has to do, and wakes it. A borrower does that when it is done.</summary>
+    private void Wake(Action change)
+    {
+        lock (_lock)
+        {
+            change();
+            if (_user != ConnectionUser.Borrower)
+            {
+                Monitor.Pulse(_lock);
+            }
+        }
+    }
+}
