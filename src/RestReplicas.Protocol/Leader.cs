@@ -133,10 +133,11 @@ internal sealed partial class Leader
             return $"no majority answered for {Options.QuorumTimeout.TotalMilliseconds:0} ms";
         }
 
-        if (_local.SaveHangs)
+        if (_local.StoreHangs)
         {
             OrderCampaign();
-            return $"a save took more than {Options.SaveLimit.TotalMilliseconds:0} ms";
+            var limit = $"{Options.SaveLimit.TotalMilliseconds:0} ms";
+            return _local.SaveHangs ? $"a save took more than {limit}" : $"applying entries made no progress for {limit}";
         }
 
         if (_local.Clock >= Transfer?.Until)

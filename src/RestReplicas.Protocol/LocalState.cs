@@ -69,6 +69,9 @@ internal sealed class LocalState
 
     public long Applied { get; set; }
 
+    /// <summary>The time since which a requested apply has made no progress; null if all requested entries are applied.</summary>
+    public TimeSpan? ApplyStalledSince { get; set; }
+
     /// <summary>The latest timestamp in the log, extrapolated since it was appended here. It keeps timestamps from decreasing.</summary>
     public ClusterTime Time { get; private set; }
 
@@ -94,8 +97,14 @@ internal sealed class LocalState
     /// </summary>
     public bool IsVoter => Configurations.InForce?.Names(Name, Disk) ?? false;
 
-    /// <summary>Whether a save takes so long that it counts as failed. Then this node neither leads nor campaigns.</summary>
+    /// <summary>Whether a save takes so long that it counts as failed.</summary>
     public bool SaveHangs => Clock - Saves.OldestSince > Options.SaveLimit;
+
+    /// <summary>Whether applying has made no progress for as long as a save may take. A damaged state is not applied to at all.</summary>
+    public bool ApplyHangs => Clock - ApplyStalledSince > Options.SaveLimit && !Integrity.IsDamaged;
+
+    /// <summary>Whether this node cannot answer writes, and so neither leads nor campaigns.</summary>
+    public bool StoreHangs => SaveHangs || ApplyHangs;
 
     public Header Header => new(Name, Disk, Cluster, Term) { MaxLevel = Options.MaxLevel, Level = Level, Machine = Machine.Report };
 

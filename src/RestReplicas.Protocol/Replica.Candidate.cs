@@ -16,13 +16,13 @@ public sealed partial class Replica
 
     /// <summary>
     /// Whether this node may campaign. Its disk must be in the configuration. If there is none yet, this node must be a configured
-    /// voter with an empty disk. Saving must work: there is space, no save hangs, and one has succeeded since the last failure.
+    /// voter with an empty disk. Saving must work: there is space, nothing hangs, and a save has succeeded since the last failure.
     /// </summary>
     private bool CanCampaign =>
         !_candidacy.IsRemoved
         && _yieldReason is null
         && !_saveFailed
-        && !_local.SaveHangs
+        && !_local.StoreHangs
         && !_local.Machine.IsOutOfSpace
         && (_local.Configurations.InForce is null
             ? _local.IsEmpty && Options.Voters.Contains(_local.Name)
@@ -216,7 +216,7 @@ public sealed partial class Replica
             return;
         }
 
-        if (_local.SaveHangs)
+        if (_local.StoreHangs)
         {
             EndCampaign(campaign);
         }

@@ -62,9 +62,12 @@ public sealed partial class Replica
         Ensure.That(
             index >= _local.Applied && index <= _applyRequested, "the applied index never decreases, and stays within what was requested");
         _local.Applied = index;
+        RecordApplyProgress();
         _staleness.Advance(index);
         _local.Integrity.Record(digests);
     }
+
+    private void RecordApplyProgress() => _local.ApplyStalledSince = _local.Applied < _applyRequested ? Clock : null;
 
     /// <summary>Applies only entries that are committed and also on this disk, so that state never has to be undone.</summary>
     private void RequestApply()
@@ -73,6 +76,7 @@ public sealed partial class Replica
         if (through > _applyRequested && !_local.Integrity.IsDamaged)
         {
             _applyRequested = through;
+            _local.ApplyStalledSince ??= Clock;
             Emit(new Apply(through));
         }
     }

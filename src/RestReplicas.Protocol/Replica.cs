@@ -92,10 +92,7 @@ public sealed partial class Replica
     {
         switch (input)
         {
-            case Tick tick:
-                _local.Machine.RecordTick(tick.Late);
-                OnTick();
-                break;
+            case Tick tick: OnTick(tick); break;
             case Propose proposal: Emit(_leader?.Propose(proposal) ?? new NotProposed()); break;
             case TransferLeadership transfer: OnTransfer(transfer.To); break;
             case ChangeVoters change: Emit(_leader?.ChangeVoters(change) ?? new ConfigurationRefused(Leader.NotInCharge)); break;
@@ -122,6 +119,17 @@ public sealed partial class Replica
             case ConnectionRefused refused: OnConnectionRefused(refused.Peer); break;
             default: throw new InvariantBrokenException($"input {input} is known");
         }
+    }
+
+    private void OnTick(Tick tick)
+    {
+        _local.Machine.RecordTick(tick.Late);
+        if (tick.HasStoreAdvanced)
+        {
+            RecordApplyProgress();
+        }
+
+        OnTick();
     }
 
     /// <summary>Refuses other clusters and older terms. A newer term is adopted before the request is handled.</summary>

@@ -11,6 +11,9 @@ public abstract record Input;
 public sealed record Tick(TimeSpan Late = default) : Input
 {
     public static readonly Tick Now = new();
+
+    /// <summary>Whether the store has done some work since the last tick. It tells a slow <see cref="Apply"/> from one that hangs.</summary>
+    public bool HasStoreAdvanced { get; init; }
 }
 
 /// <summary>Append client commands, in this order. The same step gives <see cref="Proposed"/> or <see cref="NotProposed"/>.</summary>

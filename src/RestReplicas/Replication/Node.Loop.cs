@@ -27,6 +27,7 @@ public sealed partial class Node
     private TimeSpan _tickAt;
     private Position _applied;
     private StateDigest _digest;
+    private int _storeProgress;
     private bool _draining;
     private bool _leadershipChanged;
 
@@ -63,7 +64,7 @@ public sealed partial class Node
         var isTick = _now.Clock >= _tickAt;
         if (isTick)
         {
-            Step(new Tick(_now.Clock - _tickAt));
+            StepTick();
             _writeGate.Open();
             _readGate.Open();
         }
@@ -95,6 +96,13 @@ public sealed partial class Node
             _drainWaiters.ForEach(completed => completed.TrySetResult());
             _drainWaiters.Clear();
         }
+    }
+
+    private void StepTick()
+    {
+        var progress = _store?.Connection.Progress ?? 0;
+        Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress });
+        _storeProgress = progress;
     }
 
     /// <param name="ticked">Whether this iteration included a tick.</param>

@@ -116,6 +116,7 @@ public sealed class ReplicatingTests : ReplicaTestBase
             Driver.Save();
             Driver.Ack(2, Driver.LastBatch(2));
             Assert.Equal(Driver.View.Last.Index, Driver.View.Commit);
+            Driver.Apply(Driver.View.Commit);
             Driver.Ack(2, Driver.LastHeartbeat(2));
             for (var passed = 0; passed < 100; passed += 10)
             {

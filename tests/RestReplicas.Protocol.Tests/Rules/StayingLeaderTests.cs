@@ -156,6 +156,57 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_leader_whose_apply_makes_no_progress_orders_a_successor_and_steps_down_after_SaveLimit()
+    {
+        CommitWithoutApplying();
+        Driver.TickAndAckFor(2000);
+        Assert.Equal(Role.Leader, Driver.View.Role);
+
+        Assert.Contains(Driver.TickAndAckFor(10), e => e is Send { Request: TransferRequest });
+        Assert.Equal(Role.Follower, Driver.View.Role);
+    }
+
+    [Fact]
+    public void A_follower_whose_apply_makes_no_progress_does_not_campaign_until_it_continues()
+    {
+        var follower = new ReplicaDriver(terms: [1, 1], with: options => options with { SaveLimit = TimeSpan.FromMilliseconds(100) });
+        follower.Receive(Peers.Heartbeat(2, term: 1, previous: new(new(1), 2), commit: 2));
+        Assert.DoesNotContain(follower.TickFor(5000), e => e is LeaseCall.Acquire);
+
+        follower.Apply(2);
+        follower.TickUntil<LeaseCall.Acquire>();
+    }
+
+    [Fact]
+    public void A_leader_whose_apply_is_slow_stays_until_it_stops_making_progress()
+    {
+        CommitWithoutApplying();
+        for (var second = 0; second < 10; second++)
+        {
+            Driver.TickAndAckFor(1000);
+            Driver.Step(new Tick { HasStoreAdvanced = true });
+        }
+
+        Assert.Equal(Role.Leader, Driver.View.Role);
+        Driver.TickAndAckFor(2010);
+        Assert.Equal(Role.Follower, Driver.View.Role);
+    }
+
+    [Fact]
+    public void The_time_of_an_apply_counts_from_the_last_entry_that_was_applied()
+    {
+        CommitWithoutApplying();
+        CommitWithoutApplying();
+        Driver.TickAndAckFor(1500);
+        Driver.Apply(Driver.View.Commit - 1);
+        Driver.TickAndAckFor(1500);
+        Driver.Apply(Driver.View.Commit);
+        Driver.TickAndAckFor(5000);
+
+        Assert.Equal(Role.Leader, Driver.View.Role);
+    }
+
+    [Fact]
     public void A_leader_whose_save_hangs_asks_the_most_caught_up_voter_to_take_over_and_steps_down()
     {
         Driver.Propose();
@@ -221,5 +272,13 @@ public sealed class StayingLeaderTests : ReplicaTestBase
         Assert.Equal(2, Driver.View.Commit);
         Driver.Save();
         Assert.Equal(3, Driver.View.Commit);
+    }
+
+    private void CommitWithoutApplying()
+    {
+        Driver.Propose();
+        Driver.Save();
+        Driver.Ack(2, Driver.LastBatch(2));
+        Assert.Equal(Driver.View.Last.Index, Driver.View.Commit);
     }
 }

@@ -90,6 +90,9 @@ internal static class SqliteConnections
         return pool is { Count: > 0 } ? pool.Pop() : new(connection, sql) { Pool = pool };
     }
 
+    /// <summary>Returns the counter of the connection's prepared statements; null if this class has not opened the connection.</summary>
+    public static StepCounter? StepsOf(SqliteConnection connection) => (connection as OwningConnection)?.Steps;
+
     /// <summary>Runs one statement. Unlike Dapper, it reports a failed read and an exceeded quota as such.</summary>
     public static void Run(this SqliteConnection connection, string sql)
     {
@@ -159,6 +162,8 @@ internal static class SqliteConnections
     private sealed class OwningConnection(string settings) : SqliteConnection(settings)
     {
         private readonly Dictionary<string, Stack<SqliteStatement>> _pools = new(ReferenceEqualityComparer.Instance);
+
+        public StepCounter Steps { get; } = new();
 
         public Stack<SqliteStatement> PoolOf(string sql) => CollectionsMarshal.GetValueRefOrAddDefault(_pools, sql, out _) ??= [];
 

@@ -14,10 +14,12 @@ internal sealed class SqliteStatement : IDisposable
 
     private readonly sqlite3 _database;
     private readonly sqlite3_stmt _statement;
+    private readonly StepCounter? _steps;
 
     public SqliteStatement(SqliteConnection connection, string sql)
     {
         _database = connection.Handle ?? throw new InvalidOperationException("The connection is not open.");
+        _steps = SqliteConnections.StepsOf(connection);
         Check(sqlite3_prepare_v3(_database, sql, SQLITE_PREPARE_PERSISTENT, out _statement));
     }
 
@@ -47,6 +49,7 @@ internal sealed class SqliteStatement : IDisposable
     public bool Step()
     {
         var result = sqlite3_step(_statement);
+        _steps?.Add();
         if (result is SQLITE_ROW or SQLITE_DONE)
         {
             return result == SQLITE_ROW;

@@ -49,6 +49,9 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>The first failure; null if there was none. All later calls return it, and do nothing.</summary>
     public Failed? Failure { get; private set; }
 
+    /// <summary>A number that changes while a transaction makes progress. Can be read from any thread.</summary>
+    public int Progress => SqliteConnections.StepsOf(_connection)!.Count;
+
     public bool IsCheckpointDue => _checkpointer.IsDue;
 
     /// <summary>Runs a transaction. Unless it commits or fails, the file and all caches are then as they were before.</summary>
