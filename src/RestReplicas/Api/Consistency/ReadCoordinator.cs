@@ -112,6 +112,9 @@ public sealed class ReadCoordinator(
             }
 
             var (applied, answer) = await read();
+
+            // A state's revocations are in force before it can be read, so this refuses a key that the state has revoked.
+            ApiKey.ThrowIfRevoked(context);
             if (answer is not Problem { Status: StatusCodes.Status429TooManyRequests }) // a 429 contains no data, so it needs no position
             {
                 ReplicaHeaders.Of(context)?.Read(applied, decision.Staleness, inSession);

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 
 namespace RestReplicas.Tests.Api.Access;
@@ -45,6 +47,24 @@ public sealed class KeyLifetimeTests : FolderTest
         await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("shop", "read"), .. Keys.Setting("all", "read,write")]);
         var next = node.Node.Status.Applied;
         await EndWithTheKey(node, () => [node.Get($"/v1/orders/x?minPosition={next.Term}.{next.Index + 2}&{Long}", Keys.Header("shop"))]);
+    }
+
+    [Theory]
+    [InlineData("local")]
+    [InlineData("linearizable")]
+    public async Task A_read_returns_nothing_from_a_state_that_has_revoked_its_API_key(string consistency)
+    {
+        await using var node = await WebNode.StartAlone(Folder, Keys.Setting("shop", "read"));
+        var context = new DefaultHttpContext { Request = { Method = "GET", QueryString = new($"?consistency={consistency}") } };
+        context.Features.Set(node.Services.GetRequiredService<KeyRing>().Find(Keys.Of("shop")));
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => node.Services.GetRequiredService<ReadCoordinator>().Serve(context, Read));
+
+        (Position, IResult) Read()
+        {
+            node.Data.RevokedKeys.Add([Keys.Hash(Keys.Of("shop"))]);
+            return (node.Status.Applied, Results.Text("written after the revocation"));
+        }
     }
 
     [Theory]
