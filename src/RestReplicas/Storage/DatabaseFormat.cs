@@ -222,11 +222,11 @@ internal static class DatabaseFormat
     {
         using var connection = SqliteConnections.OpenWriter(file, create: true);
         using var transaction = connection.BeginTransaction();
-        connection.Execute(Tables);
+        connection.Run(Tables);
         connection.Execute(
             "INSERT INTO node VALUES (1, @clusterName, @disk, NULL, 0, NULL, 0, @replacement)",
             new { clusterName, disk = Guid.NewGuid().ToByteArray(), replacement });
-        connection.Execute($"PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {FileFormat.First.Version}");
+        connection.Run($"PRAGMA application_id = {ApplicationId}; PRAGMA user_version = {FileFormat.First.Version}");
         transaction.Commit();
     }
 
@@ -244,9 +244,9 @@ internal static class DatabaseFormat
         }
 
         var steps = Steps[(from - ClusterLevel.First)..(level - ClusterLevel.First)];
-        connection.Execute(string.Concat(steps));
+        connection.Run(string.Concat(steps));
         connection.Execute("UPDATE release SET version = @Version", new { ProductVersion.Version });
-        connection.Execute($"PRAGMA user_version = {new FileFormat(level).Version}");
+        connection.Run($"PRAGMA user_version = {new FileFormat(level).Version}");
         NodeRow.Change(connection, node => node); // writes the row's hash, which the first level does not have
         return true;
     }

@@ -93,11 +93,18 @@ internal static class SqliteConnections
     /// <summary>Returns the counter of the connection's prepared statements; null if this class has not opened the connection.</summary>
     public static StepCounter? StepsOf(SqliteConnection connection) => (connection as OwningConnection)?.Steps;
 
-    /// <summary>Runs one statement. Unlike Dapper, it reports a failed read and an exceeded quota as such.</summary>
-    public static void Run(this SqliteConnection connection, string sql)
+    /// <summary>
+    /// Runs statements until one fails, and then throws. Dapper and the driver must not run scripts: after a statement that has columns,
+    /// such as a pragma or ALTER TABLE, they ignore the errors of the rest.
+    /// </summary>
+    public static void Run(this SqliteConnection connection, string script)
     {
-        using var statement = new SqliteStatement(connection, sql);
-        statement.Run();
+        var database = connection.Handle!;
+        var result = raw.sqlite3_exec(database, script);
+        if (result != raw.SQLITE_OK)
+        {
+            throw ReadFailureException.Convert(DiskErrors.Failure(database, result), database);
+        }
     }
 
     /// <summary>Ends the statements that an exception has left in the middle of their rows. They would keep their snapshot.</summary>
@@ -125,9 +132,7 @@ internal static class SqliteConnections
         {
             connection.Open();
             connection.Handle!.enable_sqlite3_next_stmt(true);
-            using var command = connection.CreateCommand();
-            command.CommandText = "PRAGMA busy_timeout = 5000; " + setup;
-            command.ExecuteNonQuery();
+            connection.Run("PRAGMA busy_timeout = 5000; " + setup);
             return connection;
         }
         catch (SqliteException e)

@@ -22,7 +22,7 @@ internal static class BackupKeys
         {
             connection.Execute($"CREATE TABLE cleaned ({RecentKeys.Row.Columns})");
             CopyWithoutDetails(connection, table);
-            connection.Execute(
+            connection.Run(
                 $"DELETE FROM {table}; INSERT INTO {table} ({RecentKeys.Row.Columns}) SELECT * FROM cleaned; DROP TABLE cleaned");
         }
     }

@@ -25,7 +25,7 @@ internal static class HashRebuilder
         {
             // The rebuilt rows have no links to former versions.
             var tables = connection.Query<string>("SELECT name FROM sqlite_schema").Intersect(DatabaseFormat.History);
-            connection.Execute(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + DatabaseFormat.BeginHistory);
+            connection.Run(string.Concat(tables.Select(table => $"DELETE FROM {table};")) + DatabaseFormat.BeginHistory);
         }
 
         var digest = RebuildDocuments(connection, format);
@@ -117,7 +117,7 @@ internal static class HashRebuilder
             }
         }
 
-        connection.Execute("DELETE FROM claims; DELETE FROM rules");
+        connection.Run("DELETE FROM claims; DELETE FROM rules");
         constraints.ForEach(constraint => constraint.Write(connection));
         return constraints.Aggregate(UInt128.Zero, (sum, constraint) => sum + constraint.Hash);
     }

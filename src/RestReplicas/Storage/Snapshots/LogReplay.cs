@@ -1,4 +1,3 @@
-using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
@@ -45,7 +44,7 @@ internal sealed class LogReplay
     public static void Run(SqliteConnection connection, IEnumerable<Entry> log)
     {
         // A WAL would only take space: nothing is ever rolled back, and the file is synced when it is complete.
-        connection.Execute("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");
+        connection.Run("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");
         LogReplay? replay = null;
         foreach (var batch in Batches(log))
         {
@@ -57,7 +56,7 @@ internal sealed class LogReplay
             transaction.Commit();
         }
 
-        connection.Execute("PRAGMA journal_mode = WAL");
+        connection.Run("PRAGMA journal_mode = WAL");
     }
 
     private static IEnumerable<List<Entry>> Batches(IEnumerable<Entry> log)

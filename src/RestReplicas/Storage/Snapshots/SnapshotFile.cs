@@ -89,7 +89,7 @@ internal static class SnapshotFile
         BackupKeys.RemoveDetails(connection);
 
         // Deleting rows one by one leaves copies of some in the table's first page. Without a condition, SQLite clears that page.
-        connection.Execute("DELETE FROM log; DELETE FROM outcomes");
+        connection.Run("DELETE FROM log; DELETE FROM outcomes");
         transaction.Commit();
         return hasAllKeys;
     }
@@ -135,7 +135,7 @@ internal static class SnapshotFile
             pragmas += $"PRAGMA main.{name} = {value};";
         }
 
-        copy.Execute(pragmas);
+        copy.Run(pragmas);
     }
 
     private static void RunChecked(SqliteConnection connection, Action check, Action copy)
@@ -173,7 +173,7 @@ internal static class SnapshotFile
     {
         // No journal is needed, because the file is deleted if this fails. Deleted data is overwritten.
         using var connection = SqliteConnections.OpenScratch(file);
-        connection.Execute("""
+        connection.Run("""
             PRAGMA secure_delete = ON;
             BEGIN;
             DELETE FROM node;
