@@ -32,19 +32,11 @@ internal sealed class HistorySizes(SqliteConnection connection)
     }
 
     /// <param name="lastPoint">The index of the entry after the last lasting restore point.</param>
-    public void Load(long lastPoint)
+    public void Load(FileFormat format, long lastPoint)
     {
-        var rows = connection.Query<(string Collection, long Settled, long Recent, long First)>(
-            """
-            SELECT h.collection, h.bytes, ifnull(r.bytes, 0), h.first FROM histories h
-            LEFT JOIN (
-                SELECT collection, sum(length(body) + @Overhead) AS bytes FROM versions WHERE number >= @firstRecent GROUP BY collection
-            ) r USING (collection)
-            """,
-            new { Overhead, firstRecent = VersionTrail.FirstNumber(lastPoint) });
         _sizes.Clear();
         _changed.Clear();
-        foreach (var row in rows)
+        foreach (var row in format.HasHistory ? ReadRows(lastPoint) : [])
         {
             _sizes.Add(row.Collection, new() { Settled = row.Settled, Recent = row.Recent, First = row.First });
         }
@@ -122,6 +114,16 @@ internal sealed class HistorySizes(SqliteConnection connection)
 
         _changed.Clear();
     }
+
+    private IEnumerable<(string Collection, long Settled, long Recent, long First)> ReadRows(long lastPoint) =>
+        connection.Query<(string, long, long, long)>(
+            """
+            SELECT h.collection, h.bytes, ifnull(r.bytes, 0), h.first FROM histories h
+            LEFT JOIN (
+                SELECT collection, sum(length(body) + @Overhead) AS bytes FROM versions WHERE number >= @firstRecent GROUP BY collection
+            ) r USING (collection)
+            """,
+            new { Overhead, firstRecent = VersionTrail.FirstNumber(lastPoint) });
 
     /// <summary>A new collection gets its row with the next <see cref="Write"/>, so that <see cref="Load"/> finds its versions.</summary>
     private Size SizeOf(string collection)

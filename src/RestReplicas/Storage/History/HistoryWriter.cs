@@ -37,16 +37,11 @@ internal sealed partial class HistoryWriter(
     public void Load()
     {
         _format = FileFormat.Of(connection);
-        if (!IsActive)
-        {
-            return;
-        }
-
         _restorePoints.Load(_format);
-        _sizes.Load(_restorePoints.LastLastingIndex);
+        _sizes.Load(_format, _restorePoints.LastLastingIndex);
         _searched.Clear();
         _protectedUntil.Clear();
-        _isDue = true;
+        _isDue = IsActive;
     }
 
     /// <summary>Must be called before an entry is applied.</summary>

@@ -45,21 +45,19 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     public void Load(FileFormat format)
     {
         _isExact = format.HasExactUndo;
-        var lasting = connection.QueryFirstOrDefault<(long Index, long Time)>(
-            "SELECT idx, timestamp FROM moments ORDER BY idx DESC LIMIT 1");
+        var lasting = format.HasHistory
+            ? connection.QueryFirstOrDefault<(long Index, long Time)>("SELECT idx, timestamp FROM moments ORDER BY idx DESC LIMIT 1")
+            : default;
+        var brief = _isExact
+            ? connection.QueryFirstOrDefault<(long Index, long Ordinal)>("SELECT idx, ordinal FROM brief_moments ORDER BY idx DESC LIMIT 1")
+            : default;
+        var (previous, current) = _isExact ? connection.QuerySingle<(int, int)>("SELECT previous, current FROM activity") : default;
         LastLastingIndex = lasting.Index;
-        LastIndex = lasting.Index;
+        LastIndex = Math.Max(lasting.Index, brief.Index);
         _lastTime = lasting.Time;
-        if (_isExact)
-        {
-            var brief = connection.QueryFirstOrDefault<(long Index, long Ordinal)>(
-                "SELECT idx, ordinal FROM brief_moments ORDER BY idx DESC LIMIT 1");
-            LastIndex = Math.Max(LastIndex, brief.Index);
-            _briefOrdinal = brief.Ordinal;
-            var (previous, current) = connection.QuerySingle<(int, int)>("SELECT previous, current FROM activity");
-            _activity = new(previous, current);
-            _savedActivity = _activity;
-        }
+        _briefOrdinal = brief.Ordinal;
+        _activity = new(previous, current);
+        _savedActivity = _activity;
     }
 
     /// <summary>

@@ -57,8 +57,9 @@ public sealed class KeyLifetimeTests : FolderTest
         await using var node = await WebNode.StartAlone(Folder, Keys.Setting("shop", "read"));
         var context = new DefaultHttpContext { Request = { Method = "GET", QueryString = new($"?consistency={consistency}") } };
         context.Features.Set(node.Services.GetRequiredService<KeyRing>().Find(Keys.Of("shop")));
+        var reads = node.Services.GetRequiredService<ReadCoordinator>();
 
-        await Assert.ThrowsAsync<OperationCanceledException>(() => node.Services.GetRequiredService<ReadCoordinator>().Serve(context, Read));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => reads.Serve(context, Read));
 
         (Position, IResult) Read()
         {
