@@ -12,7 +12,7 @@ public sealed record Tick(TimeSpan Late = default) : Input
 {
     public static readonly Tick Now = new();
 
-    /// <summary>Whether the store has done some work since the last tick. It tells a slow <see cref="Apply"/> from one that hangs.</summary>
+    /// <summary>Whether the store has done work since the last tick. It tells a slow <see cref="Apply"/> from one that hangs.</summary>
     public bool HasStoreAdvanced { get; init; }
 }
 

@@ -109,7 +109,7 @@ internal sealed partial class LogStore(
         _table.RemoveFrom(index);
     }
 
-    /// <summary>Saves the removed commands before the removal commits, so that a crash cannot lose them. A failure is only logged.</summary>
+    /// <summary>Saves the removed commands before the removal commits, so that a crash cannot lose them. Only logs a failure.</summary>
     private void SaveRolledBack(long from)
     {
         try

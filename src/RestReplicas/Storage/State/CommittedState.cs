@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.State;
 /// <param name="Position">The last applied entry.</param>
 /// <param name="Hidden">The documents that are hidden although their rows still exist.</param>
 /// <param name="Constraints">The unique indexes and schemas.</param>
-/// <param name="Revocations">The hashes of revoked API keys. Keys are checked against <see cref="RevokedKeys"/>, which may be newer.</param>
+/// <param name="Revocations">The hashes of revoked keys. Keys are checked against <see cref="RevokedKeys"/>, which may be newer.</param>
 /// <param name="LastErasure">The index of the last entry that forgot versions; 0 if the log has none.</param>
 internal sealed record CommittedState(
     Position Position,

@@ -5,7 +5,7 @@ using static RestReplicas.Storage.Writer.TransactionResult;
 
 namespace RestReplicas.Storage.Writer;
 
-/// <param name="WaitsForSpace">What happens if it finds no space. True: it is tried again until there is some. False: the store fails.</param>
+/// <param name="WaitsForSpace">Whether a save that finds no space is tried again until there is some. If not, the store fails.</param>
 internal readonly record struct QueuedSave(Save Save, bool WaitsForSpace);
 
 /// <summary>
@@ -44,7 +44,8 @@ internal sealed class Committer(
     }
 
     /// <summary>Like <see cref="Commit"/>, but leaves a large entry unapplied.</summary>
-    public void CommitBriefly(List<QueuedSave> saves, long applyThrough) => CommitWhatFits(saves, applier.IsNextEntryLarge ? 0 : applyThrough);
+    public void CommitBriefly(List<QueuedSave> saves, long applyThrough) =>
+        CommitWhatFits(saves, applier.IsNextEntryLarge ? 0 : applyThrough);
 
     private void CommitWhatFits(List<QueuedSave> saves, long applyThrough)
     {
@@ -96,7 +97,7 @@ internal sealed class Committer(
         }
     }
 
-    /// <summary>Never returns <see cref="Damaged"/>: if only the state is damaged, saving continues, and otherwise the store fails.</summary>
+    /// <summary>Never returns <see cref="Damaged"/>: if only the state is damaged, saving continues; otherwise the store fails.</summary>
     private TransactionResult CommitTogether(List<QueuedSave> saves, long applyThrough)
     {
         if (saves.Count == 0 && !applier.CanApply(applyThrough))

@@ -7,7 +7,7 @@ namespace RestReplicas.Storage.Writer;
 internal sealed class EntryApplier(
     LogStore log, StateMachine state, PublishedStates published, DamageLatch damage, StoreCallbacks callbacks, TimeProvider time)
 {
-    /// <summary>The size from which one entry may take far longer than any time limit, for example with thousands of unique values.</summary>
+    /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
     private const int LargeEntryBytes = 32 * 1024;
 
     public long LastApplied => state.LastIndex;

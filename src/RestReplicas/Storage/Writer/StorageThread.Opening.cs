@@ -12,7 +12,7 @@ public sealed record Reopening
     /// <summary>Called with the new store, which waits for <see cref="StorageThread.Start"/>.</summary>
     public required Action<DatabaseWriter> Opened { get; init; }
 
-    /// <summary>Called after a failed attempt. Another one follows a second later, but only after a <see cref="StartupException"/>.</summary>
+    /// <summary>Called after a failed attempt. Another one follows in a second, but only after a <see cref="StartupException"/>.</summary>
     public required Action<Exception> NotOpened { get; init; }
 }
 
@@ -43,14 +43,14 @@ public sealed partial class StorageThread
         return store;
     }
 
-    /// <summary>Closes the store after its current transaction, and opens a new one. Drops queued saves, which were never reported.</summary>
+    /// <summary>Closes the store after its current transaction, and opens a new one. Queued saves are dropped.</summary>
     public void Reopen(Reopening reopening) => Wake(() =>
     {
         DropWork();
         _reopening = reopening;
     });
 
-    /// <summary>Closes the store after its current transaction. The task ends when the file is closed, so never while the disk hangs.</summary>
+    /// <summary>Closes the store after its current transaction. The task ends when the file is closed.</summary>
     public Task Stop()
     {
         Wake(() =>

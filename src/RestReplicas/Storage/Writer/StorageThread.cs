@@ -37,7 +37,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     /// <summary>Lets the thread work on the store that was opened last.</summary>
     public void Start(StoreCallbacks callbacks) => Wake(() => _callbacks = MustClose ? null : callbacks);
 
-    /// <summary>Queues a save. The caller limits how much is queued, and must not change the payloads. A failed store does no saves.</summary>
+    /// <summary>Queues a save. The caller limits how much is queued, and must not change the payloads.</summary>
     /// <inheritdoc cref="QueuedSave"/>
     public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() => _queue.Add(new QueuedSave(save, waitsForSpace)));
 
@@ -121,7 +121,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         }
     }
 
-    /// <summary>Takes both under one lock, so that saves requested before an apply are written before it. Null if the store stops.</summary>
+    /// <summary>Takes both under one lock, so that earlier saves are written before an apply. Null if the store stops.</summary>
     private (List<QueuedSave> Saves, long ApplyThrough)? TakeWork()
     {
         lock (_lock)
