@@ -7,7 +7,7 @@ namespace RestReplicas.Storage.Log;
 /// <param name="applied">The last applied index.</param>
 /// <param name="rolledBackFolder">The folder for commands that are removed from the end of the log.</param>
 internal sealed partial class LogStore(
-    SqliteConnection connection, StorageOptions options, long applied, string rolledBackFolder, ILogger logger)
+    SqliteConnection connection, StorageOptions options, long applied, string rolledBackFolder, ILogger logger) : IDisposable
 {
     private const int ReadAheadBytes = 1 << 20;
 
@@ -96,6 +96,8 @@ internal sealed partial class LogStore(
         _unapplied.RemoveAfter(0);
         _table.Load();
     }
+
+    public void Dispose() => _entries.Dispose();
 
     private void RemoveFrom(long index, long ticket)
     {

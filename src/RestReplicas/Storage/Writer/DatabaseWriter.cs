@@ -9,10 +9,10 @@ namespace RestReplicas.Storage.Writer;
 
 /// <summary>
 /// A node's database while it is open for writing, also called the store. It connects the parts that write to it, and
-/// <see cref="StorageThread"/> runs them. Public members can be used from any thread.
+/// <see cref="StorageThread"/> runs them. Public members other than <see cref="Dispose"/> can be used from any thread.
 /// </summary>
 [LogCategory("RestReplicas.Storage.DatabaseWriter")]
-public sealed partial class DatabaseWriter
+public sealed partial class DatabaseWriter : IDisposable
 {
     private readonly DataDirectory _directory;
     private readonly TimeProvider _time;
@@ -110,14 +110,15 @@ public sealed partial class DatabaseWriter
         return new Committer(Connection, _disk, _log, applier, _damage, callbacks);
     }
 
-    /// <summary>Waits for the disk, even if it hangs.</summary>
-    internal void Close()
+    /// <summary>Only <see cref="StorageThread"/> closes a store. That waits for the disk, even if it hangs.</summary>
+    public void Dispose()
     {
         Repairs.Close();
         _directory.States.Cache.Clear(); // another generation may be current before the next store opens
         _disk.Dispose();
         _checker.Dispose();
         _readers.Dispose();
+        _log.Dispose();
         Connection.Dispose();
     }
 

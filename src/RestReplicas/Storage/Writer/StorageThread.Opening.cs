@@ -78,7 +78,7 @@ public sealed partial class StorageThread
             if (_store is { } store)
             {
                 Serve(store);
-                store.Close();
+                store.Dispose();
                 _store = null;
             }
         }

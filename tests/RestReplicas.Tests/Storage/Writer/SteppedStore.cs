@@ -74,7 +74,7 @@ internal sealed class SteppedStore : IDisposable
     {
         using var connection = SqliteConnections.OpenReader(Data.Database);
         var state = new StateMachine(connection, Options.History);
-        var log = new LogStore(connection, Options, state.LastIndex, Data.RolledBack, NullLogger.Instance);
+        using var log = new LogStore(connection, Options, state.LastIndex, Data.RolledBack, NullLogger.Instance);
         AssertEqual(CacheDump.Of(state), CacheDump.Of(StateOf(Store)));
         AssertEqual(CacheDump.Of(log), CacheDump.Of(LogOf(Store)));
         Assert.Equal(Unapplied(log), Unapplied(LogOf(Store)));
@@ -92,7 +92,7 @@ internal sealed class SteppedStore : IDisposable
     public void Dispose()
     {
         _reader.Dispose();
-        Store.Close();
+        Store.Dispose();
         Data.Dispose();
     }
 
