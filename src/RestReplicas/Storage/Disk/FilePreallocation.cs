@@ -70,7 +70,8 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// Writes changed pages to the disk in small parts. Syncing some ten thousand pages together would delay syncs of the WAL, and so every
     /// write, by a third of a second. Errors are ignored here: the later sync of the file reports them.
     /// </summary>
-    public void WriteBack()
+    /// <param name="steps">Counts the parts.</param>
+    public void WriteBack(StepCounter steps)
     {
         if (OperatingSystem.IsLinux())
         {
@@ -78,6 +79,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
             for (var part = 0L; part < length; part += PartBytes)
             {
                 _ = SyncRange(_file, part, PartBytes, WriteAndWait);
+                steps.Add();
             }
         }
     }

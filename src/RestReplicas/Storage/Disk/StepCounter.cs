@@ -1,6 +1,6 @@
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>Counts the steps of a connection's statements, so that another thread can tell a slow transaction from a hanging one.</summary>
+/// <summary>Counts the steps of one thread's work on the disk, so that another thread can tell slow work from work that hangs.</summary>
 internal sealed class StepCounter
 {
     private int _count;
@@ -8,6 +8,6 @@ internal sealed class StepCounter
     /// <summary>The count wraps around. Can be read from any thread.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Called by the thread that uses the connection.</summary>
+    /// <summary>Called by the thread that does the work.</summary>
     public void Add() => Volatile.Write(ref _count, unchecked(_count + 1));
 }

@@ -62,6 +62,9 @@ internal sealed class WalCheckpointer : IDisposable
         _thread.Start();
     }
 
+    /// <summary>The progress of the background thread, for which the writer may be waiting.</summary>
+    public StepCounter Steps { get; } = new();
+
     /// <summary>Whether <see cref="AfterCommit"/> has something to do. Only the user of the writer's connection may ask.</summary>
     public bool IsDue => _running ? _done.CurrentCount > 0 || PagesInWal() >= _maxPages : CanStart;
 
@@ -208,7 +211,8 @@ internal sealed class WalCheckpointer : IDisposable
                 {
                     Checkpoint(_background, SQLITE_CHECKPOINT_PASSIVE, out _);
                     _preallocation.Restore();
-                    _preallocation.WriteBack();
+                    Steps.Add();
+                    _preallocation.WriteBack(Steps);
                 }
             }
             catch (SqliteException e)

@@ -49,8 +49,8 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>The first failure; null if there was none. All later calls return it, and do nothing.</summary>
     public Failed? Failure { get; private set; }
 
-    /// <summary>A number that changes while a transaction makes progress. Can be read from any thread.</summary>
-    public int Progress => SqliteConnections.StepsOf(_connection)!.Count;
+    /// <summary>A number that changes while a transaction or a checkpoint makes progress. Can be read from any thread.</summary>
+    public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + _checkpointer.Steps.Count);
 
     public bool IsCheckpointDue => _checkpointer.IsDue;
 

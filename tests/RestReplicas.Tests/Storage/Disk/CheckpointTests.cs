@@ -37,6 +37,24 @@ public sealed class CheckpointTests
         Assert.Equal(200, world.ReopenAndGetState().Log.LastIndex);
     }
 
+    [Fact]
+    public async Task Statements_and_background_checkpoints_count_as_progress_and_an_idle_store_makes_none()
+    {
+        using var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 }, isChecked: false);
+        var connection = world.Store.Connection;
+        world.WaitUntilIdle();
+        var idle = connection.Progress;
+        world.WaitUntilIdle();
+        Assert.Equal(idle, connection.Progress);
+
+        await world.Run(Put("small"));
+        Assert.NotEqual(idle, connection.Progress);
+        Assert.Equal(0, CheckpointerOf(connection).Steps.Count);
+
+        await world.Run(Put("large", new string('x', (int)MaxWal)));
+        await Eventually.Holds(() => connection.Progress > SqliteConnections.StepsOf(world.WriterConnection)!.Count);
+    }
+
     /// <summary>Without room, commits stay in the WAL, and a later checkpoint tries again. After any other failure the node has to start from its file.</summary>
     [Theory]
     [InlineData(SQLITE_FULL, false)]
