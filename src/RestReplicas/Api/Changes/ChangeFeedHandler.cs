@@ -79,8 +79,8 @@ public sealed class ChangeFeedHandler(
         {
             if (from is { } position && await WaitUntilReached(position, events, cancelled))
             {
-                ApiKey.ThrowIfRevoked(context);
-                var stream = new ChangeStream(request, position, node, tail, options, events, log);
+                var revoked = ApiKey.CallerOf(context).Revoked;
+                var stream = new ChangeStream(request, position, node, tail, options, events, log) { Revoked = revoked };
                 await stream.Send(scheduler, admission.ClientOf(context), cancelled);
             }
             else

@@ -27,6 +27,9 @@ internal sealed partial class ChangeStream(
     private Position _told = at;
     private long _toldAt = Stopwatch.GetTimestamp();
 
+    /// <summary>Cancelled as soon as the key is revoked. Tokens that are linked to it, such as that of the request, follow later.</summary>
+    public CancellationToken Revoked { get; init; }
+
     /// <summary>The time left until a heartbeat is due.</summary>
     private TimeSpan UntilHeartbeat => TimeSpan.FromTicks(Math.Max(0, (options.Heartbeat - Stopwatch.GetElapsedTime(_toldAt)).Ticks));
 
@@ -148,6 +151,7 @@ internal sealed partial class ChangeStream(
                 // The first bookmark promises the client that it has all changes that were acknowledged before. So read everything that is
                 // applied. Later pages may come from memory, which may be slightly behind.
                 var page = tail.Read(_at, _caughtUp ? _at.Index : node.Status.Applied.Index);
+                Revoked.ThrowIfCancellationRequested();
                 if (page.Problem is null)
                 {
                     return page;

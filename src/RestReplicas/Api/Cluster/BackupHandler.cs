@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
@@ -58,6 +59,7 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
         var stream = new FileStream(
             copy.File, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16, FileOptions.DeleteOnClose | FileOptions.Asynchronous);
         context.Response.RegisterForDispose(stream);
+        ApiKey.ThrowIfRevoked(context);
         context.Response.Headers.CacheControl = "no-store";
         context.Response.ContentLength = stream.Length;
         return TypedResults.Stream(response => Send(stream, response, context), MediaType, $"{node.Status.Name}-{copy.At}.db");

@@ -68,6 +68,23 @@ public sealed class KeyLifetimeTests : FolderTest
         }
     }
 
+    [Fact]
+    public async Task A_feed_sends_nothing_that_was_written_after_its_API_key_was_revoked_even_if_its_request_is_cancelled_late()
+    {
+        await using var node = await WebNode.StartAlone(Folder, Keys.Setting("shop", "read"));
+        using var feed = await node.Open("/v1/_changes", Keys.Header("shop"), ("Accept", "text/event-stream"));
+        using var ended = new ManualResetEventSlim();
+
+        // The newest callback runs first, and holds up the one that cancels the request.
+        node.Services.GetRequiredService<KeyRing>().Find(Keys.Of("shop"))!.Revoked.Register(() => ended.Wait(Soon));
+        node.Data.RevokedKeys.Add([Keys.Hash(Keys.Of("shop"))]);
+        await node.Write("secret");
+
+        var events = await feed.Content.ReadAsStringAsync(Cancelled);
+        ended.Set();
+        Assert.DoesNotContain("secret", events, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("/cluster/backup")]
     [InlineData("/v1/orders?limit=1000")]
