@@ -1,7 +1,6 @@
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.State;
-using static RestReplicas.Storage.Writer.TransactionResult;
 
 namespace RestReplicas.Storage.Writer;
 
@@ -56,7 +55,7 @@ internal sealed class Committer(
                 CommitSeparately(saves, applyThrough);
             }
         }
-        else if (CommitTogether(saves, applyThrough) is NoSpace)
+        else if (CommitTogether(saves, applyThrough) is TransactionResult.NoSpace)
         {
             connection.TruncateWal();
             CommitSeparately(saves, applyThrough);
@@ -70,7 +69,7 @@ internal sealed class Committer(
         saves.ForEach(_unsaved.Enqueue);
         SaveOneByOne();
         var applied = CommitTogether([], applyThrough);
-        disk.RecordAttempt(StorageWork.Commit, foundSpace: _unsaved.Count == 0 && applied is not NoSpace);
+        disk.RecordAttempt(StorageWork.Commit, foundSpace: _unsaved.Count == 0 && applied is not TransactionResult.NoSpace);
         if (IsDiskFull != wasFull && connection.Failure is null)
         {
             callbacks.Report(new OutOfSpace(IsDiskFull));
@@ -83,7 +82,7 @@ internal sealed class Committer(
         while (_unsaved.TryPeek(out var next))
         {
             var result = CommitTogether([next], applyThrough: 0);
-            if (result is not Committed)
+            if (result is not TransactionResult.Committed)
             {
                 if (_unsaved.Any(save => !save.WaitsForSpace))
                 {
@@ -97,22 +96,22 @@ internal sealed class Committer(
         }
     }
 
-    /// <summary>Never returns <see cref="Damaged"/>: if only the state is damaged, saving continues; otherwise the store fails.</summary>
+    /// <summary>Deals with damage itself: if only the state is damaged, saving continues; otherwise the store fails.</summary>
     private TransactionResult CommitTogether(List<QueuedSave> saves, long applyThrough)
     {
         if (saves.Count == 0 && !applier.CanApply(applyThrough))
         {
-            return Committed.Instance;
+            return TransactionResult.Committed.Instance;
         }
 
         var result = Transact(saves, applyThrough);
-        if (result is not Damaged damaged)
+        if (result is not TransactionResult.Damaged damaged)
         {
             return result;
         }
 
         var saved = applyThrough > 0 ? CommitTogether(saves, applyThrough: 0) : connection.Require(damaged);
-        if (saved is not Failed)
+        if (saved is not TransactionResult.Failed)
         {
             damage.Report(damaged.Damage);
         }
@@ -128,13 +127,13 @@ internal sealed class Committer(
         var hasSaves = saves.Count > 0;
         var started = Stopwatch.GetTimestamp();
         var result = connection.Transact(StorageWork.Commit, Write, syncs: hasSaves);
-        if (result is Committed && hasSaves)
+        if (result is TransactionResult.Committed && hasSaves)
         {
             callbacks.Report(new Saved(saves[^1].Save.Ticket));
             callbacks.SaveTook(Stopwatch.GetElapsedTime(started));
         }
 
-        if (result is Committed && run is not null)
+        if (result is TransactionResult.Committed && run is not null)
         {
             applier.Publish(run);
         }

@@ -1,7 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
-using static RestReplicas.Storage.Writer.TransactionResult;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Writer;
@@ -47,7 +46,7 @@ internal sealed class WriteConnection : IDisposable
     public long FileBytes { get; private set; }
 
     /// <summary>The first failure; null if there was none. All later calls return it, and do nothing.</summary>
-    public Failed? Failure { get; private set; }
+    public TransactionResult.Failed? Failure { get; private set; }
 
     /// <summary>A number that changes while a transaction or a checkpoint makes progress. Can be read from any thread.</summary>
     public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + _checkpointer.Steps.Count);
@@ -60,7 +59,7 @@ internal sealed class WriteConnection : IDisposable
     public TransactionResult Transact(StorageWork work, Action write, bool syncs = false)
     {
         var result = Attempt(write, syncs);
-        if (result is not NoSpace || !DiskState.MayUseReserve(work))
+        if (result is not TransactionResult.NoSpace || !DiskState.MayUseReserve(work))
         {
             return result;
         }
@@ -82,8 +81,8 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>Makes the connection fail unless work that cannot wait or be left out has committed. Returns the final result.</summary>
     public TransactionResult Require(TransactionResult result) => result switch
     {
-        NoSpace(var cause) => Failure ??= new(cause),
-        Damaged(_, var cause) => Failure ??= new(cause),
+        TransactionResult.NoSpace(var cause) => Failure ??= new(cause),
+        TransactionResult.Damaged(_, var cause) => Failure ??= new(cause),
         _ => result,
     };
 
@@ -98,7 +97,7 @@ internal sealed class WriteConnection : IDisposable
     private TransactionResult Attempt(Action write, bool syncs)
     {
         var result = Try(() => RunTransaction(write, syncs));
-        if (result is NoSpace or Damaged)
+        if (result is TransactionResult.NoSpace or TransactionResult.Damaged)
         {
             ReloadCaches();
         }
@@ -111,7 +110,7 @@ internal sealed class WriteConnection : IDisposable
     {
         Require(Try(_caches.ReloadLog));
         var reloaded = Try(_caches.ReloadState);
-        if (reloaded is Damaged(var damage, _))
+        if (reloaded is TransactionResult.Damaged(var damage, _))
         {
             _caches.OnStateDamaged(damage);
         }
@@ -131,14 +130,14 @@ internal sealed class WriteConnection : IDisposable
         try
         {
             work();
-            return Committed.Instance;
+            return TransactionResult.Committed.Instance;
         }
         catch (Exception e)
         {
             // Dapper's queries report a failed read as damage.
             var cause = e is SqliteException failure ? ReadFailureException.Convert(failure, _connection.Handle) : e;
-            var result = RollBack() ? Classify(cause) : new Failed(cause);
-            Failure = result as Failed;
+            var result = RollBack() ? Classify(cause) : new TransactionResult.Failed(cause);
+            Failure = result as TransactionResult.Failed;
             return result;
         }
     }
@@ -147,10 +146,12 @@ internal sealed class WriteConnection : IDisposable
     {
         if (cause is SqliteException failure && DiskErrors.IsFull(failure))
         {
-            return new NoSpace(cause);
+            return new TransactionResult.NoSpace(cause);
         }
 
-        return DamageEvidence.Evidence(cause) is { } damage ? new Damaged(damage, cause) : new Failed(cause);
+        return DamageEvidence.Evidence(cause) is { } damage
+            ? new TransactionResult.Damaged(damage, cause)
+            : new TransactionResult.Failed(cause);
     }
 
     /// <summary>Returns whether the connection is outside a transaction now. SQLite may have rolled it back already.</summary>
