@@ -79,6 +79,9 @@ internal sealed class IdempotencyKeys(
     /// <inheritdoc cref="SavedKeys.Check"/>
     public void CheckSaved() => SavedKeys.Check(connection);
 
+    /// <summary>Whether the keys are in memory, and no transaction that saved some of them was rolled back.</summary>
+    public bool AreSavesStored() => _isLoaded && _clients?.IsLastSaveStored() == true && _relays!.IsLastSaveStored();
+
     /// <summary>
     /// Discards the cached keys. The tables are read only when needed, because damage to them must not prevent reading the log.
     /// </summary>

@@ -50,6 +50,14 @@ internal sealed class RecentKeys
     /// <summary>The size of the keys that are not saved yet.</summary>
     public long UnsavedBytes => _new.Written.Length;
 
+    /// <summary>Whether the file has the row that was saved last. It lacks that row after a rollback.</summary>
+    public bool IsLastSaveStored()
+    {
+        var isStored = SavedThrough == 0 || _row.Bind(1, SavedThrough).Step();
+        _row.Reset();
+        return isStored;
+    }
+
     /// <summary>Forgets old keys. Returns the latest time at which a relay made one of the forgotten keys; 0 if there is none.</summary>
     public long ForgottenThrough(long now)
     {

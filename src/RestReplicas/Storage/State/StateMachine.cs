@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
@@ -72,13 +73,16 @@ internal sealed class StateMachine
     public StateDigest Digest => new(LastIndex, _digest.Value);
 
     /// <summary>The state at <see cref="Last"/>, as readers see it after the commit. Throws <see cref="DamagedStateException"/>.</summary>
-    public CommittedState State => new(Last, _format, _removals.Hidden, Constraints, _revocations.Keys, Erasures.LastIndex);
+    public CommittedState State => new(Last, _format, _removals.Hidden, Constraints, Revocations, Erasures.LastIndex);
 
     public IdempotencyKeys Keys { get; }
 
     public HistoryWriter History { get; }
 
     public ErasureTable Erasures { get; }
+
+    /// <inheritdoc cref="RevocationTable.Keys"/>
+    public ImmutableHashSet<string> Revocations => _revocations.Keys;
 
     private ConstraintSet Constraints => _constraints.Constraints;
 
@@ -140,16 +144,22 @@ internal sealed class StateMachine
         Last = new Position(new Term(_applied.Long(0)), _applied.Long(1));
         var digest = _applied.Sum(2);
         _applied.Reset();
+        var hasLostEntries = _digest.Index != LastIndex;
         _digest.Load(LastIndex, digest);
         _format = FileFormat.Of(_connection);
         _counts.Discard();
         _removals.Load();
         History.Load();
         Erasures.Load();
-        Keys.Reload(LastIndex);
         _constraints.Reset();
         _revocations.Reset();
         Indexes.Reset();
+
+        // Unchanged keys stay: there may be a million, and a leader must know them while a job finds no space every second.
+        if (hasLostEntries || !Keys.AreSavesStored())
+        {
+            Keys.Reload(LastIndex);
+        }
     }
 
     /// <summary>

@@ -66,17 +66,24 @@ public sealed partial class DatabaseWriter
         }
     }
 
-    /// <summary>Returns why the state is damaged; null if it is not. The node then starts, because its log is intact.</summary>
+    /// <summary>
+    /// Returns why the revocations are damaged, so that nobody must read the state; null if they are not. The node starts anyway, because
+    /// its log is intact.
+    /// </summary>
     private string? PublishOpenedState()
     {
+        var areRevocationsLoaded = false;
         try
         {
+            _directory.RevokedKeys.SetStored(_state.Revocations);
+            areRevocationsLoaded = true;
             _directory.States.Publish(_state.State);
             return null;
         }
         catch (Exception e) when (DamageEvidence.Evidence(e) is { } damage)
         {
-            return damage.Why;
+            // The first read or apply meets other damage again, and reports it.
+            return areRevocationsLoaded ? null : damage.Why;
         }
     }
 }

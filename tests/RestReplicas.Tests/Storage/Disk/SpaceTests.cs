@@ -64,9 +64,10 @@ public sealed class SpaceTests
             await world.RunAll([.. Enumerable.Range(0, 100).Select(_ => Put($"d{++documents}", $$"""{"n":"{{documents:D200}}"}"""))]);
         }
 
-        await world.Run(_index);
-        await world.WaitUntilSaved(world.Enqueue(new(new(2), world.State.Disk), null)); // by then it was tried
+        await world.Run(_index with { Key = Key("index") });
+        world.WaitUntilIdle();
         Assert.False(IsFilled(world));
+        Assert.True(world.Store.Knows(Key("index")), "The rollback of a job leaves the idempotency keys in memory.");
 
         world.Store.Trim(documents);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM log").Single() < 10);

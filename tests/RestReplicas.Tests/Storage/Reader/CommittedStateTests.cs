@@ -1,3 +1,5 @@
+using RestReplicas.Storage;
+using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 using static SQLitePCL.raw;
 
@@ -26,6 +28,19 @@ public sealed class CommittedStateTests : StoreTest
             seen.Enqueue((World.Body("a"), World.List("things", after: null, limit: 10).Items.Count));
             return 0;
         }
+    }
+
+    [Fact]
+    public async Task Revocations_are_in_force_after_a_start_with_damaged_constraints()
+    {
+        var hash = new string('a', 64);
+        await World.RunAll(Command.Revoking([hash]).Single(), Unique());
+        World.Tamper("UPDATE rules SET reached = 'x'");
+
+        World.Reopen();
+
+        Assert.Equal([hash], World.Data.RevokedKeys.All);
+        Assert.Throws<DamagedStateException>(() => World.Body("a"));
     }
 
     [Fact]
