@@ -95,7 +95,7 @@ internal sealed class StoreWorld : IDisposable
     /// <summary>All that the store has said of damage.</summary>
     public IReadOnlyList<string> Damage => Locked(() => _damage.ToArray());
 
-    /// <summary>All that the store has said of the disk's room: whether it is low.</summary>
+    /// <summary>All that the store has said of the disk's room since it was opened: whether it is low.</summary>
     public IReadOnlyList<bool> LowSpaceReports => Locked(() => _space.ToArray());
 
     /// <summary>Whether the disk is low, as far as the store has said.</summary>
@@ -191,6 +191,7 @@ internal sealed class StoreWorld : IDisposable
         State = Store.StartState;
         Locked(_asked.Clear);
         Locked(_bounds.Clear);
+        Locked(_space.Clear);
         _last = State.Log.LastIndex;
         if (start)
         {
