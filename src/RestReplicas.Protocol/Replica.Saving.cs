@@ -73,7 +73,7 @@ public sealed partial class Replica
     private void RequestApply()
     {
         var through = Math.Min(_local.Commit, Saves.SavedIndex);
-        if (through > _applyRequested && !_local.Integrity.IsDamaged)
+        if (through > _applyRequested && !_local.Integrity.IsDamaged && !_ended)
         {
             _applyRequested = through;
             _local.ApplyStalledSince ??= Clock;

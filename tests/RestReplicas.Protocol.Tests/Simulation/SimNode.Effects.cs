@@ -12,6 +12,7 @@ internal sealed partial class SimNode
             case Save save: QueueSave(save); break;
             case Send send: Exchange(send); break;
             case Reply reply when _pendingRequests.Remove(reply.Correlation, out var answer): answer(reply.Response); break;
+            case Apply when _replica is null: throw new InvalidOperationException("a replica that has ended applies nothing");
             case Apply apply: _applyThrough = apply.Through; ApplySome(); break;
             case Proposed proposed: _writes[proposed.First.Index] = (proposed.First, _proposing!); cluster.Positions.Add(proposed.First); break;
             case NotProposed: _proposing!(WriteOutcome.NotLeader, default); break;
