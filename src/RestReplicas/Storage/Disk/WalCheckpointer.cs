@@ -18,6 +18,7 @@ internal sealed class WalCheckpointer : IDisposable
 
     private readonly SqliteConnection _writer;
     private readonly SqliteConnection _background;
+    private readonly CountedWrites _countedWrites;
     private readonly Thread _thread;
     private readonly SemaphoreSlim _requested = new(0);
     private readonly SemaphoreSlim _done = new(0);
@@ -58,6 +59,7 @@ internal sealed class WalCheckpointer : IDisposable
         _pagesAtBegin = PagesWritten();
         _next = _startPages;
         _background = SqliteConnections.OpenWriter(file, create: false);
+        _countedWrites = new(_background, Steps);
         _thread = new(Run) { IsBackground = true, Name = "checkpoint" };
         _thread.Start();
     }
@@ -126,6 +128,7 @@ internal sealed class WalCheckpointer : IDisposable
         _thread.Join();
         _readers.EndLongQueries(); // a store that opens this file again needs the whole WAL
         _readers.Open();
+        _countedWrites.Dispose();
         _background.Dispose();
         _requested.Dispose();
         _done.Dispose();
@@ -211,7 +214,6 @@ internal sealed class WalCheckpointer : IDisposable
                 {
                     Checkpoint(_background, SQLITE_CHECKPOINT_PASSIVE, out _);
                     _preallocation.Restore();
-                    Steps.Add();
                     _preallocation.WriteBack(Steps);
                 }
             }

@@ -52,7 +52,8 @@ public sealed class CheckpointTests
         Assert.Equal(0, CheckpointerOf(connection).Steps.Count);
 
         await world.Run(Put("large", new string('x', (int)MaxWal)));
-        await Eventually.Holds(() => connection.Progress > SqliteConnections.StepsOf(world.WriterConnection)!.Count);
+        var statements = SqliteConnections.StepsOf(world.WriterConnection)!;
+        await Eventually.Holds(() => connection.Progress - statements.Count >= MaxWal / connection.PageSize); // a step for each page
     }
 
     /// <summary>Without room, commits stay in the WAL, and a later checkpoint tries again. After any other failure the node has to start from its file.</summary>
