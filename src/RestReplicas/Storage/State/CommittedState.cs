@@ -6,7 +6,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.State;
 
-/// <summary>What readers need to know of the state at one position, besides its rows. It is immutable.</summary>
+/// <summary>The facts that readers need about the state at one position, besides its rows. It is immutable.</summary>
 /// <param name="Position">The last applied entry.</param>
 /// <param name="Hidden">The documents that are hidden although their rows still exist.</param>
 /// <param name="Constraints">The unique indexes and schemas.</param>

@@ -55,7 +55,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _state.Attach(_checker.Changes);
     }
 
-    /// <summary>What the file held when it was opened.</summary>
+    /// <summary>The log, term and vote that the file held when it was opened.</summary>
     public StartState StartState { get; }
 
     public LogReader Log { get; }

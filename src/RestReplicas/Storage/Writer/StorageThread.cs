@@ -16,7 +16,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     private DatabaseWriter? _store;
     private Committer? _committer;
 
-    /// <summary>Null unless the store was started, and has neither failed nor been told to close.</summary>
+    /// <summary>Null unless the store was started, and has not failed or begun to close.</summary>
     private StoreCallbacks? _callbacks;
 
     private enum ConnectionUser

@@ -2,7 +2,7 @@ using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Storage.Writer;
 
-/// <summary>What a store is opened with, each time.</summary>
+/// <summary>The arguments with which each store is opened.</summary>
 public sealed record StoreSetup(DataDirectory Directory, StorageOptions Options, TimeProvider Time, ILogger<DatabaseWriter> Logger)
 {
     /// <summary>True if the node bootstraps a cluster: the disk is then no longer marked as a replacement.</summary>

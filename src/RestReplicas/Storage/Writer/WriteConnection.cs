@@ -204,6 +204,6 @@ internal sealed class WriteConnection : IDisposable
     }
 }
 
-/// <summary>What is kept in memory beside the file, and must be read again after a rollback.</summary>
+/// <summary>The caches beside the file, which must be read again after a rollback.</summary>
 /// <param name="OnStateDamaged">Called if the state cannot be read again.</param>
 internal sealed record WriterCaches(Action ReloadLog, Action ReloadState, Action<StateDamaged> OnStateDamaged);
