@@ -4,7 +4,7 @@ import js from '@eslint/js';
 import globals from 'globals';
 
 const CLIENT = 'src/RestReplicas.JavaScript/**/*.js';
-const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.Benchmarks/Mongo/*.mjs'];
+const ON_NODE = ['src/RestReplicas.JavaScript/**/node.js', 'tests/RestReplicas.Benchmarks/*/*.mjs'];
 const TESTS = 'tests/RestReplicas.Clients.Tests/javascript/**/*.mjs';
 const DASHBOARD = 'src/RestReplicas/wwwroot/dashboard/**/*.js';
 

@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using RestReplicas.Benchmarks.Catching;
 using RestReplicas.Benchmarks.Client;
 using RestReplicas.Benchmarks.Comparing;
+using RestReplicas.Benchmarks.Disks;
 using RestReplicas.Benchmarks.Enduring;
 using RestReplicas.Benchmarks.Failover;
 using RestReplicas.Benchmarks.Features;
@@ -36,7 +37,7 @@ internal static class CommandLine
         {
             CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
             FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
-            MongoCommand.Make(), FeaturesCommand.Make(),
+            MongoCommand.Make(), FeaturesCommand.Make(), DiskCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {

@@ -1,7 +1,8 @@
 namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>Three processes of MongoDB on 127.0.0.1, with default settings. contestants.mjs makes them a replica set.</summary>
-internal sealed class MongoMembers(string logs) : IAsyncDisposable
+/// <param name="folders">The data directory of each member; null for temporary ones.</param>
+internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders = null) : IAsyncDisposable
 {
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(60);
     private readonly string _data = Directory.CreateTempSubdirectory("restreplicas-bench-").FullName;
@@ -15,7 +16,7 @@ internal sealed class MongoMembers(string logs) : IAsyncDisposable
         foreach (var port in _ports)
         {
             var name = $"n{_processes.Count + 1}";
-            var folder = Directory.CreateDirectory(Path.Combine(_data, name)).FullName;
+            var folder = Directory.CreateDirectory(folders?[_processes.Count] ?? Path.Combine(_data, name)).FullName;
             string[] arguments = ["--replSet", "bench", "--bind_ip", "127.0.0.1", "--port", port, "--nounixsocket", "--dbpath", folder];
             _processes.Add(new ChildProcess(Needed.Mongo, arguments, log: Path.Combine(logs, $"{name}.log")));
         }

@@ -18,6 +18,9 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     /// <summary>Whether the members use TLS between them, with certificates on both sides.</summary>
     public bool HasPeerTls { get; init; }
 
+    /// <summary>The data directory of each member; null for temporary ones.</summary>
+    public IReadOnlyList<string>? MemberFolders { get; init; }
+
     /// <summary>The process id of each member; 0 for one that was never started.</summary>
     public IReadOnlyList<int> MemberProcesses => _processIds;
 
@@ -128,7 +131,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     /// <summary>The URL at which the others reach a member.</summary>
     protected string PeerUrl(int member) => WithPeerScheme(testbed.SeenByMembers(testbed.ForPeers(member)));
 
-    protected string Folder(int member) => Path.Combine(Data, Name(member));
+    protected string Folder(int member) => MemberFolders?[member] ?? Path.Combine(Data, Name(member));
 
     protected abstract (string Program, IReadOnlyList<string> Arguments, IReadOnlyDictionary<string, string?> Environment) Command(int member);
 
