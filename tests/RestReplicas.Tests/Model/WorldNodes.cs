@@ -160,9 +160,12 @@ internal sealed class WorldNodes : IAsyncDisposable
         return items;
     }
 
-    /// <summary>With the target as it is written.</summary>
+    /// <summary>
+    /// With the target as it is written. A body waits for the node's consent: the server closes the connection after a target that it
+    /// cannot parse, and a client that still sends would get a broken pipe instead of the refusal.
+    /// </summary>
     public Task<TestResponse> SendRawTarget(string method, string target, HttpContent? body, (string Name, string Value) header) =>
-        _cluster["n1"].SendRaw(method, target, body, header);
+        _cluster["n1"].SendRaw(method, target, body, body is null ? [header] : [header, ("Expect", "100-continue")]);
 
     /// <summary>As one of many clients: it can be called from any thread.</summary>
     public async Task<TestResponse> Put(string path, string json)
