@@ -5,16 +5,27 @@ namespace RestReplicas.Storage.Queries;
 /// <summary>Counts what a query reads, lets other work pass, and tells when a plan must give way or the query must stop.</summary>
 internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancelled)
 {
-    /// <summary>About a millisecond, in the units of <see cref="Json.WorkBudget"/>.</summary>
+    /// <summary>About a millisecond if all pages are in memory, in the units of <see cref="Json.WorkBudget"/>.</summary>
     private const long WorkBetweenPauses = 1 << 20;
 
-    /// <summary>Each plan may do so much, however late it begins. So a small page is never cut short, even on a slow machine.</summary>
+    /// <summary>Some rows. If they come from the disk, they take milliseconds.</summary>
+    private const long WorkBetweenClockReadings = 4 << 10;
+
+    /// <summary>Each plan may do so much, however late it begins. So a small page is not cut short on a slow machine.</summary>
     private const long MinWork = 4 << 20;
 
     /// <summary>Finding a row or a key takes as long as searching about so many bytes.</summary>
     private const int RowOverhead = 256;
 
     private const int KeyOverhead = 64;
+
+    private static readonly TimeSpan TimeBetweenPauses = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>The time after which a plan counts as having done <see cref="MinWork"/>, because its pages come from the disk.</summary>
+    private static readonly TimeSpan MinWorkTime = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A longer time between two pauses counts only as so much, because the whole process may have stood still.</summary>
+    private static readonly TimeSpan LongestStretch = MinWorkTime / 8;
 
     /// <summary>Checking a document against a schema may take long, whatever its size.</summary>
     private readonly long _rowOverhead = query.UsesSchema ? MinWork : RowOverhead;
@@ -26,6 +37,9 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     private long _rowsLeftOfPlan;
     private long _workOfPlan;
     private long _workSincePause;
+    private long _readsClockAt = WorkBetweenClockReadings;
+    private long _resumedAt = Stopwatch.GetTimestamp();
+    private TimeSpan _timeOfPlan;
     private QueryStop? _interruption;
     private Func<TimeSpan>? _reserve;
 
@@ -61,6 +75,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     {
         _reserve = time;
         _workOfPlan = 0;
+        _timeOfPlan = TimeSpan.Zero;
         _interruption = null;
     }
 
@@ -88,18 +103,27 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     {
         _workOfPlan += work;
         _workSincePause += work;
-        if (_workSincePause >= WorkBetweenPauses)
+        if (_workSincePause >= _readsClockAt)
         {
-            Pause();
+            var stretch = Stopwatch.GetElapsedTime(_resumedAt);
+            if (stretch >= TimeBetweenPauses || _workSincePause >= WorkBetweenPauses)
+            {
+                Pause(stretch);
+            }
+
+            _readsClockAt = _workSincePause + WorkBetweenClockReadings;
         }
     }
 
-    private void Pause()
+    /// <param name="stretch">The time since the last pause.</param>
+    private void Pause(TimeSpan stretch)
     {
         _workSincePause = 0;
+        _timeOfPlan += stretch < LongestStretch ? stretch : LongestStretch;
         cancelled.ThrowIfCancellationRequested();
         var stop = query.Limits.Pause?.Invoke(_deadline.Remaining);
-        if (_workOfPlan >= MinWork)
+        _resumedAt = Stopwatch.GetTimestamp();
+        if (_workOfPlan >= MinWork || _timeOfPlan >= MinWorkTime)
         {
             var isLate = _deadline.Remaining <= (_reserve?.Invoke() ?? TimeSpan.Zero);
             _interruption ??= stop ?? (isLate ? QueryStop.Time : null);

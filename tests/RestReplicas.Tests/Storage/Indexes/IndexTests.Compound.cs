@@ -154,7 +154,8 @@ public sealed partial class IndexTests
         }
         while (pages[^1].Next is not null);
 
-        Assert.Equal(["", "d19"], pages.Select(IdsOf));
+        Assert.InRange(pages.Count, 2, 3);
+        Assert.Equal(["", "d19"], pages.Select(IdsOf).Distinct());
         var sorted = costly with { Limits = limits, Order = Query("n", "").Order };
         Assert.Equal(QueryStop.Time, Assert.IsType<QueryResult.NeedsIndex>(World.Reader.List(sorted, Cancelled).Result).Stop);
         var counted = costly with { Limits = limits, IsCounted = true };
