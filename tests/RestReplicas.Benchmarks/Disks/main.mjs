@@ -1,44 +1,25 @@
 // Does the step that DiskBenchmark passes as JSON. A measuring step prints its result as JSON.
-import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 import { initiateReplicaSet } from '../Mongo/contestants.mjs';
-import { idOf, orderWithLinesOf } from '../Mongo/orders.mjs';
-import { mongoStore, ourStore } from './stores.mjs';
+import { entryOf, fifth, openStore, randomUpdate, step } from './step.mjs';
 
-/** @import { BulkChanges, Entry } from './stores.mjs' */
-
-/**
- * @typedef {object} Step
- * @property {'prepare' | 'measure' | 'undo'} phase
- * @property {string} row
- * @property {string[]} members
- * @property {boolean} isMongo
- * @property {number} documents
- * @property {boolean} hasRandomIds
- * @property {number} seconds The duration of a row that has no end of its own.
- * @property {number} run
- * @property {string} expiresAt When the orders of the row `expiry` expire.
- */
+/** @import { BulkChanges } from './stores.mjs' */
 
 const BATCH_SIZE = 1_000;
-const USERS_PER_SECOND = 100;
 const UPDATERS = 64;
 
 /** More than one run imports. */
 const IMPORTED_PER_RUN = 2_000_000;
 
-/** @type {Step} */
-const step = JSON.parse(process.argv[2]);
-
-/** Bulk changes take the first fifth of the orders, and users write the others. */
-const fifth = step.documents / 5;
-const endOfFifth = orderWithLinesOf(fifth, step.documents).at;
+const endOfFifth = entryOf(fifth)[1].at;
 
 if (step.isMongo && step.row === 'load' && step.phase === 'prepare') {
   await initiateReplicaSet(step.members);
 }
 
-const store = step.isMongo ? await mongoStore(step.members) : ourStore(step.members);
+const store = await openStore();
 const bulk = /** @type {BulkChanges} */ (store.bulk);
 
 /**
@@ -84,12 +65,11 @@ function indexRow(path, unique) {
 /** @param {() => Promise<number>} work */
 async function measure(work) {
   const before = await store.readCounters();
-  const ended = new AbortController();
-  const users = step.row === 'load' ? Promise.resolve([0]) : writeAsUsers(ended.signal);
+  const endUsers = step.row === 'load' ? async () => [0] : await startUsers();
   const start = step.row === 'expiry' ? Date.parse(step.expiresAt) : Date.now();
-  const documents = await work().finally(() => ended.abort());
+  const documents = await work();
   const seconds = (Date.now() - start) / 1_000;
-  const latencies = (await users).sort((a, b) => a - b);
+  const latencies = (await endUsers()).sort((a, b) => a - b);
   const after = await store.readCounters();
   console.log(JSON.stringify({
     documents,
@@ -102,18 +82,16 @@ async function measure(work) {
 }
 
 /**
- * Writes at random times, without waiting for earlier writes. Returns the latencies, from when each write was due.
- * @param {AbortSignal} ended
+ * Returns a function that ends the users, and returns the latencies of their writes.
+ * @returns {Promise<() => Promise<number[]>>}
  */
-async function writeAsUsers(ended) {
-  const writes = [];
-  for (let due = performance.now(); !ended.aborted; due -= 1_000 * Math.log(1 - Math.random()) / USERS_PER_SECOND) {
-    await sleep(Math.max(0, due - performance.now()));
-    const start = Math.min(due, performance.now());
-    writes.push(store.put(randomUpdate()).then(() => performance.now() - start));
-  }
-
-  return Promise.all(writes);
+async function startUsers() {
+  const users = new Worker(new URL('users.mjs', import.meta.url), { argv: process.argv.slice(2) });
+  await once(users, 'message');
+  return async () => {
+    users.postMessage('end');
+    return (await once(users, 'message'))[0];
+  };
 }
 
 /**
@@ -153,21 +131,6 @@ async function load(first, count, expires) {
   }
 
   return count;
-}
-
-/**
- * @param {number} number
- * @returns {Entry}
- */
-function entryOf(number) {
-  const id = step.hasRandomIds ? createHash('md5').update(idOf(number)).digest('hex') : idOf(number);
-  return [id, orderWithLinesOf(number, step.documents)];
-}
-
-/** @returns {Entry} */
-function randomUpdate() {
-  const [id, order] = entryOf(fifth + Math.floor(Math.random() * (step.documents - fifth)));
-  return [id, { ...order, total: Math.floor(Math.random() * 1e9) / 100 }];
 }
 
 /** @param {number} changed */
