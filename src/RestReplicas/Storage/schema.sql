@@ -145,9 +145,9 @@ CREATE TABLE indexes (
 -- Local. How far this node has built each index (IndexContents). The row of a deleted index stays until its entries are removed.
 CREATE TABLE index_contents (
     number INTEGER PRIMARY KEY,
-    state INTEGER NOT NULL,             -- IndexState: 0 clearing, 1 building, 2 complete, 3 converting
-    filled TEXT NOT NULL,               -- the id of the last document that the build has reached
-    documents INTEGER NOT NULL          -- the number of documents that the build has added
+    state INTEGER NOT NULL,             -- IndexState: 0 being cleared or built, 1 being built by an earlier release, 2 complete, 3 converting
+    filled TEXT NOT NULL,               -- in state 1, the id of the last document that the build has reached
+    documents INTEGER NOT NULL          -- the progress of the build, as a number of documents
 ) STRICT;
 
 -- Local. The entries of all indexes (IndexEntryTable).

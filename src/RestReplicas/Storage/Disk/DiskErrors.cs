@@ -15,9 +15,14 @@ internal static class DiskErrors
     /// <summary>SQLITE_IOERR_SHMSIZE: the index of the WAL could not grow. On Windows it is a separate file.</summary>
     private const int IndexCannotGrow = SQLITE_IOERR | (19 << 8);
 
+    /// <summary>ERROR_DISK_FULL as an HRESULT.</summary>
+    private const int WindowsDiskFull = unchecked((int)0x80070070);
+
     private const int WriteFailed = SQLITE_IOERR | (3 << 8);
 
     public static bool IsFull(SqliteException e) => e.SqliteErrorCode == SQLITE_FULL || e.SqliteExtendedErrorCode == IndexCannotGrow;
+
+    public static bool IsFull(IOException e) => e.HResult is NoSpace or QuotaExceeded or WindowsDiskFull;
 
     public static bool IsCausedByFullDisk(Exception e) => e.GetBaseException() is SqliteException cause && IsFull(cause);
 

@@ -17,14 +17,14 @@ internal sealed partial class IndexContents
             case IndexState.Complete:
                 FindShape(content, isOver);
                 break;
-            case IndexState.Clearing:
-                Clear(content, isOver);
-                break;
             case IndexState.Converting:
                 Convert(content, isOver);
                 break;
+            case IndexState.Clearing when content.Build is { } build:
+                Build(content, build, isOver);
+                break;
             default:
-                Build(content, isOver);
+                Clear(content, isOver);
                 break;
         }
     }
@@ -58,39 +58,75 @@ internal sealed partial class IndexContents
         }
     }
 
-    private void Build(Content content, Func<bool> isOver)
+    private void Build(Content content, IndexBuild build, Func<bool> isOver)
     {
-        _documentsAfter.Bind(1, content.Collection!).Bind(2, content.Filled);
+        if (!build.HasReadAll)
+        {
+            ReadDocuments(content, build, isOver);
+        }
+
+        if (build.HasReadAll && StoreEntries(content, build, isOver))
+        {
+            Complete(content);
+            EndBuild(content);
+        }
+
+        content.Documents = build.Progress;
+        Save(content);
+    }
+
+    private void ReadDocuments(Content content, IndexBuild build, Func<bool> isOver)
+    {
+        _documentsAfter.Bind(1, content.Collection!).Bind(2, build.LastId);
         try
         {
-            do
+            while (_documentsAfter.Step())
             {
-                if (!_documentsAfter.Step())
+                AddRow(content, build, new DocumentRow(_documentsAfter));
+                if (isOver())
                 {
-                    Complete(content);
-                    break;
+                    return;
                 }
-
-                AddRow(content, new DocumentRow(_documentsAfter));
             }
-            while (!isOver());
+
+            build.HasReadAll = true;
         }
         finally
         {
             _documentsAfter.Reset();
         }
-
-        Save(content);
     }
 
-    private void AddRow(Content content, DocumentRow row)
+    private void AddRow(Content content, IndexBuild build, DocumentRow row)
     {
         var document = row.ToListed();
         row.Verify(content.Collection!, document);
-        Add(content, content.Paths!.KeysOf(document, _instants), document.Id, row.Number);
+        var keys = content.Paths!.KeysOf(document, _instants);
+        if (!build.TryAdd(document.Id, row.Number, keys))
+        {
+            Add(content, keys, document.Id, row.Number);
+        }
+
         NoteShape(content, document);
-        content.Filled = document.Id;
-        content.Documents++;
+    }
+
+    /// <summary>Returns whether all are stored.</summary>
+    private bool StoreEntries(Content content, IndexBuild build, Func<bool> isOver)
+    {
+        while (build.TryTake(out var entry))
+        {
+            if (entry is not null)
+            {
+                _entries.Add(content.Number, entry.Value);
+            }
+
+            if (isOver())
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private void Complete(Content content)
@@ -115,7 +151,7 @@ internal sealed partial class IndexContents
             return;
         }
 
-        BeginBuilding(content);
+        Build(content, BeginBuild(content), isOver);
     }
 
     private void Drop(Content content)
@@ -128,12 +164,18 @@ internal sealed partial class IndexContents
         }
     }
 
-    private void BeginBuilding(Content content)
+    private IndexBuild BeginBuild(Content content)
     {
-        content.State = IndexState.Building;
-        content.Filled = "";
-        content.Documents = 0;
-        Save(content);
+        content.Build = new IndexBuild(string.Create(CultureInfo.InvariantCulture, $"{connection.DataSource}-index{content.Number}"));
+        _builds.Add(content.Number, content.Build);
         SaveShape(content, IndexShape.Flat);
+        return content.Build;
+    }
+
+    private void EndBuild(Content content)
+    {
+        _builds.Remove(content.Number);
+        content.Build?.Dispose();
+        content.Build = null;
     }
 }

@@ -6,8 +6,8 @@ namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
 /// The entries of the indexes: for every document of a collection, the key of the values at the paths, or a key for each member of an
-/// array. Each node builds its own entries (PROTOCOL.md, Damage), in the order of ids. A change of a document that is already in an index
-/// updates that index. The digest does not cover these entries, because they can be built again from the documents. Used inside
+/// array. Each node builds its own entries (PROTOCOL.md, Damage), with an <see cref="IndexBuild"/>. A change of a document that is already
+/// in an index updates that index. The digest does not cover these entries, because they can be built again from the documents. Used inside
 /// transactions of the writer thread.
 /// </summary>
 internal sealed partial class IndexContents(SqliteConnection connection)
@@ -15,12 +15,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly IndexEntryTable _entries = new(connection);
     private readonly RowFinder _rows = RowFinder.Prepare(connection);
     private readonly SqliteStatement _save = connection.Prepare(
-        "INSERT OR REPLACE INTO index_contents (number, state, filled, documents) VALUES (?1, ?2, ?3, ?4)");
+        "INSERT OR REPLACE INTO index_contents (number, state, filled, documents) VALUES (?1, ?2, '', ?3)");
     private readonly SqliteStatement _drop = connection.Prepare("DELETE FROM index_contents WHERE number = ?1");
     private readonly SqliteStatement _documentsAfter = connection.Prepare(
         $"SELECT {DocumentRow.Present} FROM documents d WHERE collection = ?1 AND id > ?2 ORDER BY id");
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly List<Content> _unfinished = [];
+
+    /// <summary>By the numbers of their indexes. They outlast <see cref="ForgetDefinitions"/>.</summary>
+    private readonly Dictionary<long, IndexBuild> _builds = [];
     private bool _isLoaded;
     private InstantForms _instants;
 
@@ -28,14 +31,22 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     public bool MayHaveWork => !_isLoaded || _unfinished.Count > 0 || _unchecked.Count > 0;
 
     /// <summary>Starts to build a new index.</summary>
-    public void Begin(long number)
-    {
-        BeginBuilding(new Content(number));
-        Reset();
-    }
+    public void Begin(long number) => Rebuild(new Content(number));
 
-    /// <summary>Discards the cached state of the indexes, which is read again when needed.</summary>
-    public void Reset() => _isLoaded = false;
+    /// <summary>Discards the cached definitions and states of the indexes, which are read again when needed.</summary>
+    public void ForgetDefinitions() => _isLoaded = false;
+
+    /// <summary>Also gives up the builds. Must be called after a rollback, after a change of the level, and before the file is closed.</summary>
+    public void Reset()
+    {
+        foreach (var build in _builds.Values)
+        {
+            build.Dispose();
+        }
+
+        _builds.Clear();
+        ForgetDefinitions();
+    }
 
     public void Insert(string collection, long number, in ListedDocument document)
     {
@@ -53,11 +64,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         {
             var keys = content.Paths!.KeysOf(document, _instants);
             var oldKeys = OldKeys(number, content);
+            if (content.State == IndexState.Converting || !keys.SequenceEqual(oldKeys, ValueKey.Comparer))
+            {
+                // Until an index is complete, it is unknown which of the old keys it has.
+                var kept = content.State == IndexState.Complete ? oldKeys.Intersect(keys, ValueKey.Comparer).ToList() : [];
+                content.Build?.RecordChange(number);
+                Remove(content, oldKeys.Except(kept, ValueKey.Comparer), document.Id);
+                Add(content, keys.Except(kept, ValueKey.Comparer), document.Id, number);
+            }
 
-            // While an index is converted, it is unknown which of the old keys it has.
-            var kept = content.State == IndexState.Converting ? [] : oldKeys.Intersect(keys, ValueKey.Comparer).ToList();
-            Remove(content, oldKeys.Except(kept, ValueKey.Comparer), document.Id);
-            Add(content, keys.Except(kept, ValueKey.Comparer), document.Id, number);
             NoteShape(content, document);
         }
     }
@@ -67,6 +82,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, id))
         {
+            content.Build?.RecordChange(number);
             Remove(content, OldKeys(number, content), id);
         }
     }
@@ -99,14 +115,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         _instants = FileFormat.Of(connection).Instants;
         _contents.Clear();
         _unfinished.Clear();
-        var rows = connection.Query<(long Number, long State, string Filled, long Documents, string? Collection, string? Path)>(
+        var rows = connection.Query<(long Number, long State, long Documents, string? Collection, string? Path)>(
             """
-            SELECT c.number, c.state, c.filled, c.documents, i.collection, i.path
+            SELECT c.number, c.state, c.documents, i.collection, i.path
             FROM index_contents c LEFT JOIN indexes i USING (number)
             """);
         foreach (var row in rows)
         {
-            var content = new Content(row.Number) { State = (IndexState)row.State, Filled = row.Filled, Documents = row.Documents };
+            var content = new Content(row.Number) { State = (IndexState)row.State, Documents = row.Documents };
+            content.Build = _builds.GetValueOrDefault(row.Number);
             if (row.Collection is not null && IndexPaths.Parse(row.Path!) is { } paths)
             {
                 content.Collection = row.Collection;
@@ -117,6 +134,13 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             else
             {
                 content.State = IndexState.Clearing;
+                EndBuild(content);
+            }
+
+            if (content.State == IndexState.Building)
+            {
+                content.State = IndexState.Clearing;
+                Save(content);
             }
 
             if (content.State != IndexState.Complete)
@@ -130,7 +154,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     }
 
     private void Save(Content content) =>
-        _save.Bind(1, content.Number).Bind(2, (long)content.State).Bind(3, content.Filled).Bind(4, content.Documents).Run();
+        _save.Bind(1, content.Number).Bind(2, (long)content.State).Bind(3, content.Documents).Run();
 
     private void Add(Content content, IEnumerable<byte[]> keys, string id, long number)
     {
@@ -144,7 +168,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var key in keys)
         {
-            if (!_entries.Remove(content.Number, key, id) && content.State != IndexState.Converting)
+            if (!_entries.Remove(content.Number, key, id) && content.State == IndexState.Complete)
             {
                 // This entry was missing, so others may be missing too.
                 Rebuild(content);
@@ -156,8 +180,9 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private void Rebuild(Content content)
     {
         content.State = IndexState.Clearing;
+        content.Documents = 0;
         Save(content);
-        Reset();
+        ForgetDefinitions();
     }
 
     /// <summary>Returns the keys of the stored document. While the index is converted, a time has two: its instant and its text.</summary>
@@ -180,10 +205,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
         public IndexState State { get; set; }
 
-        /// <summary>The last id that was added while building.</summary>
-        public string Filled { get; set; } = "";
+        /// <summary>Null unless the index is being built. Its state is <see cref="IndexState.Clearing"/> meanwhile.</summary>
+        public IndexBuild? Build { get; set; }
 
-        /// <summary>Number of documents added while building.</summary>
+        /// <inheritdoc cref="IndexBuild.Progress"/>
         public long Documents { get; set; }
 
         /// <summary>Null if the index was deleted.</summary>
@@ -204,6 +229,6 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
         public bool IsUsable => State is IndexState.Complete or IndexState.Converting;
 
-        public bool Covers(string id) => IsUsable || (State == IndexState.Building && string.CompareOrdinal(id, Filled) <= 0);
+        public bool Covers(string id) => IsUsable || Build?.HasRead(id) == true;
     }
 }

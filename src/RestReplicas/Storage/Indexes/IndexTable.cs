@@ -74,7 +74,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
         {
             _delete.Bind(1, index.Number).Run();
             digest.Remove(DigestTable.Indexes, index.Number, index.Hash);
-            contents.Reset();
+            contents.ForgetDefinitions();
         }
     }
 }

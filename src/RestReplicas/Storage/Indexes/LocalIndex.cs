@@ -5,8 +5,10 @@ namespace RestReplicas.Storage.Indexes;
 /// <summary>The state of an index on this node. The numbers are stored.</summary>
 internal enum IndexState
 {
-    /// <summary>Its entries are being removed, because it was deleted or must be built again.</summary>
+    /// <summary>Its entries are incomplete. After a start, they are removed, and it is built unless it was deleted.</summary>
     Clearing = 0,
+
+    /// <summary>Only earlier releases store this: the index has the documents up to an id. It is built again.</summary>
     Building = 1,
 
     /// <summary>It has exactly the entries of every document of its collection.</summary>
@@ -20,7 +22,7 @@ internal enum IndexState
 }
 
 /// <summary>An index, and how far this node has built it.</summary>
-/// <param name="Documents">The number of documents that were added while it was built.</param>
+/// <param name="Documents">See <see cref="IndexBuild.Progress"/>.</param>
 internal sealed record LocalIndex(IndexDefinition Definition, IndexState State, long Documents)
 {
     private const string WithShapes = $"""

@@ -1,0 +1,143 @@
+using System.Runtime.CompilerServices;
+
+namespace RestReplicas.Storage.Indexes;
+
+/// <summary>
+/// Sorts the entries of an index by their keys, with an external merge sort. Those with equal keys keep their order. Unlike SQLite's sorter,
+/// it works in short steps, between which the connection does other transactions.
+/// </summary>
+/// <param name="scratchFile">It is created only if there is more than one run.</param>
+/// <param name="runBytes">The memory for entries that are not sorted yet. Sorting the default takes about 10 ms.</param>
+internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : IDisposable
+{
+    /// <summary>While the runs are merged, each has so much in memory.</summary>
+    private const int ChunkBytes = 32 << 10;
+
+    private readonly ScratchRuns _scratch = new(scratchFile);
+    private readonly ArrayBufferWriter<byte> _unsorted = new();
+    private readonly List<int> _offsets = [];
+    private readonly List<IEnumerable<byte[]>> _runs = [];
+    private PriorityQueue<Run, Run>? _merging;
+
+    /// <summary>The number of entries that were added.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>Must not be called after <see cref="TakeNext"/>.</summary>
+    public void Add(IndexEntry entry)
+    {
+        _offsets.Add(_unsorted.WrittenCount);
+        var head = new Head(entry.Key.Length, Encoding.UTF8.GetByteCount(entry.Id), entry.Document);
+        _unsorted.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<Head>(in head)));
+        _unsorted.Write(entry.Key);
+        Encoding.UTF8.GetBytes(entry.Id, _unsorted);
+        Count++;
+        if (_unsorted.WrittenCount >= runBytes)
+        {
+            _runs.Add(_scratch.Store(SortRun()));
+        }
+    }
+
+    /// <summary>Returns null after the last entry.</summary>
+    public IndexEntry? TakeNext()
+    {
+        _merging ??= BeginMerging();
+        if (!_merging.TryDequeue(out var first, out _))
+        {
+            return null;
+        }
+
+        var entry = Decode(first.Rest);
+        if (first.MoveNext())
+        {
+            _merging.Enqueue(first, first);
+        }
+
+        return entry;
+    }
+
+    public void Dispose() => _scratch.Dispose();
+
+    private static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> entry) => entry.Slice(Head.Bytes, Head.Of(entry).KeyBytes);
+
+    private static IndexEntry Decode(ReadOnlySpan<byte> entry)
+    {
+        var head = Head.Of(entry);
+        return new(KeyOf(entry).ToArray(), Encoding.UTF8.GetString(entry.Slice(Head.Bytes + head.KeyBytes, head.IdBytes)), head.Document);
+    }
+
+    /// <summary>Returns the unsorted entries in order, in chunks of whole entries, and forgets them.</summary>
+    private List<byte[]> SortRun()
+    {
+        var entries = _unsorted.WrittenMemory;
+        _offsets.Sort((left, right) =>
+        {
+            var bytes = entries.Span;
+            var order = KeyOf(bytes[left..]).SequenceCompareTo(KeyOf(bytes[right..]));
+            return order != 0 ? order : left - right;
+        });
+
+        var chunks = new List<byte[]>();
+        var chunk = new ArrayBufferWriter<byte>();
+        foreach (var offset in _offsets)
+        {
+            var entry = entries.Span[offset..];
+            chunk.Write(entry[..Head.Of(entry).EntryBytes]);
+            if (chunk.WrittenCount >= ChunkBytes || offset == _offsets[^1])
+            {
+                chunks.Add(chunk.WrittenSpan.ToArray());
+                chunk.ResetWrittenCount();
+            }
+        }
+
+        _offsets.Clear();
+        _unsorted.ResetWrittenCount();
+        return chunks;
+    }
+
+    private PriorityQueue<Run, Run> BeginMerging()
+    {
+        _runs.Add(SortRun());
+        var runs = _runs.Select((chunks, number) => new Run(chunks.GetEnumerator(), number)).Where(run => run.MoveNext());
+        return new(runs.Select(run => (run, run)), Comparer<Run>.Create(Run.Compare));
+    }
+
+    /// <summary>An entry is its head, its key and its id.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct Head(int KeyBytes, int IdBytes, long Document)
+    {
+        public static int Bytes => Unsafe.SizeOf<Head>();
+
+        public int EntryBytes => Bytes + KeyBytes + IdBytes;
+
+        public static Head Of(ReadOnlySpan<byte> entry) => MemoryMarshal.Read<Head>(entry);
+    }
+
+    /// <summary>A position in a sorted run.</summary>
+    private sealed class Run(IEnumerator<byte[]> chunks, int number)
+    {
+        private readonly int _number = number;
+        private byte[] _chunk = [];
+        private int _offset;
+
+        /// <summary>The bytes from the current entry on.</summary>
+        public ReadOnlySpan<byte> Rest => _chunk.AsSpan(_offset);
+
+        public static int Compare(Run left, Run right)
+        {
+            var order = KeyOf(left.Rest).SequenceCompareTo(KeyOf(right.Rest));
+            return order != 0 ? order : left._number - right._number;
+        }
+
+        public bool MoveNext()
+        {
+            _offset += Rest.IsEmpty ? 0 : Head.Of(Rest).EntryBytes;
+            if (Rest.IsEmpty && chunks.MoveNext())
+            {
+                _chunk = chunks.Current;
+                _offset = 0;
+            }
+
+            return !Rest.IsEmpty;
+        }
+    }
+}
