@@ -137,7 +137,8 @@ internal sealed partial class Leader
         {
             OrderCampaign();
             var limit = $"{Options.SaveLimit.TotalMilliseconds:0} ms";
-            return _local.SaveHangs ? $"a save took more than {limit}" : $"applying entries made no progress for {limit}";
+            var stalled = _local.ApplyHangs ? "applying entries" : "a checkpoint";
+            return _local.SaveHangs ? $"a save took more than {limit}" : $"{stalled} made no progress for {limit}";
         }
 
         if (_local.Clock >= Transfer?.Until)
@@ -214,11 +215,15 @@ internal sealed partial class Leader
         : Followers.Find(voter.Name) is { Report.Low: false } follower && Followers.IsHealthy(follower);
 
     /// <summary>
-    /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space. A follower
-    /// that cannot read the log's level never gets any.
+    /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space, and one
+    /// that is behind with applying gets none meanwhile. A follower that cannot read the log's level never gets any.
     /// </summary>
     private bool HasBatchFor(Progress follower) =>
-        !follower.IsPaused && HasUnsent(follower) && (!follower.Report.Low || IsStorageFull) && Followers.CanRead(follower);
+        !follower.IsPaused
+        && HasUnsent(follower)
+        && !follower.Load.IsBehind
+        && (!follower.Report.Low || IsStorageFull)
+        && Followers.CanRead(follower);
 
     private bool HasUnsent(Progress follower) => follower.NextToSend <= Log.LastIndex;
 
@@ -241,6 +246,7 @@ internal sealed partial class Leader
         CheckMembers();
         VerifyOwnDigest();
         CheckSnapshots();
+        Slowness.RecordPaces();
         HandOverIfSick();
         Slowness.CheckNetwork();
         foreach (var follower in Followers.All)

@@ -103,8 +103,11 @@ internal sealed class LocalState
     /// <summary>Whether applying has made no progress for as long as a save may take. A damaged state is not applied to at all.</summary>
     public bool ApplyHangs => Clock - ApplyStalledSince > Options.SaveLimit && !Integrity.IsDamaged;
 
+    /// <summary>Whether writes have waited for a checkpoint without progress for as long as a save may take.</summary>
+    public bool CheckpointHangs => Clock - Machine.CheckpointStalledSince > Options.SaveLimit;
+
     /// <summary>Whether this node cannot answer writes, and so neither leads nor campaigns.</summary>
-    public bool StoreHangs => SaveHangs || ApplyHangs;
+    public bool StoreHangs => SaveHangs || ApplyHangs || CheckpointHangs;
 
     public Header Header => new(Name, Disk, Cluster, Term) { MaxLevel = Options.MaxLevel, Level = Level, Machine = Machine.Report };
 

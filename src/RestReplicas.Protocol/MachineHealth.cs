@@ -9,12 +9,29 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>The longest time to stand back, as a multiple of <see cref="ReplicaOptions.StandBack"/>: a day for ten minutes.</summary>
     private const int LongestStandBack = 144;
 
+    /// <summary>Saves may take so many times as long on a busy disk. Every voter's is busy at times, but not at the same moment.</summary>
+    private const int BusyTolerance = 10;
+
     private readonly MedianDelay _diskDelay = new();
+    private readonly MedianDelay _unexcusedDiskDelay = new();
     private readonly MedianDelay _processorDelay = new();
+    private DiskMeasured _disk = new(default(DiskLoad));
     private TimeSpan? _slowSince;
     private TimeSpan _standsBackUntil;
 
-    public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil);
+    public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil) { Load = _disk.Load };
+
+    /// <summary>The delay by which this machine is judged: without most of what the node's own heavy work causes.</summary>
+    public TimeSpan UnexcusedDelay => _unexcusedDiskDelay.Value + _processorDelay.Value;
+
+    /// <inheritdoc cref="DiskMeasured.IsLimit"/>
+    public bool IsDiskLimit => _disk.IsLimit;
+
+    /// <summary>The pace of the last checkpoint; 0 if there was none.</summary>
+    public int DiskPace { get; private set; }
+
+    /// <summary>The time since which <see cref="DiskMeasured.IsStalled"/> holds; null if it does not.</summary>
+    public TimeSpan? CheckpointStalledSince { get; private set; }
 
     /// <summary>A machine for which writes wait less than this does not count as slow. With the default settings, it is 40 ms.</summary>
     public TimeSpan TolerableDelay => local.Options.ElectionSilence / 25;
@@ -34,15 +51,27 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>The time before which this node does not hand over again because of its machine, in this term or a later one.</summary>
     public TimeSpan NextHandoverAt { get; set; }
 
-    public void RecordSave(TimeSpan duration) => _diskDelay.Add(duration, local.Clock);
+    public void RecordSave(TimeSpan duration)
+    {
+        _diskDelay.Add(duration, local.Clock);
+        _unexcusedDiskDelay.Add(_disk.IsBusy ? duration / BusyTolerance : duration, local.Clock);
+    }
+
+    public void RecordDisk(DiskMeasured disk)
+    {
+        _disk = disk;
+        DiskPace = disk.Load.Pace > 0 ? disk.Load.Pace : DiskPace;
+        CheckpointStalledSince = disk.IsStalled ? CheckpointStalledSince ?? local.Clock : null;
+    }
 
     /// <param name="late">How long the tick has waited for the processor.</param>
     public void RecordTick(TimeSpan late)
     {
         _processorDelay.Add(late, local.Clock);
         _diskDelay.Expire(local.Clock);
+        _unexcusedDiskDelay.Expire(local.Clock);
         var limit = IsSlow ? TolerableDelay / 2 : TolerableDelay;
-        _slowSince = Report.Delay < limit ? null : _slowSince ?? local.Clock;
+        _slowSince = UnexcusedDelay < limit ? null : _slowSince ?? local.Clock;
     }
 
     /// <summary>

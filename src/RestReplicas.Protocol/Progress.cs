@@ -112,6 +112,9 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>How quick the follower's machine is, from the same reply; null if its release does not report it.</summary>
     public MachineReport? Machine { get; private set; }
 
+    /// <summary>Earlier releases report no load.</summary>
+    public DiskLoad Load => Machine?.Load ?? default;
+
     /// <summary>The report on its state and its disk in its last reply.</summary>
     public StateReport Report { get; private set; } = StateReport.Nothing;
 

@@ -15,6 +15,9 @@ public sealed partial class Replica
         _ => null,
     };
 
+    /// <summary>Like the role in <see cref="View"/>, which takes longer to make.</summary>
+    public bool IsLeader => _leader is not null;
+
     /// <summary>A view of the replica after the last step. It is the same object until the next step.</summary>
     public ReplicaView View => _view ??= new(
         Role: Role == Role.Follower && _local.Configurations.InForce is not null && !_local.IsVoter ? Role.Learner : Role,
@@ -47,7 +50,9 @@ public sealed partial class Replica
         IsSlow: _local.Machine.IsSlow,
         IsNetworkSlow: _leader?.Slowness.IsNetworkSlow ?? false,
         HoldsWrites: _leader?.HoldsWrites ?? false,
-        OutOfSpace: _local.Machine.IsOutOfSpace);
+        OutOfSpace: _local.Machine.IsOutOfSpace,
+        HeldWork: _leader?.HeldWork ?? DiskWork.None,
+        IsDiskLimit: _local.Machine.IsDiskLimit);
 
     /// <summary>A serving leader has all that was acknowledged when it sent the messages that a majority has answered.</summary>
     private static StalenessBound? FreshnessOf(Leader leader) =>

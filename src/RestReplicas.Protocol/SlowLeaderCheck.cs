@@ -8,6 +8,9 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// <summary>The factor by which writes must be quicker under the next leader, so that leadership does not go back and forth.</summary>
     private const int MinImprovement = 3;
 
+    /// <summary>The factor by which the disks of a majority must be faster. Equal disks differ by less, with what they write.</summary>
+    private const int MinPaceImprovement = 2;
+
     /// <summary>The time to stand back, divided by this, is the longest wait before a handover: five seconds for ten minutes.</summary>
     private const int StandBackPerWait = 120;
 
@@ -17,6 +20,11 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// </summary>
     private static readonly TimeSpan MinSickness = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// Each follower's last pace; 0 unless it was much higher than this disk's at that time. Otherwise an old pace would look high as
+    /// soon as this disk slows down, although the disks of a cloud may all have used up their burst credits.
+    /// </summary>
+    private readonly Dictionary<NodeName, int> _paces = [];
     private TimeSpan? _sickSince;
     private TimeSpan? _networkSlowSince;
 
@@ -28,7 +36,7 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
 
     private MachineHealth Machine => local.Machine;
 
-    private bool IsSick => Machine.IsStorageLow || (Machine.Report.Delay >= Machine.TolerableDelay && !local.Options.KeepsSlowLeader);
+    private bool IsSick => Machine.IsStorageLow || (Machine.UnexcusedDelay >= Machine.TolerableDelay && !local.Options.KeepsSlowLeader);
 
     /// <summary>How long a write waits for this leader's machine; the maximum value if its disk is low on space.</summary>
     private TimeSpan OwnDelay => Machine.IsStorageLow ? TimeSpan.MaxValue : Machine.Report.Delay;
@@ -39,23 +47,22 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// <summary>Whether a follower is a good successor.</summary>
     public bool IsWell(Progress follower) => IsQuick(follower) && !StandsBack(follower);
 
-    /// <summary>
-    /// Finds the voter under which writes are quickest, if this machine is sick and they are much quicker there; one that stands back only
-    /// if there is no other. A write waits for the leader and for the quickest majority. So if no majority is quick, leadership stays.
-    /// </summary>
-    public Progress? FindBetterLeader()
+    /// <summary>Returns null if this node should go on leading.</summary>
+    public Progress? FindBetterLeader() => local.Clock < Machine.NextHandoverAt ? null : FindQuickerMachine() ?? FindFasterDisk();
+
+    /// <summary>Runs with heartbeats.</summary>
+    public void RecordPaces()
     {
-        if (!IsSick || local.Clock < Machine.NextHandoverAt)
+        if (!Machine.IsDiskLimit || local.Options.KeepsSlowLeader)
         {
-            return null;
+            _paces.Clear();
+            return;
         }
 
-        var configuration = local.Configurations.InForce!;
-        var majority = configuration.Voters.Select(DelayOf).Order().ElementAt(configuration.Majority - 1);
-        var muchQuicker = Longer(OwnDelay, majority) / MinImprovement;
-        return followers.All
-            .Where(follower => CanSucceed(follower) && Longer(DelayOf(follower), majority) <= muchQuicker)
-            .MinBy(follower => (StandsBack(follower), DelayOf(follower)));
+        foreach (var follower in followers.All.Where(follower => follower.Load.Pace > 0))
+        {
+            _paces[follower.Name] = IsMuchFaster(follower.Load.Pace) ? follower.Load.Pace : 0;
+        }
     }
 
     /// <summary>Records whether there is a better leader now, and returns whether there has been one for long enough.</summary>
@@ -71,6 +78,12 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
         if (Machine.IsStorageLow)
         {
             return $"The disk of {local.Name} is nearly full.";
+        }
+
+        if (!IsSick)
+        {
+            return $"The disk of {local.Name} limits writes. It takes {Machine.DiskPace} operations a second, "
+                + $"and that of {successor.Name} takes {_paces.GetValueOrDefault(successor.Name)}.";
         }
 
         var own = Machine.Report;
@@ -90,9 +103,48 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
 
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
-    /// <summary>Whether a follower has nearly all of the log, and room for more.</summary>
+    /// <summary>
+    /// Finds the voter under which writes are quickest, if this machine is sick and they are much quicker there; one that stands back only
+    /// if there is no other. A write waits for the leader and for the quickest majority. So if no majority is quick, leadership stays.
+    /// </summary>
+    private Progress? FindQuickerMachine()
+    {
+        if (!IsSick)
+        {
+            return null;
+        }
+
+        var configuration = local.Configurations.InForce!;
+        var majority = configuration.Voters.Select(DelayOf).Order().ElementAt(configuration.Majority - 1);
+        var muchQuicker = Longer(OwnDelay, majority) / MinImprovement;
+        return followers.All
+            .Where(follower => CanSucceed(follower) && Longer(DelayOf(follower), majority) <= muchQuicker)
+            .MinBy(follower => (StandsBack(follower), DelayOf(follower)));
+    }
+
+    /// <summary>Finds the well voter with the fastest disk, if this disk limits writes, and those of a majority are much faster.</summary>
+    private Progress? FindFasterDisk()
+    {
+        if (_paces.Count == 0)
+        {
+            return null;
+        }
+
+        var faster = followers.All.Where(follower => followers.IsHealthy(follower) && IsMuchFaster(PaceOf(follower))).ToList();
+        return faster.Count >= local.Configurations.InForce!.Majority ? faster.Where(IsWell).MaxBy(PaceOf) : null;
+
+        int PaceOf(Progress follower) => _paces.GetValueOrDefault(follower.Name);
+    }
+
+    private bool IsMuchFaster(int pace) => Machine.DiskPace > 0 && pace / MinPaceImprovement >= Machine.DiskPace;
+
+    /// <summary>Whether a follower has nearly all of the log, will soon have applied it, and has room for more.</summary>
     private bool CanSucceed(Progress follower) =>
-        followers.IsHealthy(follower) && !follower.Report.Low && !followers.NeedsSnapshot(follower) && followers.HasNearlyAll(follower);
+        followers.IsHealthy(follower)
+        && !follower.Report.Low
+        && !follower.Load.IsBehind
+        && !followers.NeedsSnapshot(follower)
+        && followers.HasNearlyAll(follower);
 
     private TimeSpan DelayOf(Voter voter) =>
         local.IsSelf(voter) ? OwnDelay

@@ -9,6 +9,8 @@ namespace RestReplicas.Protocol;
 /// </param>
 public readonly record struct MachineReport(TimeSpan Disk, TimeSpan Processor, bool StandsBack = false)
 {
+    public DiskLoad Load { get; init; }
+
     /// <summary>How long a write waits for this machine.</summary>
     public TimeSpan Delay => Disk + Processor;
 }

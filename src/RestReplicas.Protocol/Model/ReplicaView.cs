@@ -44,6 +44,8 @@ public enum Role
 /// <param name="IsNetworkSlow">On the leader: writes have waited for the network for so long that an operator should look at it.</param>
 /// <param name="HoldsWrites">On the leader: it transfers leadership, or is about to. Proposals are refused, so keep them queued.</param>
 /// <param name="OutOfSpace">Entries cannot be saved or applied here until there is space, so writes that wait here get no outcome.</param>
+/// <param name="HeldWork">On the leader: the kinds of writes for which the disks have no budget. Keep them queued.</param>
+/// <param name="IsDiskLimit">This node's disk has limited clients' writes for so long that an operator should know it.</param>
 public sealed record ReplicaView(
     Role Role,
     Term Term,
@@ -75,7 +77,9 @@ public sealed record ReplicaView(
     bool IsSlow = false,
     bool IsNetworkSlow = false,
     bool HoldsWrites = false,
-    bool OutOfSpace = false);
+    bool OutOfSpace = false,
+    DiskWork HeldWork = DiskWork.None,
+    bool IsDiskLimit = false);
 
 /// <summary>
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before

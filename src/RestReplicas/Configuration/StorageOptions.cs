@@ -5,6 +5,10 @@ namespace RestReplicas.Configuration;
 /// <summary>Section <c>Storage</c>.</summary>
 public sealed record StorageOptions
 {
+    // The defaults of earlier releases, which copied settings files contain.
+    internal const long AutomaticCheckpointBytes = 128L << 20;
+    internal const long AutomaticMaxWalBytes = 256L << 20;
+
     [Range(0, long.MaxValue)]
     public long MaxDatabaseBytes { get; init; }
 
@@ -12,10 +16,10 @@ public sealed record StorageOptions
     public long Reserve { get; init; } = 64L << 20;
 
     [Range(1L << 20, 1L << 30)]
-    public long CheckpointBytes { get; init; } = 128L << 20;
+    public long CheckpointBytes { get; init; } = AutomaticCheckpointBytes;
 
     [Range(2L << 20, 4L << 30)]
-    public long MaxWalBytes { get; init; } = 256L << 20;
+    public long MaxWalBytes { get; init; } = AutomaticMaxWalBytes;
 
     public bool JoinWalWrites { get; init; } = true;
 

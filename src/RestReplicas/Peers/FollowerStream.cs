@@ -15,6 +15,7 @@ internal sealed class FollowerStream : IDisposable
     private readonly Stream _connection;
     private readonly ReceiveBuffer _input;
     private readonly ArrayBufferWriter<byte> _output = new();
+    private bool _reportsLoad;
 
     private FollowerStream(Stream connection, Socket socket)
     {
@@ -71,7 +72,7 @@ internal sealed class FollowerStream : IDisposable
         _output.ResetWrittenCount();
         foreach (var response in responses)
         {
-            _output.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response).Span));
+            _output.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response, _reportsLoad).Span));
         }
 
         _connection.Write(_output.WrittenSpan);
@@ -112,7 +113,9 @@ internal sealed class FollowerStream : IDisposable
         var url = request.RequestUri!;
         var headers = string.Concat(request.Headers.NonValidated.Select(header => $"{header.Key}: {header.Value}\r\n"));
         _connection.Write(Encoding.ASCII.GetBytes($"GET {url.PathAndQuery} HTTP/1.1\r\nHost: {url.Authority}\r\n{headers}\r\n"));
-        var statusLine = ReadResponseHead().Split("\r\n")[0];
+        var head = ReadResponseHead().Split("\r\n");
+        _reportsLoad = head.Contains($"{StreamProtocol.DiskLoadHeader}: true", StringComparer.OrdinalIgnoreCase);
+        var statusLine = head[0];
         if (!statusLine.StartsWith("HTTP/1.1 101", StringComparison.Ordinal))
         {
             throw new IOException($"The response to the upgrade was '{statusLine}'.");

@@ -8,7 +8,7 @@ namespace RestReplicas.Peers;
 /// </summary>
 internal static class StreamProtocol
 {
-    /// <summary>The value of the header <c>Upgrade</c>. A change of the frames needs another name.</summary>
+    /// <summary>The value of the header <c>Upgrade</c>. A change of the frames needs another name, or a header that offers it.</summary>
     public const string Name = "restreplicas-batches/1";
 
     /// <summary>The header with which a leader invites a follower to open a stream, and with which the follower accepts.</summary>
@@ -16,6 +16,9 @@ internal static class StreamProtocol
 
     /// <summary>The header of an upgrade with which a follower offers to take batches before it has answered the earlier ones.</summary>
     public const string PipeliningHeader = "Replica-Pipelining";
+
+    /// <summary>The header of the response to an upgrade with which a leader offers to read a <see cref="DiskLoad"/> in frames.</summary>
+    public const string DiskLoadHeader = "Replica-Disk-Load";
 
     /// <summary>The time after which a leader closes an unused stream, before a firewall silently drops its connection.</summary>
     public static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(60);

@@ -25,7 +25,8 @@ internal static partial class WireFormat
         return new BatchFrame(append with { Header = header }, ReadOptionalText(reader), ReadOptionalText(reader));
     });
 
-    public static ReadOnlyMemory<byte> EncodeForStream(Response response)
+    /// <param name="withLoad">Whether the leader has sent <see cref="StreamProtocol.DiskLoadHeader"/>.</param>
+    public static ReadOnlyMemory<byte> EncodeForStream(Response response, bool withLoad = false)
     {
         var writer = Begin(Kind.StreamedResponse, expectedSize: 512);
         writer.Blob(Encode(response).Span);
@@ -36,6 +37,12 @@ internal static partial class WireFormat
             writer.Long(machine.Disk.Ticks);
             writer.Long(machine.Processor.Ticks);
             writer.Flag(machine.StandsBack);
+            if (withLoad && machine.Load != default)
+            {
+                writer.Int((int)machine.Load.Overdrawn);
+                writer.Flag(machine.Load.IsBehind);
+                writer.Int(machine.Load.Pace);
+            }
         }
 
         return Seal(writer);
@@ -51,7 +58,10 @@ internal static partial class WireFormat
     });
 
     private static MachineReport? ReadMachine(ByteReader reader) =>
-        reader.Flag() ? new MachineReport(ReadDuration(reader), ReadDuration(reader), reader.Flag()) : null;
+        reader.Flag() ? new MachineReport(ReadDuration(reader), ReadDuration(reader), reader.Flag()) { Load = ReadLoad(reader) } : null;
+
+    private static DiskLoad ReadLoad(ByteReader reader) =>
+        reader.AtEnd ? default : new DiskLoad((DiskWork)reader.Int() & DiskWork.Writes, reader.Flag(), reader.Int());
 
     private static string? ReadOptionalText(ByteReader reader) => reader.Text() is { Length: > 0 } text ? text : null;
 }

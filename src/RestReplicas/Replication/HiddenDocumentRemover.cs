@@ -16,9 +16,6 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
 {
     private const int DocumentsPerStep = 200;
 
-    /// <summary>A full step delays the writes behind it, so a pause follows that is this many times as long as its work.</summary>
-    private const int PauseFactor = 3;
-
     /// <summary>The interval between two searches for expired documents.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -37,20 +34,13 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
                 ? TimeSpan.FromMilliseconds(Math.Clamp(next - Now, 0, MaxWait.TotalMilliseconds))
                 : MaxWait;
             var status = await node.WaitForStatus(s => CanRemove(s) && s.Applied.Index != seen, wait, stoppingToken);
-            var began = NodeClock.Elapsed;
             seen = status.Applied.Index;
             step = CanRemove(status) ? await Remove(step, stoppingToken) : null;
-            var pause = step is { IsFull: true } ? WorkSince(began) * PauseFactor : Pause;
-            await Task.Delay(pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (step is not { IsFull: true })
+            {
+                await Task.Delay(Pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
-    }
-
-    /// <summary>The duration of a step without its time on the network, during which it delays nobody.</summary>
-    private TimeSpan WorkSince(TimeSpan began)
-    {
-        var network = node.Status.View.Followers.Where(follower => follower.Counts).Min(follower => (TimeSpan?)follower.RoundTrip);
-        var work = NodeClock.Elapsed - began - (network ?? TimeSpan.Zero);
-        return work > TimeSpan.Zero ? work : TimeSpan.Zero;
     }
 
     private bool CanRemove(NodeStatus status) =>

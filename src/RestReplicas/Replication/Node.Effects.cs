@@ -26,7 +26,7 @@ public sealed partial class Node
                 StartSave(save);
                 break;
             case Apply(var through):
-                _storage.Apply(through);
+                _storage.Apply(through, isFollower: _replica?.IsLeader != true);
                 break;
             case Trim(var through):
                 _store!.Trim(through);

@@ -4,6 +4,7 @@ using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
@@ -106,6 +107,9 @@ public sealed partial class Node : IHostedService, IDisposable
 
     /// <summary>The number of writes that wait for their result.</summary>
     public int PendingWriteCount => _proposer.Inbox.PendingCount;
+
+    /// <summary>Null while the store is closed.</summary>
+    internal DiskGauge? DiskGauge => Store?.Flow.Gauge;
 
     /// <summary>The current time of this node's two clocks.</summary>
     public ClockReading Now

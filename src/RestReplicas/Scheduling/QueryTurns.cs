@@ -13,6 +13,9 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
 
     private static readonly TimeSpan LittleTime = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often a query tries a closed gate again, because the expected end of the checkpoint changes.</summary>
+    private static readonly TimeSpan GateInterval = TimeSpan.FromMilliseconds(50);
+
     private IDisposable? _turn;
     private IDisposable? _seat;
     private GateReader? _reader;
@@ -67,7 +70,8 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
                 return;
             }
 
-            await gate.Opened.WaitAsync(deadline.Remaining, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var wait = deadline.Remaining < GateInterval ? deadline.Remaining : GateInterval;
+            await gate.Opened.WaitAsync(wait, cancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         seat?.Dispose();
@@ -119,7 +123,7 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
     /// little time, if nobody needs that seat, or if it has too little time left to begin again.
     /// </summary>
     private bool MayStayBrief(TimeSpan used, TimeSpan left) =>
-        left <= LittleTime || (used <= LittleTime && !scheduler.BriefQueries.HasWaiting && gate.Opened.IsCompleted);
+        left <= LittleTime || (used <= LittleTime && !scheduler.BriefQueries.HasWaiting && gate.AdmitsBriefQueries);
 
     private static T Block<T>(ValueTask<T> wait) => wait.AsTask().GetAwaiter().GetResult();
 

@@ -87,6 +87,16 @@ internal static class NodeMetrics
             _ => new DriveInfo(directory.Generation).AvailableFreeSpace,
             "By");
 
+        Gauge(
+            "disk.pace",
+            "The operations a second that the disk took in the last large checkpoint; missing before the first.",
+            _ => node.DiskGauge?.LastPace is > 0 and var pace ? pace : null);
+        meter.CreateObservableCounter(
+            "restreplicas.disk.limited",
+            () => node.DiskGauge?.LimitedSeconds ?? 0,
+            "s",
+            "The time for which this node's disk had no budget for clients' writes.");
+
         Gauge("history.short", "Collections whose history was cut to less than a day on this node.", _ => history.ShortHistories);
 
         if (backups.Period is { } period)

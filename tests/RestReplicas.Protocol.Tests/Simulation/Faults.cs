@@ -12,6 +12,7 @@ internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRa
     private readonly SimRandom _yieldRandom = yieldRandom;
     private readonly bool _yields = yieldRandom.Chance(0.1);
     private readonly bool _allClocksJump = yieldRandom.Chance(0.1);
+    private readonly bool _disksFallBehind = yieldRandom.Chance(0.1);
     private readonly Dictionary<SimNode, TimeSpan> _rightSince = [];
     private TimeSpan _wipedAt = -DetectionTime;
 
@@ -100,6 +101,12 @@ internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRa
         {
             node.SetYielding(true);
             cluster.Schedule.In(_yieldRandom.Delay(1500), () => node.SetYielding(false));
+        }
+
+        if (_disksFallBehind && _yieldRandom.Chance(Period * 0.2))
+        {
+            node.SetBehind(true);
+            cluster.Schedule.In(_yieldRandom.Delay(1500), () => node.SetBehind(false));
         }
 
         if (Happens(mix.WallJump))

@@ -71,6 +71,8 @@ public sealed class QueryRunnerTests : IDisposable
     public async Task A_long_query_ends_at_the_limit_of_the_WAL_and_the_next_one_begins_after_its_restart_without_further_writes()
     {
         using var reader = _world.Data.Readers.TryEnter(isLong: true, Patient)!;
+        using var snapshot = SqliteConnections.OpenReader(_world.Data.Database);
+        snapshot.Run("BEGIN; SELECT * FROM applied");
         var query = RunEndless(Shop, Cancelled);
         await Eventually.Holds(() => Volatile.Read(ref _longQueries) == 1);
         var entries = 0;
@@ -83,6 +85,7 @@ public sealed class QueryRunnerTests : IDisposable
         Assert.InRange(entries * 200_000L, MaxWal / 2, MaxWal + (1 << 20));
         Assert.Null(_world.Data.Readers.TryEnter(isLong: true, Patient));
         var next = RunEndless(Shop, Cancelled);
+        snapshot.Run("COMMIT");
         reader.Dispose();
 
         await Eventually.Holds(() => Volatile.Read(ref _longQueries) == 2);
@@ -95,12 +98,28 @@ public sealed class QueryRunnerTests : IDisposable
     {
         var gate = _world.Data.Readers;
         var inside = gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromHours(1)))!;
-        Assert.False(gate.Close(() => { }));
+        Assert.False(gate.Close(copying: TimeSpan.Zero));
 
         Assert.Null(gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromHours(2))));
         Assert.IsType<GateReader>(gate.TryEnter(isLong: true, Patient)).Dispose();
         Assert.IsType<GateReader>(gate.TryEnter(isLong: false, Deadline.After(TimeSpan.FromHours(2)))).Dispose();
         inside.Dispose();
+        Assert.Null(gate.TryEnter(isLong: false, Patient));
+    }
+
+    [Fact]
+    public void A_closed_gate_admits_the_queries_that_end_while_the_checkpoint_still_copies()
+    {
+        var gate = _world.Data.Readers;
+        gate.Close(copying: TimeSpan.FromSeconds(11));
+
+        Assert.True(gate.AdmitsBriefQueries);
+        Assert.IsType<GateReader>(gate.TryEnter(isLong: false, Patient)).Dispose();
+        Assert.IsType<GateReader>(gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromSeconds(5)))).Dispose();
+        Assert.Null(gate.TryEnter(isLong: true, Deadline.After(TimeSpan.FromSeconds(60))));
+
+        gate.Close(copying: TimeSpan.FromMilliseconds(100));
+        Assert.False(gate.AdmitsBriefQueries);
         Assert.Null(gate.TryEnter(isLong: false, Patient));
     }
 

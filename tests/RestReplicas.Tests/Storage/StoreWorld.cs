@@ -36,6 +36,7 @@ internal sealed class StoreWorld : IDisposable
     private readonly ClusterId _cluster = new(Guid.NewGuid());
     private Exception? _failure;
     private bool _isOutOfSpace;
+    private DiskMeasured _disk = new(default(DiskLoad));
     private long _ticket;
     private long _last;
 
@@ -106,6 +107,9 @@ internal sealed class StoreWorld : IDisposable
 
     /// <summary>Whether saves wait for space instead of failing, as those of a follower do.</summary>
     public bool SavesWaitForSpace { get; set; }
+
+    /// <summary>The last that the store has reported.</summary>
+    public DiskMeasured Disk => Locked(() => _disk);
 
     public Exception? Failure => Locked(() => _failure);
 
@@ -243,6 +247,9 @@ internal sealed class StoreWorld : IDisposable
         Task.Factory.StartNew(work, Cancelled, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     public async Task Save(params Entry[] entries) => await WaitUntilSaved(Enqueue(null, null, entries));
+
+    /// <summary>Waits as a leader does before it proposes.</summary>
+    public Task WaitForBudget() => Eventually.Holds(() => Disk.Load.Overdrawn == DiskWork.None);
 
     public Task WaitUntilSaved(long ticket) => Eventually.Holds(() => ThrowFailure() && Saved.Contains(ticket));
 
@@ -419,8 +426,9 @@ internal sealed class StoreWorld : IDisposable
             return CallbacksOf(Storage) is null;
         }
 
+        var isPaused = !Store.Flow.AdmitsMaintenance;
         GiveBack(Storage);
-        return true;
+        return !isPaused;
     }
 
     /// <summary>The next entry, as a leader on this store would write it.</summary>
@@ -435,6 +443,9 @@ internal sealed class StoreWorld : IDisposable
     {
         switch (input)
         {
+            case DiskMeasured disk:
+                _disk = disk;
+                break;
             case Protocol.Saved(var through):
                 _saved.AddRange(_asked.TakeWhile(ticket => ticket <= through));
                 _asked.RemoveAll(ticket => ticket <= through);

@@ -71,7 +71,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
 
             case WriteResult.TooSlow:
                 return Problems.Busy(
-                    "The timeout expired while the write waited for other requests, so nothing was written. "
+                    "The timeout expired while the write waited for other requests or for the disks, so nothing was written. "
                     + "Send fewer at a time, or raise timeout.");
 
             case WriteResult.TooMuchWork:

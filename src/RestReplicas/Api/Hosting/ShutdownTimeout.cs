@@ -34,7 +34,7 @@ public static partial class ShutdownTimeout
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The shutdown took longer than {Seconds} s, perhaps because of a hanging disk or a long check. "
+        "The shutdown took longer than {Seconds} s, perhaps because of a slow disk or a long check. "
         + "The process exits now, and the next start recovers.")]
     private static partial void LogTimeout(ILogger log, double seconds);
 }

@@ -26,6 +26,7 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
             return;
         }
 
+        context.Response.Headers[StreamProtocol.DiskLoadHeader] = "true";
         var isPipelined = context.Request.Headers[StreamProtocol.PipeliningHeader] == "true";
         var connection = context.Features.GetRequiredFeature<OpenConnection>();
         var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort, isPipelined);

@@ -189,7 +189,8 @@ public static class SettingsValidator
             ((long)largest + replication.BatchBytes >= replication.MessageBytes,
                 $"Replication:MessageBytes must be larger than Replication:BatchBytes and {key} together, "
                 + "or large writes never reach a follower."),
-            (storage.MaxWalBytes <= storage.CheckpointBytes, "Storage:MaxWalBytes must be above Storage:CheckpointBytes."),
+            (storage.MaxWalBytes <= storage.CheckpointBytes && storage.MaxWalBytes != StorageOptions.AutomaticMaxWalBytes,
+                "Storage:MaxWalBytes must be above Storage:CheckpointBytes."),
             (storage.MaxDatabaseBytes > 0 && storage.Reserve > storage.MaxDatabaseBytes / 4,
                 "Storage:Reserve must be at most a quarter of Storage:MaxDatabaseBytes."),
             (storage.LogBytes < storage.LogWindowBytes, "Storage:LogBytes must not be less than Storage:LogWindowBytes."),

@@ -1,4 +1,5 @@
 using RestReplicas.Common.Tracing;
+using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Replication.Pending;
 
@@ -12,6 +13,11 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
 
     /// <summary>The changes in the payload.</summary>
     public IReadOnlyList<Change> Changes { get; init; } = [];
+
+    public WriteWeight Weight => WriteWeight.Of(Changes, Payload.Length);
+
+    /// <summary>Whether it waits for the disks (<see cref="WriteQueue"/>).</summary>
+    public bool IsHeld { get; set; }
 
     /// <summary><see cref="ConstraintTracker"/> may raise it before the write is proposed.</summary>
     public Acks Acks { get; set; } = acks;

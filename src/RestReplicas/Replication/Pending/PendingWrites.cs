@@ -9,7 +9,7 @@ namespace RestReplicas.Replication.Pending;
 /// </summary>
 internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox)
 {
-    private readonly Queue<PendingWrite> _queued = new();
+    private readonly WriteQueue _queued = new();
 
     /// <summary>
     /// The writes in the log, in the order in which they were proposed. A completed write is removed once it is the first.
@@ -22,7 +22,6 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>Applied writes with <c>acks=all</c> that are not known to be on every voter's disk yet, by index.</summary>
     private readonly Queue<PendingWrite> _awaitingAllAcks = new();
     private readonly List<PendingRequest<WriteResult>> _completed = [];
-    private int _leaderAckCount;
 
     /// <summary>This node's disk. It changes when a damaged disk is quarantined and replaced.</summary>
     public DiskId Disk { get; set; } = disk;
@@ -33,45 +32,17 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     public int ProposedCount { get; private set; }
 
     /// <summary>Whether writes with <c>acks=leader</c> are queued.</summary>
-    public bool HasLeaderAckWrites => _leaderAckCount > 0;
+    public bool HasLeaderAckWrites => _queued.HasLeaderAckWrites;
 
     public bool IsEmpty => _queued.Count == 0 && ProposedCount == 0;
 
-    public void Queue(PendingWrite write)
-    {
-        _queued.Enqueue(write);
-        if (write.Acks == Acks.Leader)
-        {
-            _leaderAckCount++;
-        }
-    }
+    public WriteAdmission Admission => _queued.Admission;
 
-    /// <summary>
-    /// Dequeues as many of the oldest writes as fit, but at least one. Writes that have timed out are completed, and not returned.
-    /// </summary>
-    public List<PendingWrite> DequeueBatch(int maxBytes, TimeSpan now)
-    {
-        var batch = new List<PendingWrite>();
-        var bytes = 0L;
-        while (_queued.TryPeek(out var write))
-        {
-            if (now >= write.Deadline)
-            {
-                Complete(Dequeue(), new WriteResult.TooSlow());
-                continue;
-            }
+    public void Queue(PendingWrite write) => _queued.Add(write);
 
-            bytes += write.Payload.Length;
-            if (bytes > maxBytes && batch.Count > 0)
-            {
-                break;
-            }
-
-            batch.Add(Dequeue());
-        }
-
-        return batch;
-    }
+    /// <summary>Dequeues the next proposal, which may be empty. Writes that have timed out are completed, and not returned.</summary>
+    public List<PendingWrite> DequeueBatch(int maxBytes, TimeSpan now) =>
+        _queued.TakeBatch(maxBytes, now, timedOut: write => Complete(write, new WriteResult.TooSlow()));
 
     /// <summary>Records that the batch is in the log, from this position on.</summary>
     public void Proposed(List<PendingWrite> batch, Position first)
@@ -96,9 +67,9 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>Refuses all queued writes. They are not in the log, so they had no effect.</summary>
     public void RefuseQueued()
     {
-        while (_queued.Count > 0)
+        if (_queued.Count > 0)
         {
-            Complete(Dequeue(), new WriteResult.NotLeader());
+            NotProposed(_queued.TakeExpired(TimeSpan.MaxValue));
         }
     }
 
@@ -197,17 +168,9 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     /// <summary>Completes the writes that have timed out.</summary>
     public void Expire(ReplicaView view, TimeSpan now)
     {
-        for (var left = _queued.Count; left > 0; left--)
+        foreach (var write in _queued.TakeExpired(now))
         {
-            var write = Dequeue();
-            if (now >= write.Deadline)
-            {
-                Complete(write, view.Serving ? new WriteResult.TooSlow() : new WriteResult.NotLeader());
-            }
-            else
-            {
-                Queue(write);
-            }
+            Complete(write, view.Serving ? new WriteResult.TooSlow() : new WriteResult.NotLeader());
         }
 
         foreach (var write in _proposed)
@@ -316,17 +279,6 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
         }
 
         return new AckCount(acks, configuration.Voters.Count);
-    }
-
-    private PendingWrite Dequeue()
-    {
-        var write = _queued.Dequeue();
-        if (write.Acks == Acks.Leader)
-        {
-            _leaderAckCount--;
-        }
-
-        return write;
     }
 
     private void Complete(PendingWrite write, WriteResult result)

@@ -5,7 +5,8 @@ namespace RestReplicas.Replication.Pending;
 
 /// <summary>
 /// Takes clients' writes into the log. A write waits while this node's disk saves earlier ones, or while other requests wait for a
-/// processor, and all that have waited share one proposal. It waits for other nodes only if the window has no room.
+/// processor, and all that have waited share one proposal. It waits for other nodes only if the window has no room, or the
+/// disks have no budget for it.
 /// </summary>
 /// <remarks>The loop owns this class, except for <see cref="Inbox"/> and <see cref="AreDue"/>.</remarks>
 internal sealed class Proposer
@@ -43,6 +44,7 @@ internal sealed class Proposer
     public void ProposeQueued(ReplicaView view, ConstraintSet constraints, TimeSpan now)
     {
         _window.RemoveEnded(view.Term, view.Applied);
+        Writes.Admission.Update(view, now);
         _isSaving = view.Saved < view.Last.Index;
         if (CanPropose(view, now) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
         {

@@ -10,6 +10,9 @@ internal sealed class WriteBasis(IReadOnlyDictionary<int, PendingWrite> earlier,
     /// <summary>A version that no document has. No other version takes more bytes.</summary>
     private static readonly Position NoVersion = new(new Term(long.MaxValue), long.MaxValue);
 
+    /// <summary>Whether an earlier write is held. This one must not pass it.</summary>
+    public bool IsHeld => earlier.Values.Any(write => write.IsHeld);
+
     /// <summary>Encodes the command with conditions that never hold, so that it is stale.</summary>
     public ReadOnlyMemory<byte> EncodeStale() => Encode(_ => NoVersion);
 

@@ -105,12 +105,13 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
 
     /// <summary>
     /// Copies a single state. The WAL cannot restart meanwhile, so the copy is cancelled if the WAL outgrows both the database and four
-    /// times <see cref="StorageOptions.MaxWalBytes"/>.
+    /// times its limit.
     /// </summary>
     private void Copy(SqliteConnection connection, string file, CancellationToken cancellation)
     {
         var wal = new FileInfo(connection.DataSource + "-wal");
-        var maxWal = Math.Max(new FileInfo(connection.DataSource).Length, 4 * options.MaxWalBytes);
+        var fileBytes = new FileInfo(connection.DataSource).Length;
+        var maxWal = Math.Max(fileBytes, 4 * WalLimits.For(options, fileBytes, freeBytes: long.MaxValue).Max);
         if (HasRoomForHistory(connection))
         {
             SnapshotFile.Copy(connection, file, Check);

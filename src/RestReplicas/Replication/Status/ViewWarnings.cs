@@ -11,6 +11,11 @@ internal sealed class ViewWarnings(
         + "Cloud volumes are slow when their burst credits are used up, and containers when they are over their limit. "
         + "Leadership goes to another voter if one is much quicker, unless Replication:KeepSlowLeader is true.";
 
+    private const string DiskLimit =
+        "This node's disk is the limit: it takes changed pages more slowly than writes change them, so writes are slowed down, "
+        + "large ones first. That is normal during an import. If it lasts, give every voter a disk with more operations a second, "
+        + "or delete indexes that are not needed. The metric restreplicas_disk_limited_seconds_total shows how long writes have waited.";
+
     public void Update(ReplicaView view)
     {
         warnings.Set("level", WarnOfLevels(view));
@@ -19,6 +24,7 @@ internal sealed class ViewWarnings(
         warnings.Set("storage", WarnOfStorage(view));
         warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
         warnings.Set("machine", view.IsSlow ? SlowMachine : null);
+        warnings.Set("disk", view.IsDiskLimit ? DiskLimit : null);
     }
 
     private string? WarnOfLevels(ReplicaView view)

@@ -37,9 +37,13 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     private Func<(DatabaseSize Database, long History)>? _readSizes;
     private Action<DiskReading>? _measured;
     private volatile DiskLevel _measuredLevel;
+    private long _measuredFreeBytes;
     private Timer? _timer;
 
     public DiskLevel Level => FoundNoSpace(StorageWork.Commit) ? DiskLevel.Full : _measuredLevel;
+
+    /// <summary>The free space on the disk; 0 if it is not measured.</summary>
+    public long FreeBytes => Volatile.Read(ref _measuredFreeBytes);
 
     /// <summary>Whether some work has found no space, so that it becomes due again by time alone.</summary>
     public bool HasPausedWork => _pausedUntil.AsSpan().ContainsAnyExcept(0);
@@ -121,6 +125,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     private void Measure(DatabaseSize database, long history)
     {
         var freeOnDisk = _freeBytes();
+        Volatile.Write(ref _measuredFreeBytes, freeOnDisk);
         var belowLimit = options.MaxDatabaseBytes == 0 ? long.MaxValue : options.MaxDatabaseBytes - database.Used;
 
         // A commit that waits needs more space than there is beside the reserve.

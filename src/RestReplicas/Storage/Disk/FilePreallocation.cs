@@ -15,12 +15,6 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// <summary>FALLOC_FL_KEEP_SIZE: the length of the file stays the same.</summary>
     private const int KeepSize = 1;
 
-    /// <summary>Bytes to write back at a time. A sync of the WAL, and so a write, may wait for one such part.</summary>
-    private const long PartBytes = 256 << 10;
-
-    /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER.</summary>
-    private const uint WriteAndWait = 7;
-
     private readonly SafeFileHandle _file = File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
 
     /// <summary>The offset up to which the file is known to have its space. Only the writer thread uses it.</summary>
@@ -30,6 +24,9 @@ internal sealed class FilePreallocation(string file) : IDisposable
     // least one of them allocates the space. With a lock, a commit would wait for a thread of low priority.
     private long _needed;
     private bool _mayBeTruncated;
+
+    /// <summary>A handle of the database file that stays open for as long as SQLite's.</summary>
+    public SafeFileHandle Handle => _file;
 
     /// <summary>
     /// Preallocates space if needed. Throws <see cref="SqliteException"/> with SQLITE_FULL if the disk is full. Runs on the writer thread.
@@ -64,24 +61,6 @@ internal sealed class FilePreallocation(string file) : IDisposable
     {
         Interlocked.Exchange(ref _mayBeTruncated, true);
         _ = TryAllocateInChunks(RandomAccess.GetLength(_file), Volatile.Read(ref _needed));
-    }
-
-    /// <summary>
-    /// Writes changed pages to the disk in small parts. Syncing some ten thousand pages together would delay syncs of the WAL, and so every
-    /// write, by a third of a second. Errors are ignored here: the later sync of the file reports them.
-    /// </summary>
-    /// <param name="steps">Counts the parts.</param>
-    public void WriteBack(StepCounter steps)
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            var length = RandomAccess.GetLength(_file);
-            for (var part = 0L; part < length; part += PartBytes)
-            {
-                _ = SyncRange(_file, part, PartBytes, WriteAndWait);
-                steps.Add();
-            }
-        }
     }
 
     /// <summary>
@@ -148,7 +127,4 @@ internal sealed class FilePreallocation(string file) : IDisposable
 
     [DllImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static extern int Allocate(SafeFileHandle file, int mode, long offset, long length);
-
-    [DllImport("libc", EntryPoint = "sync_file_range")]
-    private static extern int SyncRange(SafeFileHandle file, long offset, long length, uint flags);
 }

@@ -4,14 +4,18 @@ namespace RestReplicas.Storage.Disk;
 
 /// <summary>
 /// Knows the queries that keep a snapshot between their turns. The WAL restarts only while nobody reads it, which overlapping queries would
-/// prevent for ever. So <see cref="WalCheckpointer"/> closes this gate until they have ended.
+/// prevent for ever. So <see cref="WalCheckpointer"/> closes this gate until they have ended. Queries still pass if the
+/// checkpoint cannot end before them anyway.
 /// </summary>
 public sealed class ReaderGate
 {
+    /// <summary>Brief queries pass while the checkpoint needs longer than this.</summary>
+    private static readonly TimeSpan BriefTime = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private readonly List<GateReader> _readers = [];
     private TaskCompletionSource? _reopened;
-    private Action? _whenEmpty;
+    private TimeSpan _copying;
 
     public bool IsEmpty
     {
@@ -27,12 +31,38 @@ public sealed class ReaderGate
     /// <summary>Completes when the gate is open.</summary>
     public Task Opened => Volatile.Read(ref _reopened)?.Task ?? Task.CompletedTask;
 
-    /// <summary>Returns null if the gate is closed. A query still passes if the WAL waits for a longer one anyway.</summary>
+    /// <summary>Whether a brief query passes, whatever others are inside.</summary>
+    public bool AdmitsBriefQueries
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _reopened is null || _copying > BriefTime;
+            }
+        }
+    }
+
+    /// <summary>The time that the long queries inside have left.</summary>
+    internal TimeSpan LongestTime
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var times = _readers.Where(reader => reader is { IsLong: true, MustEnd: false }).Select(reader => reader.Deadline.Remaining);
+                return _readers.Count == 0 ? TimeSpan.Zero : times.DefaultIfEmpty().Max();
+            }
+        }
+    }
+
+    /// <summary>Returns null if the gate is closed, and the query could delay the checkpoint.</summary>
     public GateReader? TryEnter(bool isLong, Deadline deadline)
     {
         lock (_lock)
         {
-            if (_reopened is not null && !_readers.Exists(IsLonger))
+            var endsDuringCopying = _copying > (isLong ? deadline.Remaining : BriefTime);
+            if (_reopened is not null && !endsDuringCopying && !_readers.Exists(IsLonger))
             {
                 return null;
             }
@@ -46,13 +76,13 @@ public sealed class ReaderGate
     }
 
     /// <summary>Closes the gate, and returns whether no query is inside.</summary>
-    /// <param name="whenEmpty">Called when the last query leaves.</param>
-    internal bool Close(Action whenEmpty)
+    /// <param name="copying">The time for which the checkpoint will still copy, even without queries.</param>
+    internal bool Close(TimeSpan copying)
     {
         lock (_lock)
         {
             _reopened ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _whenEmpty = whenEmpty;
+            _copying = copying;
             return _readers.Count == 0;
         }
     }
@@ -63,7 +93,6 @@ public sealed class ReaderGate
         {
             _reopened?.SetResult();
             _reopened = null;
-            _whenEmpty = null;
         }
     }
 
@@ -78,14 +107,10 @@ public sealed class ReaderGate
 
     internal void Leave(GateReader reader)
     {
-        Action? whenEmpty;
         lock (_lock)
         {
             _readers.Remove(reader);
-            whenEmpty = _readers.Count == 0 ? _whenEmpty : null;
         }
-
-        whenEmpty?.Invoke();
     }
 }
 

@@ -1,145 +1,47 @@
+using RestReplicas.Storage.Pacing;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Limits the size of the WAL with almost no delay for commits. A background thread copies the WAL to the database file.
-/// Then the writer thread copies the few pages written meanwhile, so that the WAL can restart. The writer waits for the
-/// background thread only if the WAL exceeds <see cref="StorageOptions.MaxWalBytes"/>. If queries still read the WAL, the
-/// <see cref="ReaderGate"/> stays closed until they have ended, and the background thread has copied what they held back.
+/// Limits the size of the WAL, and never makes the writer wait for more than a short last round. A background thread copies the WAL to the
+/// database file in rounds. Each leaves the pages that were written meanwhile, which <see cref="DiskBudget"/> keeps few. When they are few
+/// enough, and no query reads the WAL, the writer copies them itself, so that the WAL can restart. Only the user of the write connection
+/// calls this class.
 /// </summary>
-internal sealed class WalCheckpointer : IDisposable
+/// <param name="onDiskFull">Called to free space if the file cannot grow.</param>
+/// <param name="wake">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
+internal sealed class WalCheckpointer(
+    string file, SqliteConnection writer, WalFrames wal, FilePreallocation preallocation, ReaderGate readers, Action onDiskFull, Action wake)
+    : IDisposable
 {
-    /// <summary>
-    /// The number of rounds in which the background thread copies the WAL to the database file. Each round leaves only the pages that were
-    /// written during it. The writer thread, which keeps clients waiting while it copies, then has only a few pages left to copy.
-    /// </summary>
-    private const int Rounds = 3;
+    private readonly CheckpointThread _thread = new(file, preallocation, wal.Brake, wake);
+    private readonly QueryDrain _queries = new(readers);
 
-    private readonly SqliteConnection _writer;
-    private readonly SqliteConnection _background;
-    private readonly CountedWrites _countedWrites;
-    private readonly Thread _thread;
-    private readonly SemaphoreSlim _requested = new(0);
-    private readonly SemaphoreSlim _done = new(0);
-    private readonly long _startPages;
-    private readonly long _maxPages;
-    private readonly ReaderGate _readers;
-    private readonly Action _wakeWriter;
-    private bool _running;
-    private bool _waitsForReaders;
-    private volatile bool _stopping;
-    private readonly FilePreallocation _preallocation;
-    private readonly Action _onDiskFull;
-    private volatile SqliteException? _failure;
-    private int _pagesAtBegin;
-    private long _next;
+    /// <summary>Null between checkpoints.</summary>
+    private RunningCheckpoint? _running;
 
-    /// <param name="full">Called on the writer thread to free space if the file cannot grow.</param>
-    /// <param name="wakeWriter">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
-    public WalCheckpointer(
-        string file,
-        SqliteConnection writer,
-        StorageOptions options,
-        FilePreallocation preallocation,
-        ReaderGate readers,
-        Action full,
-        Action wakeWriter)
-    {
-        _readers = readers;
-        _wakeWriter = wakeWriter;
-        _preallocation = preallocation;
-        _onDiskFull = full;
-        using var size = new SqliteStatement(writer, "PRAGMA page_size");
-        size.Step();
-        var pageSize = size.Long(0);
-        _startPages = options.CheckpointBytes / pageSize;
-        _maxPages = options.MaxWalBytes / pageSize;
-        _writer = writer;
-        _pagesAtBegin = PagesWritten();
-        _next = _startPages;
-        _background = SqliteConnections.OpenWriter(file, create: false);
-        _countedWrites = new(_background, Steps);
-        _thread = new(Run) { IsBackground = true, Name = "checkpoint" };
-        _thread.Start();
-    }
+    /// <summary>After a checkpoint that could not restart the WAL, the length of the WAL at which the next one begins.</summary>
+    private long _retryAt;
 
-    /// <summary>The progress of the background thread, for which the writer may be waiting.</summary>
-    public StepCounter Steps { get; } = new();
+    public WalLimits Limits { get; set; } = new(long.MaxValue, long.MaxValue);
 
-    /// <summary>Whether <see cref="AfterCommit"/> has something to do. Only the user of the writer's connection may ask.</summary>
-    public bool IsDue => _running ? _done.CurrentCount > 0 || PagesInWal() >= _maxPages : CanStart;
+    /// <inheritdoc cref="PacedWrites.Operations"/>
+    public double Operations => _thread.Operations;
 
-    private bool CanStart => _waitsForReaders ? _readers.IsEmpty : PagesInWal() >= _next;
+    /// <summary>Whether <see cref="Continue"/> would begin or end a round.</summary>
+    public bool IsDue => _running is null ? wal.Length >= Math.Max(Limits.Start, _retryAt) : _thread.IsDone;
 
-    /// <summary>Ends long queries if the WAL must not grow further. The user of the writer's connection calls it at each commit.</summary>
-    public void LimitGrowth(bool isDiskLow)
-    {
-        if (isDiskLow || (_waitsForReaders && PagesInWal() >= _maxPages))
-        {
-            _readers.EndLongQueries();
-        }
-    }
+    /// <summary>Null between checkpoints.</summary>
+    public CheckpointOutlook? Outlook => _running?.OutlookAt(Operations) is { } outlook ? outlook with { QueryTime = readers.LongestTime } : null;
 
     /// <summary>
-    /// Starts a checkpoint if the WAL is large enough, or finishes one. Must be called on the writer thread, outside transactions. Throws
-    /// errors of the background thread.
+    /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
     /// </summary>
-    public void AfterCommit()
+    /// <param name="copied">See <see cref="CheckpointRound.Copied"/>.</param>
+    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied)
     {
-        var pages = PagesInWal();
-        if (_running)
-        {
-            var timeout = pages < _maxPages ? TimeSpan.Zero : Timeout.InfiniteTimeSpan;
-            if (_done.Wait(timeout))
-            {
-                _running = false;
-                _waitsForReaders = !_readers.Close(_wakeWriter);
-                if (!_waitsForReaders)
-                {
-                    Finish(SQLITE_CHECKPOINT_RESTART);
-                }
-            }
-        }
-        else if (CanStart)
-        {
-            _running = true;
-            _requested.Release();
-        }
-    }
-
-    /// <summary>Gives the space of the WAL back to the disk, unless readers need it. Runs on the writer thread.</summary>
-    public void Truncate()
-    {
-        _readers.EndLongQueries();
-        if (_running)
-        {
-            _done.Wait();
-            _running = false;
-        }
-
-        Finish(SQLITE_CHECKPOINT_TRUNCATE);
-    }
-
-    public void Dispose()
-    {
-        _stopping = true;
-        _requested.Release();
-        _thread.Join();
-        _readers.EndLongQueries(); // a store that opens this file again needs the whole WAL
-        _readers.Open();
-        _countedWrites.Dispose();
-        _background.Dispose();
-        _requested.Dispose();
-        _done.Dispose();
-    }
-
-    /// <summary>
-    /// Copies the WAL to the file and restarts the WAL. False if readers still need it: then <paramref name="pages"/> remain.
-    /// </summary>
-    public static bool Checkpoint(SqliteConnection connection, int mode, out int pages)
-    {
-        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out pages, out _);
+        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out _, out copied);
         if (result is SQLITE_OK or SQLITE_BUSY)
         {
             return result == SQLITE_OK;
@@ -157,28 +59,91 @@ internal sealed class WalCheckpointer : IDisposable
         }
     }
 
-    private void Finish(int mode)
+    /// <summary>Ends long queries if the WAL must not grow further. Must be called before each transaction.</summary>
+    public void LimitGrowth(bool isDiskLow)
     {
-        var restarted = false;
-        var pages = PagesInWal();
+        if (isDiskLow || (wal.Length >= Limits.Max && _queries.IsActive && _running?.IsCopyingAt(Operations) == false))
+        {
+            readers.EndLongQueries();
+        }
+    }
+
+    /// <summary>Begins a round, or ends the checkpoint. Must be called outside transactions. Throws errors of the background thread.</summary>
+    /// <param name="pace">See <see cref="DiskBudget.Pace"/>.</param>
+    public void Continue(double pace)
+    {
+        if (_running is null && IsDue)
+        {
+            _running = new RunningCheckpoint(wal, Limits, Operations);
+            BeginRound(_running);
+        }
+        else if (_running is not null && IsDue)
+        {
+            EndRound(_running, pace);
+        }
+
+        if (_running?.OutlookAt(Operations) is { } outlook)
+        {
+            _queries.Expect(copying: TimeSpan.FromSeconds(outlook.IsCopying ? outlook.Left / pace : 0));
+        }
+    }
+
+    /// <summary>Gives the space of the WAL back to the disk, unless readers need it. This waits for the whole checkpoint.</summary>
+    public void Truncate()
+    {
+        readers.EndLongQueries();
+        Finish(SQLITE_CHECKPOINT_TRUNCATE, _running is null ? null : _thread.EndRound().Failure);
+    }
+
+    public void Dispose()
+    {
+        _thread.Dispose();
+        readers.EndLongQueries(); // a store that opens this file again needs the whole WAL
+        readers.Open();
+    }
+
+    private void BeginRound(RunningCheckpoint running)
+    {
+        running.BeginRound(Operations);
+        _queries.BeginRound();
+        _thread.BeginRound(isRetry: !running.HasAdvanced);
+    }
+
+    private void EndRound(RunningCheckpoint running, double pace)
+    {
+        var round = _thread.EndRound();
+        running.EndRound(round.Copied, Operations);
+        if (round.Failure is null && running.HasWalRestarted)
+        {
+            End(hasRestarted: true);
+        }
+        else if (round.Failure is not null || (running.IsRestShort(pace) && _queries.TryEmpty()))
+        {
+            Finish(SQLITE_CHECKPOINT_RESTART, round.Failure);
+        }
+        else
+        {
+            _queries.EndRound(running.IsBlocked);
+            BeginRound(running);
+        }
+    }
+
+    /// <param name="failure">The error of the background thread's last round; null if there was none.</param>
+    private void Finish(int mode, SqliteException? failure)
+    {
+        var hasRestarted = false;
         try
         {
-            if (_failure is { } failure)
+            hasRestarted = failure is null ? Checkpoint(writer, mode, out _) : throw failure;
+            if (hasRestarted)
             {
-                _failure = null;
-                throw failure;
-            }
-
-            restarted = Checkpoint(_writer, mode, out var left);
-            if (left >= 0) // negative if another connection is running a checkpoint
-            {
-                pages = left;
+                wal.Clear();
             }
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e))
         {
             // No data is lost, because commits stay in the WAL. The next checkpoint tries again.
-            _onDiskFull();
+            onDiskFull();
         }
         catch (SqliteException e)
         {
@@ -186,55 +151,17 @@ internal sealed class WalCheckpointer : IDisposable
         }
         finally
         {
-            _waitsForReaders = false;
-            _readers.Open();
+            End(hasRestarted);
         }
+    }
 
-        _preallocation.Reset();
-        _pagesAtBegin = unchecked(PagesWritten() - (restarted ? 0 : pages));
+    private void End(bool hasRestarted)
+    {
+        _running = null;
+        _queries.End();
+        preallocation.Reset();
 
         // If a reader blocks the restart, wait for more pages, so that not every commit tries again.
-        _next = restarted ? _startPages : pages + (_startPages / 4);
-    }
-
-    private void Run()
-    {
-        LowPriorityThread.Become();
-        while (true)
-        {
-            _requested.Wait();
-            if (_stopping)
-            {
-                return;
-            }
-
-            try
-            {
-                for (var round = 0; round < Rounds && !_stopping; round++)
-                {
-                    Checkpoint(_background, SQLITE_CHECKPOINT_PASSIVE, out _);
-                    _preallocation.Restore();
-                    _preallocation.WriteBack(Steps);
-                }
-            }
-            catch (SqliteException e)
-            {
-                _failure = e;
-            }
-
-            _done.Release();
-            _wakeWriter();
-        }
-    }
-
-    /// <summary>SQLite's counter wraps at 2^31, after a week of heavy writing, so the difference is taken modulo 2^31.</summary>
-    private int PagesInWal() => unchecked(PagesWritten() - _pagesAtBegin) & int.MaxValue;
-
-    private int PagesWritten()
-    {
-        // SQLITE_DBSTATUS_CACHE_WRITE: pages that this connection wrote, which in WAL mode is the growth of the WAL.
-        const int cacheWrite = 9;
-        _ = sqlite3_db_status(_writer.Handle, cacheWrite, out var pages, out _, 0);
-        return pages;
+        _retryAt = hasRestarted ? 0 : wal.Length + (Limits.Start / 4);
     }
 }

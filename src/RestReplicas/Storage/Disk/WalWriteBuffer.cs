@@ -9,7 +9,7 @@ namespace RestReplicas.Storage.Disk;
 /// thirty documents, which take longer than the sync. This class replaces methods of the writer's WAL file
 /// (https://sqlite.org/c3ref/io_methods.html), and buffers appended data until the frame that commits. Other connections do not read these
 /// frames before the commit. When the writer itself reads from the WAL, the buffer is written first. On Linux it also syncs with fdatasync
-/// instead of fsync, so that journaling file systems need not commit the file's timestamps.
+/// instead of fsync, so that journaling file systems need not commit the file's timestamps. <see cref="WalFrames"/> sees every write.
 /// </summary>
 internal sealed unsafe class WalWriteBuffer : IDisposable
 {
@@ -17,11 +17,6 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
     /// Size in bytes: room for a page of at most 64 KiB, but less than 2^17, because SQLite cuts the length of a write to 17 bits.
     /// </summary>
     private const int Capacity = (1 << 17) - 1;
-
-    /// <summary>
-    /// A frame's header. Bytes 4 to 7 are 0 except in a transaction's last frame (https://sqlite.org/fileformat2.html#walformat).
-    /// </summary>
-    private const int HeaderLength = 24;
 
     private const int SyncFailed = SQLITE_IOERR | (4 << 8); // SQLITE_IOERR_FSYNC
 
@@ -34,6 +29,8 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
 
     private readonly NativeFile* _file;
     private readonly NativeMethods* _sqliteMethods;
+    private readonly WalFrames _frames;
+    private readonly bool _joins;
     private readonly SafeFileHandle _wal;
     private readonly byte* _buffer;
     private readonly GCHandle _handle;
@@ -43,7 +40,8 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
     private bool _directorySynced;
 
     /// <param name="writer">A connection with an open WAL. It must be closed after this object.</param>
-    public WalWriteBuffer(SqliteConnection writer)
+    /// <param name="joins">False to leave all writes and syncs to SQLite.</param>
+    public WalWriteBuffer(SqliteConnection writer, WalFrames frames, bool joins)
     {
         var file = NativeFile.WalOf(writer.Handle!);
         if (file is null)
@@ -52,6 +50,8 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         }
 
         _file = file;
+        _frames = frames;
+        _joins = joins;
         _sqliteMethods = file->Methods;
         var database = sqlite3_db_filename(writer.Handle, "main").utf8_to_string();
         _wal = File.OpenHandle(database + "-wal", FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
@@ -77,12 +77,14 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
 
     private int Add(byte* bytes, int length, long offset)
     {
-        if (length == HeaderLength)
+        var written = new ReadOnlySpan<byte>(bytes, length);
+        _frames.RecordWrite(written, offset);
+        if (length == WalFrames.HeaderBytes)
         {
-            _isCommitFrame = Unsafe.ReadUnaligned<int>(bytes + 4) != 0;
+            _isCommitFrame = WalFrames.IsCommit(written);
         }
 
-        var appends = offset == _end;
+        var appends = _joins && offset == _end;
         if (!appends || _length + length > Capacity)
         {
             var flushed = Flush();
@@ -102,7 +104,7 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
 
         Unsafe.CopyBlock(_buffer + _length, bytes, (uint)length);
         _length += length;
-        return _isCommitFrame && length != HeaderLength ? Flush() : SQLITE_OK;
+        return _isCommitFrame && length != WalFrames.HeaderBytes ? Flush() : SQLITE_OK;
     }
 
     private int Flush()
@@ -110,6 +112,19 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         var length = _length;
         _length = 0;
         return length == 0 ? SQLITE_OK : _sqliteMethods->Write(_file, _buffer, length, _end - length);
+    }
+
+    private int SyncFile(int flags)
+    {
+        if (_joins && _directorySynced && SyncData is not null)
+        {
+            return SyncData((int)_wal.DangerousGetHandle()) == 0 ? SQLITE_OK : SyncFailed;
+        }
+
+        // The first sync is left to SQLite, which also syncs the directory. Otherwise a power failure could lose a new file.
+        var result = _sqliteMethods->Sync(_file, flags);
+        _directorySynced = result == SQLITE_OK;
+        return result;
     }
 
     private static WalWriteBuffer Of(NativeFile* file)
@@ -147,15 +162,9 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
             return flushed;
         }
 
-        if (buffer._directorySynced && SyncData is not null)
-        {
-            return SyncData((int)buffer._wal.DangerousGetHandle()) == 0 ? SQLITE_OK : SyncFailed;
-        }
-
-        // The first sync is left to SQLite, which also syncs the directory. Otherwise a power failure could lose a new
-        // file.
-        var result = buffer._sqliteMethods->Sync(file, flags);
-        buffer._directorySynced = result == SQLITE_OK;
+        var started = Stopwatch.GetTimestamp();
+        var result = buffer.SyncFile(flags);
+        buffer._frames.RecordSync(Stopwatch.GetElapsedTime(started));
         return result;
     }
 

@@ -11,6 +11,9 @@ internal sealed partial class LogStore(
 {
     private const int ReadAheadBytes = 1 << 20;
 
+    /// <summary>Applying entries of this size takes up to about a second.</summary>
+    private const int BacklogBytes = 2 << 20;
+
     private readonly LogTable _table = new(connection);
     private readonly EntryReader _entries = new(connection);
     private readonly UnappliedEntries _unapplied = new(options.UnappliedBytes);
@@ -54,6 +57,13 @@ internal sealed partial class LogStore(
 
     /// <summary>Returns an entry that waits to be applied, without reading the file. Null if it is not in memory.</summary>
     public Entry? PeekUnapplied(long index) => _unapplied.Find(index);
+
+    /// <summary>Whether much waits to be applied. The next entry does not count, so that one large entry is no backlog.</summary>
+    public bool HasBacklog(long lastApplied)
+    {
+        var next = lastApplied + 1;
+        return LastIndex > next && (_unapplied.Find(LastIndex) is null || _unapplied.BytesBeside(next) > BacklogBytes);
+    }
 
     /// <summary>Reads entries that wait to be applied, from memory if possible.</summary>
     public IEnumerable<Entry> ReadUnapplied(long first, long last)

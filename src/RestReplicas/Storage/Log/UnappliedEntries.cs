@@ -20,6 +20,9 @@ internal sealed class UnappliedEntries(long maxBytes)
 
     public Entry? Find(long index) => _entries.GetValueOrDefault(index);
 
+    /// <summary>Returns the size of the entries other than this one.</summary>
+    public long BytesBeside(long index) => _bytes - (Find(index) is { } entry ? Cost(entry) : 0);
+
     public void Remove(long index)
     {
         if (_entries.Remove(index, out var entry))

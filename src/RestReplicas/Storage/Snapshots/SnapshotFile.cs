@@ -19,7 +19,7 @@ internal static class SnapshotFile
     /// Copies a single state of a database, without unused pages, while writes continue. The copy is not synced.
     /// <paramref name="check"/> is called regularly, and can throw to cancel the copy.
     /// </summary>
-    public static void Copy(SqliteConnection connection, string into, Action check) => RunChecked(connection, check, () =>
+    public static void Copy(SqliteConnection connection, string into, Action check) => RunChecked(connection, into, check, () =>
     {
         using var copy = new SqliteStatement(connection, "VACUUM INTO ?1");
         copy.Bind(1, into).Run();
@@ -108,7 +108,7 @@ internal static class SnapshotFile
         copy.Execute("ATTACH @DataSource AS old", new { connection.DataSource });
         CopyHeader(connection, copy);
         copy.Execute("PRAGMA main.secure_delete = ON"); // rows that move to another page must leave nothing behind
-        RunChecked(copy, check, () =>
+        RunChecked(copy, into, check, () =>
         {
             using var transaction = copy.BeginTransaction(deferred: true);
             var schema = copy.Query<(string Name, string Type, string Sql)>(
@@ -138,8 +138,10 @@ internal static class SnapshotFile
         copy.Run(pragmas);
     }
 
-    private static void RunChecked(SqliteConnection connection, Action check, Action copy)
+    /// <summary>The copy waits for the disk at each check, so that it never has more than a small part in the disk's queue.</summary>
+    private static void RunChecked(SqliteConnection connection, string into, Action check, Action copy)
     {
+        using var writeBack = new GrowingFile(into);
         Exception? refusal = null;
         sqlite3_progress_handler(
             connection.Handle,
@@ -149,6 +151,7 @@ internal static class SnapshotFile
                 try
                 {
                     check();
+                    writeBack.WriteNewPart();
                     return 0;
                 }
                 catch (Exception e)

@@ -6,6 +6,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
 
@@ -69,6 +70,9 @@ internal sealed class StateMachine
     /// <summary>Size of the last entry's outcome in the file, in bytes.</summary>
     public int OutcomeBytes { get; private set; }
 
+    /// <summary>The weight of the last entry.</summary>
+    public WriteWeight Weight { get; private set; }
+
     /// <summary>The digest of the state at <see cref="LastIndex"/>.</summary>
     public StateDigest Digest => new(LastIndex, _digest.Value);
 
@@ -124,6 +128,7 @@ internal sealed class StateMachine
         _outcomeRow.Add(encoded.Span);
         Last = entry.Position;
         OutcomeBytes = encoded.Length;
+        Weight = command is null ? WriteWeight.Least : WriteWeight.Of(command.Changes, entry.Payload.Length);
         return new(entry.Position, entry.Kind, outcome);
     }
 

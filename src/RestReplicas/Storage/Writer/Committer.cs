@@ -12,7 +12,13 @@ internal readonly record struct QueuedSave(Save Save, bool WaitsForSpace);
 /// again every second (PROTOCOL.md, Disks that fail).
 /// </summary>
 internal sealed class Committer(
-    WriteConnection connection, DiskState disk, LogStore log, EntryApplier applier, DamageLatch damage, StoreCallbacks callbacks)
+    WriteConnection connection,
+    DiskState disk,
+    FlowControl flow,
+    LogStore log,
+    EntryApplier applier,
+    DamageLatch damage,
+    StoreCallbacks callbacks)
 {
     /// <summary>The time limit for applying entries in a transaction. It is short, because a vote may be waiting to be saved.</summary>
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromMilliseconds(20);
@@ -127,13 +133,20 @@ internal sealed class Committer(
         var hasSaves = saves.Count > 0;
         var started = Stopwatch.GetTimestamp();
         var result = connection.Transact(StorageWork.Commit, Write, syncs: hasSaves);
-        if (result is TransactionResult.Committed && hasSaves)
+        if (result is not TransactionResult.Committed)
         {
-            callbacks.Report(new Saved(saves[^1].Save.Ticket));
-            callbacks.SaveTook(Stopwatch.GetElapsedTime(started));
+            return result;
         }
 
-        if (result is TransactionResult.Committed && run is not null)
+        var took = Stopwatch.GetElapsedTime(started);
+        flow.ChargeCommit(CollectionsMarshal.AsSpan(run?.Weights), took);
+        if (hasSaves)
+        {
+            callbacks.Report(new Saved(saves[^1].Save.Ticket));
+            callbacks.SaveTook(took);
+        }
+
+        if (run is not null)
         {
             applier.Publish(run);
         }

@@ -45,12 +45,13 @@ public sealed partial class DatabaseWriter : IDisposable
 
         _damage = new(damage => _callbacks.Report(damage));
         Connection = new(connection, directory, options, disk, new WriterCaches(_log.Reload, ReloadState, _damage.Report), wake);
+        Flow = new(Connection, () => _log.HasBacklog(_state.LastIndex), measured => _callbacks.Report(measured));
         _readers = new(directory, options.PooledReaders);
         Log = new(_readers);
         Repairs = new(Connection, directory, _log, _state, _damage, logger, wake);
         _trimming = new(Connection, disk, _log, _state, time);
         var historyTrimming = new HistoryTrimming(Connection, _state.History, time);
-        Maintenance = new(disk, _damage, Repairs, _trimming, historyTrimming, new IndexBuilding(Connection, _state.Indexes, time));
+        Maintenance = new(disk, Flow, _damage, Repairs, _trimming, historyTrimming, new IndexBuilding(Connection, _state.Indexes, time));
         _checker = new(directory.Database, options.CheckBytesPerSecond, _damage.Report, Repairs.RebuildIndex, logger);
         _state.Attach(_checker.Changes);
     }
@@ -66,6 +67,8 @@ public sealed partial class DatabaseWriter : IDisposable
     internal Repairs Repairs { get; }
 
     internal WriteConnection Connection { get; }
+
+    internal FlowControl Flow { get; }
 
     internal Maintenance Maintenance { get; }
 
@@ -107,7 +110,7 @@ public sealed partial class DatabaseWriter : IDisposable
         }
 
         var applier = new EntryApplier(_log, _state, _directory.States, _damage, callbacks, _time);
-        return new Committer(Connection, _disk, _log, applier, _damage, callbacks);
+        return new Committer(Connection, _disk, Flow, _log, applier, _damage, callbacks);
     }
 
     /// <summary>Only <see cref="StorageThread"/> closes a store. That waits for the disk, even if it hangs.</summary>
@@ -118,6 +121,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _disk.Dispose();
         _checker.Dispose();
         _readers.Dispose();
+        _state.Indexes.Reset();
         _log.Dispose();
         Connection.Dispose();
     }

@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Writer;
@@ -23,7 +24,7 @@ internal sealed class EntryApplier(
     /// </summary>
     public AppliedRun Apply(long through, TimeSpan limit)
     {
-        var run = new AppliedRun(Entries: [], Bytes: [], Digests: []);
+        var run = new AppliedRun(Entries: [], Bytes: [], Weights: [], Digests: []);
         var started = time.GetTimestamp();
         Entry? first = null;
         state.Begin();
@@ -75,6 +76,7 @@ internal sealed class EntryApplier(
     {
         run.Entries.Add(state.Apply(entry));
         run.Bytes.Add(entry.Payload.Length + state.OutcomeBytes);
+        run.Weights.Add(state.Weight);
         if (entry.Index % callbacks.DigestEvery == 0)
         {
             run.Digests.Add(state.Digest);
@@ -84,4 +86,4 @@ internal sealed class EntryApplier(
 
 /// <summary>The entries that one transaction has applied.</summary>
 /// <param name="Bytes">The size of each entry with its outcome.</param>
-internal sealed record AppliedRun(List<AppliedEntry> Entries, List<long> Bytes, List<StateDigest> Digests);
+internal sealed record AppliedRun(List<AppliedEntry> Entries, List<long> Bytes, List<WriteWeight> Weights, List<StateDigest> Digests);

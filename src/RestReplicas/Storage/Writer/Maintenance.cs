@@ -16,13 +16,19 @@ internal interface IMaintenanceJob
 }
 
 /// <summary>Runs the jobs between commits. A job that finds no space pauses, and does not stop the log or the other jobs.</summary>
-internal sealed class Maintenance(DiskState disk, DamageLatch damage, params IMaintenanceJob[] jobs)
+internal sealed class Maintenance(DiskState disk, FlowControl flow, DamageLatch damage, params IMaintenanceJob[] jobs)
 {
     public bool IsDue => Array.Exists(jobs, MayRun);
 
     /// <summary>Does one step of each job that is due.</summary>
     public void Step()
     {
+        if (!IsDue)
+        {
+            return;
+        }
+
+        var started = Stopwatch.GetTimestamp();
         foreach (var job in jobs)
         {
             if (MayRun(job))
@@ -30,10 +36,15 @@ internal sealed class Maintenance(DiskState disk, DamageLatch damage, params IMa
                 Step(job);
             }
         }
+
+        flow.ChargeMaintenance(Stopwatch.GetElapsedTime(started));
     }
 
-    /// <summary>A damaged state is not changed. That includes trimming the log, which a restart needs if only a read has failed.</summary>
-    private bool MayRun(IMaintenanceJob job) => job.IsDue && disk.MayRun(job.Work) && (!damage.IsDamaged || job.Work == StorageWork.Repair);
+    /// <summary>
+    /// Only repairs ignore the budget, and run on a damaged state. Even its log is not trimmed, which a restart needs if only a read has failed.
+    /// </summary>
+    private bool MayRun(IMaintenanceJob job) =>
+        job.IsDue && disk.MayRun(job.Work) && (job.Work == StorageWork.Repair || (flow.AdmitsMaintenance && !damage.IsDamaged));
 
     private void Step(IMaintenanceJob job)
     {

@@ -9,9 +9,13 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     /// <summary>How often the thread asks whether work that has found no space may try again.</summary>
     private const int PausedWorkPollMilliseconds = 250;
 
+    /// <summary>How often the thread looks again while a borrower has the connection, who wakes it only if work is due then.</summary>
+    private const int BorrowerPollMilliseconds = 10;
+
     private readonly object _lock = new();
     private List<QueuedSave> _queue = [];
     private long _applyThrough;
+    private bool _isFollower;
     private ConnectionUser _user = ConnectionUser.StorageThread;
     private DatabaseWriter? _store;
     private Committer? _committer;
@@ -29,7 +33,10 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     /// <summary>Must be asked under the lock, while nobody else has the connection.</summary>
     private bool HasWork =>
         _callbacks is not null
-        && (_queue.Count > 0 || _committer!.IsDue(_applyThrough) || _store!.Maintenance.IsDue || _store.Connection.IsCheckpointDue);
+        && (_queue.Count > 0 || _committer!.IsDue(AdmittedThrough) || _store!.Maintenance.IsDue || _store.Flow.IsDue);
+
+    /// <summary>The index up to which entries may be applied now.</summary>
+    private long AdmittedThrough => _isFollower && _store!.Flow.DelaysFollower ? 0 : _applyThrough;
 
     /// <summary>Whether the storage thread has work, must close the store, or must watch the time until the next attempt.</summary>
     private bool IsThreadNeeded => MustClose || HasWork || _store!.IsDiskFull;
@@ -42,7 +49,12 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     public void Enqueue(Save save, bool waitsForSpace = false) => Wake(() => _queue.Add(new QueuedSave(save, waitsForSpace)));
 
     /// <summary>Requests that committed entries up to this index are applied once they are saved.</summary>
-    public void Apply(long through) => Wake(() => _applyThrough = Math.Max(_applyThrough, through));
+    /// <param name="isFollower">See <see cref="FlowControl.IsFollower"/>.</param>
+    public void Apply(long through, bool isFollower = false) => Wake(() =>
+    {
+        _applyThrough = Math.Max(_applyThrough, through);
+        _isFollower = isFollower;
+    });
 
     /// <summary>
     /// Runs <paramref name="request"/>, and then commits the requested saves and applies on this thread, which also gets the callbacks.
@@ -86,7 +98,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         {
             _committer.Commit(saves, applyThrough);
             store.Maintenance.Step();
-            store.Connection.Checkpoint();
+            store.Flow.Continue();
             ReportFailure();
         }
     }
@@ -113,12 +125,20 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
             _user = ConnectionUser.Nobody;
             while (_user == ConnectionUser.Borrower || !(MustClose || HasWork))
             {
-                Monitor.Wait(_lock, _store!.HasPausedWork ? PausedWorkPollMilliseconds : Timeout.Infinite);
+                Monitor.Wait(_lock, _user == ConnectionUser.Borrower ? BorrowerPollMilliseconds : IdleMilliseconds());
             }
 
             _user = ConnectionUser.StorageThread;
             return TakeWork();
         }
+    }
+
+    /// <summary>Returns the time after which work may be due without a call.</summary>
+    private int IdleMilliseconds()
+    {
+        var poll = _store!.HasPausedWork ? PausedWorkPollMilliseconds : int.MaxValue;
+        var flow = _callbacks is null ? null : _store.Flow.DueIn;
+        return (int)Math.Clamp(Math.Ceiling(flow?.TotalMilliseconds ?? poll), 1, poll);
     }
 
     /// <summary>Takes both under one lock, so that earlier saves are written before an apply. Null if the store stops.</summary>
@@ -133,7 +153,8 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
 
             var saves = _queue;
             _queue = [];
-            return (saves, _applyThrough);
+            _store!.Flow.IsFollower = _isFollower;
+            return (saves, AdmittedThrough);
         }
     }
 

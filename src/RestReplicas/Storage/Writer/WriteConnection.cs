@@ -1,6 +1,7 @@
 using Dapper;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Pacing;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Writer;
@@ -11,14 +12,19 @@ namespace RestReplicas.Storage.Writer;
 /// </summary>
 internal sealed class WriteConnection : IDisposable
 {
+    /// <summary>A transaction is synced after so many bytes without a sync, because the next save would wait for all of them.</summary>
+    private const long MaxUnsyncedBytes = 4 << 20;
+
     private readonly SqliteConnection _connection;
+    private readonly StorageOptions _options;
     private readonly DiskState _disk;
     private readonly WriterCaches _caches;
     private readonly SqliteStatement _begin;
     private readonly SqliteStatement _commit;
     private readonly SqliteStatement _pages;
     private readonly FilePreallocation _preallocation;
-    private readonly WalWriteBuffer? _walBuffer;
+    private readonly WalFrames _wal;
+    private readonly WalWriteBuffer _walBuffer;
     private readonly WalCheckpointer _checkpointer;
     private bool _syncs = true;
     private long _maxDatabaseBytes;
@@ -29,6 +35,7 @@ internal sealed class WriteConnection : IDisposable
         SqliteConnection connection, DataDirectory directory, StorageOptions options, DiskState disk, WriterCaches caches, Action wake)
     {
         _connection = connection;
+        _options = options;
         _disk = disk;
         _caches = caches;
         PageSize = connection.QuerySingle<long>("PRAGMA page_size");
@@ -36,8 +43,9 @@ internal sealed class WriteConnection : IDisposable
         _commit = connection.Prepare("COMMIT");
         _pages = connection.Prepare("PRAGMA page_count");
         _preallocation = new(directory.Database);
-        _walBuffer = options.JoinWalWrites ? new(connection) : null;
-        _checkpointer = new(directory.Database, connection, options, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
+        _wal = new((int)PageSize);
+        _walBuffer = new(connection, _wal, options.JoinWalWrites);
+        _checkpointer = new(directory.Database, connection, _wal, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
     }
 
     public long PageSize { get; }
@@ -49,9 +57,12 @@ internal sealed class WriteConnection : IDisposable
     public TransactionResult.Failed? Failure { get; private set; }
 
     /// <summary>A number that changes while a transaction or a checkpoint makes progress. Can be read from any thread.</summary>
-    public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + _checkpointer.Steps.Count);
+    public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + (int)(long)_checkpointer.Operations);
 
     public bool IsCheckpointDue => _checkpointer.IsDue;
+
+    /// <inheritdoc cref="WalCheckpointer.Outlook"/>
+    public CheckpointOutlook? Outlook => _checkpointer.Outlook;
 
     /// <summary>Runs a transaction. Unless it commits or fails, the file and all caches are then as they were before.</summary>
     /// <param name="write">The changes. If the disk is full and the reserve can be released, this runs a second time.</param>
@@ -72,8 +83,11 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>Reads the size inside a transaction.</summary>
     public DatabaseSize ReadSize() => DatabaseSize.Of(_connection);
 
-    /// <inheritdoc cref="WalCheckpointer.AfterCommit"/>
-    public void Checkpoint() => Require(Try(_checkpointer.AfterCommit));
+    /// <inheritdoc cref="WalFrames.TakeCost"/>
+    public DiskCost TakeCost() => _wal.TakeCost();
+
+    /// <inheritdoc cref="WalCheckpointer.Continue"/>
+    public void Checkpoint(double pace) => Require(Try(() => _checkpointer.Continue(pace)));
 
     /// <inheritdoc cref="WalCheckpointer.Truncate"/>
     public void TruncateWal() => Require(Try(_checkpointer.Truncate));
@@ -89,7 +103,7 @@ internal sealed class WriteConnection : IDisposable
     public void Dispose()
     {
         _checkpointer.Dispose();
-        _walBuffer?.Dispose();
+        _walBuffer.Dispose();
         _connection.Dispose();
         _preallocation.Dispose();
     }
@@ -166,11 +180,12 @@ internal sealed class WriteConnection : IDisposable
     {
         LimitSize();
         _checkpointer.LimitGrowth(isDiskLow: _disk.Level >= DiskLevel.Low);
-        SetDurability(syncs);
+        SetDurability(syncs || _wal.UnsyncedBytes > MaxUnsyncedBytes);
         _begin.Run();
         write();
         ReserveSpace();
         _commit.Run();
+        _checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes);
     }
 
     /// <summary>This pragma works only outside a transaction.</summary>

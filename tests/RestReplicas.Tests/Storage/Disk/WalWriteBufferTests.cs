@@ -16,7 +16,7 @@ public sealed class WalWriteBufferTests : FolderTest
         _file = Path.Combine(Folder, "a.db");
         _writer = Own(SqliteConnections.OpenWriter(_file, create: true));
         _writer.Execute("CREATE TABLE t (id INTEGER PRIMARY KEY, body BLOB NOT NULL)");
-        _buffer = Own(new WalWriteBuffer(_writer));
+        _buffer = Own(new WalWriteBuffer(_writer, new WalFrames(pageSize: 2048), joins: true));
     }
 
     [Fact]

@@ -50,6 +50,7 @@ public sealed class BorrowedCommitTests : StoreTest
         var body = $$"""{"text":"{{new string('x', 100_000)}}"}""";
         while (_index < 100)
         {
+            await World.WaitForBudget();
             var entry = CommandEntry(1, ++_index, Put("a", body));
             await World.WaitUntilSaved(World.Storage.CommitOnThisThread(() => World.Enqueue(null, null, entry)));
         }

@@ -18,6 +18,7 @@ internal static class CacheDump
         // Set again for each entry or transaction.
         "StateMachine._changed", "StateMachine._outcomeRow", "StateMachine.OutcomeBytes", "RunningDigest.Changes", "HistoryWriter._entry",
         "HistoryWriter._author", "HistoryWriter._kind", "HistoryWriter._nextNumber", "IdempotencyKeys._applied",
+        "StateMachine.Weight",
 
         // Hints and progress, which the file does not have.
         "DocumentTable._rowNumbers", "HistoryWriter._searched", "HistoryWriter._protectedUntil", "HistoryWriter._isDue",

@@ -180,9 +180,10 @@ public sealed class FailedTransactionTests : FolderTest
         _ = repairs.SaveKeys();
         repairs.RebuildIndex(2);
         store.Store.Trim(10);
-        while (store.Store.Maintenance.IsDue && store.Store.Connection.Failure is null)
+        while ((store.Store.Maintenance.IsDue || !store.Store.Flow.AdmitsMaintenance) && store.Store.Connection.Failure is null)
         {
             store.Store.Maintenance.Step();
+            store.Store.Flow.Continue();
         }
     }
 }

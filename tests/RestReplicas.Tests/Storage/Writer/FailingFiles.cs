@@ -32,6 +32,7 @@ internal sealed unsafe class FailingFiles : IDisposable
         {
             var replaced = (ReplacedMethods*)NativeMemory.Alloc((nuint)sizeof(ReplacedMethods));
             *replaced = new() { Methods = *file->Methods, Original = file->Methods, Owner = GCHandle.ToIntPtr(_handle) };
+            replaced->OfBuffer = file == _files[1] ? *(nint*)(file->Methods + 1) : 0;
             replaced->Methods.Read = &Read;
             replaced->Methods.Write = &Write;
             file->Methods = &replaced->Methods;
@@ -66,6 +67,9 @@ internal sealed unsafe class FailingFiles : IDisposable
     private struct ReplacedMethods
     {
         public NativeMethods Methods;
+
+        /// <summary><see cref="WalWriteBuffer"/> looks for its handle right behind the methods.</summary>
+        public nint OfBuffer;
         public NativeMethods* Original;
         public nint Owner;
     }

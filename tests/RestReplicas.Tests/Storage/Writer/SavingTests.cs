@@ -205,11 +205,10 @@ public sealed class SavingTests : StoreTest
             if (index % 20 == 0)
             {
                 await World.WaitUntilSaved(index);
-                World.Storage.Apply(index);
+                await World.ApplyThrough(index);
+                await World.WaitForBudget();
             }
         }
-
-        await World.ApplyThrough(2000);
 
         // 80 MB went through it. One transaction may overshoot the bound.
         Assert.InRange(new FileInfo(World.Data.Database + "-wal").Length, 1 << 20, 8 << 20);

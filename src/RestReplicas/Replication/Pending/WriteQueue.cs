@@ -1,0 +1,114 @@
+namespace RestReplicas.Replication.Pending;
+
+/// <summary>
+/// The writes that are not proposed yet, in the order of their arrival. Writes that <see cref="WriteAdmission"/> refuses are held, and
+/// those of other kinds pass them. Owned by the loop.
+/// </summary>
+internal sealed class WriteQueue
+{
+    private readonly Queue<PendingWrite> _arrived = new();
+
+    /// <summary>They are older than all that are in <see cref="_arrived"/>.</summary>
+    private readonly Queue<PendingWrite> _held = new();
+
+    /// <summary>At least the kinds of the held writes.</summary>
+    private DiskWork _heldKinds;
+    private int _leaderAckCount;
+
+    public WriteAdmission Admission { get; } = new();
+
+    public int Count => _arrived.Count + _held.Count;
+
+    /// <summary>Whether writes with <c>acks=leader</c> are queued.</summary>
+    public bool HasLeaderAckWrites => _leaderAckCount > 0;
+
+    public void Add(PendingWrite write)
+    {
+        _arrived.Enqueue(write);
+        _leaderAckCount += write.Acks == Acks.Leader ? 1 : 0;
+    }
+
+    /// <summary>Removes as many of the oldest admitted writes as fit. A single one always fits.</summary>
+    /// <param name="timedOut">Called with each write that is removed instead, because its time is over.</param>
+    public List<PendingWrite> TakeBatch(int maxBytes, TimeSpan now, Action<PendingWrite> timedOut)
+    {
+        var batch = new List<PendingWrite>();
+        var bytes = 0L;
+        var isFull = false;
+        if (_held.Count > 0 && Admission.AdmitsAny(_heldKinds))
+        {
+            _heldKinds = DiskWork.None;
+            for (var left = _held.Count; left > 0; left--)
+            {
+                Offer(_held.Dequeue());
+            }
+        }
+
+        while (_arrived.TryPeek(out var write) && Fits(write))
+        {
+            Offer(_arrived.Dequeue());
+        }
+
+        return batch;
+
+        bool Fits(PendingWrite write)
+        {
+            isFull |= batch.Count > 0 && bytes + write.Payload.Length > maxBytes && Admission.AdmitsAny(write.Weight.Kind);
+            return !isFull;
+        }
+
+        void Offer(PendingWrite write)
+        {
+            if (now >= write.Deadline)
+            {
+                timedOut(Release(write));
+            }
+            else if (Fits(write) && write.Basis?.IsHeld != true && Admission.TryAdmit(write))
+            {
+                bytes += write.Payload.Length;
+                batch.Add(Release(write));
+            }
+            else
+            {
+                Hold(write);
+            }
+        }
+    }
+
+    /// <summary>Removes the writes whose deadline is not after this time.</summary>
+    public List<PendingWrite> TakeExpired(TimeSpan now)
+    {
+        var expired = new List<PendingWrite>();
+        foreach (var queue in (ReadOnlySpan<Queue<PendingWrite>>)[_held, _arrived])
+        {
+            for (var left = queue.Count; left > 0; left--)
+            {
+                var write = queue.Dequeue();
+                if (now >= write.Deadline)
+                {
+                    expired.Add(Release(write));
+                }
+                else
+                {
+                    queue.Enqueue(write);
+                }
+            }
+        }
+
+        return expired;
+    }
+
+    private void Hold(PendingWrite write)
+    {
+        write.IsHeld = true;
+        _held.Enqueue(write);
+        _heldKinds |= write.Weight.Kind;
+    }
+
+    private PendingWrite Release(PendingWrite write)
+    {
+        write.IsHeld = false;
+        _leaderAckCount -= write.Acks == Acks.Leader ? 1 : 0;
+        return write;
+    }
+}

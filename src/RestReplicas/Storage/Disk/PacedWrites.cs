@@ -1,0 +1,108 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Win32.SafeHandles;
+using RestReplicas.Storage.Pacing;
+
+namespace RestReplicas.Storage.Disk;
+
+/// <summary>
+/// Makes a checkpoint wait for the disk after each small part of its pages, and counts its operations. It replaces a method of a
+/// connection's database file, as <see cref="WalWriteBuffer"/> does for the WAL. SQLite copies pages in the order of their numbers.
+/// </summary>
+internal sealed unsafe class PacedWrites : IDisposable
+{
+    /// <summary>A sync of the WAL may wait for so many operations: a hundredth of a second on a cloud's standard disk.</summary>
+    private const double PartOperations = 32;
+
+    private readonly NativeFile* _file;
+    private readonly ReplacedMethods* _replaced;
+    private readonly SafeFileHandle _handle;
+    private readonly CheckpointBrake _brake;
+    private double _done;
+    private double _partOperations;
+    private long _partStart;
+    private long _end = long.MaxValue;
+
+    /// <param name="connection">It must be closed after this object.</param>
+    /// <param name="handle">Another handle of its database file.</param>
+    public PacedWrites(SqliteConnection connection, SafeFileHandle handle, CheckpointBrake brake)
+    {
+        _brake = brake;
+        _handle = handle;
+        _file = NativeFile.DatabaseOf(connection.Handle!);
+        _replaced = (ReplacedMethods*)NativeMemory.Alloc((nuint)sizeof(ReplacedMethods));
+        *_replaced = new() { Methods = *_file->Methods, Original = _file->Methods, Owner = GCHandle.ToIntPtr(GCHandle.Alloc(this)) };
+        _replaced->Methods.Write = &Write;
+        _file->Methods = &_replaced->Methods;
+    }
+
+    /// <summary>The operations so far, as <see cref="DiskCost"/> counts them. Can be read from any thread.</summary>
+    public double Operations => Volatile.Read(ref _done);
+
+    /// <summary>Waits for the pages that have not been sent to the disk yet.</summary>
+    public void EndPart()
+    {
+        if (_partOperations > 0)
+        {
+            WriteBack.Range(_handle, _partStart, _end);
+            _partOperations = 0;
+        }
+    }
+
+    public void Dispose()
+    {
+        _file->Methods = _replaced->Original;
+        GCHandle.FromIntPtr(_replaced->Owner).Free();
+        NativeMemory.Free(_replaced);
+    }
+
+    /// <summary>A sleep of no milliseconds would give the processor away.</summary>
+    private static void Pause(TimeSpan time)
+    {
+        if (time.TotalMilliseconds >= 1)
+        {
+            Thread.Sleep(time);
+        }
+    }
+
+    /// <summary>Parts consist of whole blocks, so that no block is written twice.</summary>
+    private void Add(long offset, int length)
+    {
+        var start = offset / DiskCost.BlockBytes * DiskCost.BlockBytes;
+        var end = start + Math.Max(length, DiskCost.BlockBytes);
+        if (end == _end && _partOperations > 0)
+        {
+            return;
+        }
+
+        if (_partOperations >= PartOperations)
+        {
+            EndPart();
+            Pause(_brake.NextPause());
+        }
+        else if (start < _end)
+        {
+            EndPart();
+        }
+
+        var operations = (start == _end ? 0 : 1) + ((end - start) / DiskCost.BytesPerOperation);
+        _partStart = _partOperations > 0 ? _partStart : start;
+        _partOperations += operations;
+        _end = end;
+        Volatile.Write(ref _done, _done + operations);
+    }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static int Write(NativeFile* file, byte* bytes, int length, long offset)
+    {
+        var replaced = (ReplacedMethods*)file->Methods;
+        ((PacedWrites)GCHandle.FromIntPtr(replaced->Owner).Target!).Add(offset, length);
+        return replaced->Original->Write(file, bytes, length, offset);
+    }
+
+    private struct ReplacedMethods
+    {
+        public NativeMethods Methods;
+        public NativeMethods* Original;
+        public nint Owner;
+    }
+}

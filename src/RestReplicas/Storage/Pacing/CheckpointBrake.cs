@@ -1,0 +1,45 @@
+namespace RestReplicas.Storage.Pacing;
+
+/// <summary>
+/// Makes a checkpoint pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for each tenth of
+/// a second or so. Without pauses, the checkpoint uses them at once, and every save waits for the next grant. With them, it gets as many.
+/// </summary>
+internal sealed class CheckpointBrake
+{
+    /// <summary>A larger sync may be slow because of its own size.</summary>
+    private const long MaxSmallBytes = 512 << 10;
+
+    /// <summary>The part of a sync's delay by which the pause grows.</summary>
+    private const double Gain = 0.05;
+
+    /// <summary>The factor by which it shrinks after each part of the checkpoint.</summary>
+    private const double Decay = 0.99;
+
+    private static readonly TimeSpan TolerableSync = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A disk whose syncs are always slow must still get its checkpoints done.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(25);
+
+    private long _delayTicks;
+    private TimeSpan _pause;
+
+    /// <summary>Called on the writer's thread.</summary>
+    public void RecordSync(TimeSpan took, long bytes)
+    {
+        if (took > TolerableSync && bytes <= MaxSmallBytes)
+        {
+            Interlocked.Add(ref _delayTicks, (took - TolerableSync).Ticks);
+        }
+    }
+
+    /// <summary>Forgets the syncs since the last round, which the checkpoint has not delayed. Called on its thread.</summary>
+    public void BeginRound() => Volatile.Write(ref _delayTicks, 0);
+
+    /// <summary>Called on the checkpoint's thread, after each part.</summary>
+    public TimeSpan NextPause()
+    {
+        var pause = (_pause * Decay) + (TimeSpan.FromTicks(Interlocked.Exchange(ref _delayTicks, 0)) * Gain);
+        _pause = pause < MaxPause ? pause : MaxPause;
+        return _pause;
+    }
+}

@@ -1,0 +1,30 @@
+namespace RestReplicas.Storage.Pacing;
+
+/// <summary>The budget from which a command is paid, and a guess at its cost before that is known.</summary>
+/// <param name="Kind">A single kind.</param>
+/// <param name="Pages">About the number of pages with documents that it changes.</param>
+internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
+{
+    /// <summary>The weight of an entry without a command.</summary>
+    public static readonly WriteWeight Least = new(DiskWork.SmallWrites, 1);
+
+    private const int MaxSmallPages = 32;
+    private const int PageBytes = 2048;
+
+    /// <summary>A step of a unique index is a single change, but handles about so many documents.</summary>
+    private const int PagesOfStep = 200;
+
+    /// <summary>The removal of a few expired documents counts as small, because it also advances the cluster's time.</summary>
+    public static WriteWeight Of(IReadOnlyList<Change> changes, int payloadBytes)
+    {
+        var pages = Math.Max(changes.Count, 1 + (payloadBytes / PageBytes));
+        return changes switch
+        {
+            [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveClaims, ..] => new(DiskWork.BackgroundWrites, PagesOfStep),
+            [Change.RevokeKey, ..] => Least,
+            _ when pages <= MaxSmallPages => new(DiskWork.SmallWrites, pages),
+            [Change.RemoveHidden, ..] => new(DiskWork.BackgroundWrites, pages),
+            _ => new(DiskWork.LargeWrites, pages),
+        };
+    }
+}

@@ -1,0 +1,140 @@
+using RestReplicas.Storage.Pacing;
+
+namespace RestReplicas.Storage.Writer;
+
+/// <summary>
+/// Charges transactions to the disk's budget, says which work must wait, and reports that to the node (PROTOCOL.md, Slow disks). Only the
+/// user of the write connection calls it.
+/// </summary>
+/// <param name="hasBacklog">Returns whether applying the saved entries would take long, even at full speed.</param>
+internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBacklog, Action<DiskMeasured> report)
+{
+    private static readonly TimeSpan CheckpointInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan FadingInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time for which the disk counts as busy after a large or background write.</summary>
+    private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private readonly DiskBudget _budget = new();
+    private readonly BackgroundTurns _maintenanceTurns = new();
+    private readonly BackgroundTurns _backgroundTurns = new();
+    private DiskMeasured _reported = new(default(DiskLoad));
+    private DiskCost _costOfSaves;
+    private DiskWork _paused;
+    private TimeSpan _busyUntil;
+    private TimeSpan _updatedAt;
+    private TimeSpan? _updateAt;
+
+    public DiskGauge Gauge { get; } = new();
+
+    /// <summary>Whether this node may delay entries. A leader may not, because all later writes would wait behind them.</summary>
+    public bool IsFollower { get; set; }
+
+    /// <inheritdoc cref="DiskBudget.DelaysFollower"/>
+    public bool DelaysFollower => _budget.DelaysFollower;
+
+    public bool AdmitsMaintenance => !_paused.HasFlag(DiskWork.Maintenance);
+
+    /// <summary>The time until <see cref="Continue"/> must be called; null if only a transaction can change something.</summary>
+    public TimeSpan? DueIn => _updateAt is { } time ? time - Now : null;
+
+    public bool IsDue => connection.IsCheckpointDue || DueIn <= TimeSpan.Zero;
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_startedAt);
+
+    private bool IsInDebt => _budget.DelaysFollower || (_paused & DiskWork.Writes) != DiskWork.None;
+
+    /// <summary>Lets the checkpoint continue, and the time repay debts.</summary>
+    public void Continue()
+    {
+        connection.Checkpoint(_budget.Pace);
+        Update();
+    }
+
+    /// <summary>
+    /// Divides the cost of a commit among the entries that it has applied. That of one that has only saved goes to the next entries. Must be
+    /// called before the node learns of the commit, and proposes more.
+    /// </summary>
+    public void ChargeCommit(ReadOnlySpan<WriteWeight> applied, TimeSpan took)
+    {
+        var cost = _costOfSaves.Plus(connection.TakeCost());
+        _costOfSaves = applied.IsEmpty ? cost : default;
+        var pages = PagesOf(applied, DiskWork.Writes);
+        foreach (var kind in (ReadOnlySpan<DiskWork>)[DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites])
+        {
+            _budget.Charge(kind, cost.Times(PagesOf(applied, kind) / Math.Max(1, pages)));
+        }
+
+        _busyUntil = PagesOf(applied, DiskWork.SmallWrites) < pages ? Now + BusyTime : _busyUntil;
+        var backgroundTime = took * (PagesOf(applied, DiskWork.BackgroundWrites) / Math.Max(1, pages));
+        _maintenanceTurns.RecordClients(took - backgroundTime);
+        _backgroundTurns.RecordClients(took - backgroundTime);
+        if (backgroundTime > TimeSpan.Zero && !IsFollower)
+        {
+            _backgroundTurns.RecordStep(backgroundTime, Now);
+        }
+
+        Update();
+    }
+
+    public void ChargeMaintenance(TimeSpan took)
+    {
+        _budget.Charge(DiskWork.Maintenance, connection.TakeCost());
+        _maintenanceTurns.RecordStep(took, Now);
+    }
+
+    private static double PagesOf(ReadOnlySpan<WriteWeight> entries, DiskWork kinds)
+    {
+        var pages = 0L;
+        foreach (var entry in entries)
+        {
+            pages += kinds.HasFlag(entry.Kind) ? entry.Pages : 0;
+        }
+
+        return pages;
+    }
+
+    private void Update()
+    {
+        var now = Now;
+        var checkpoint = connection.Outlook;
+        _budget.Advance(now - _updatedAt, checkpoint);
+        _paused = _budget.Overdrawn;
+        Gauge.Advance(now - _updatedAt, checkpoint, _paused);
+        _updatedAt = now;
+        _updateAt = null;
+        UpdateAtLatest(checkpoint is not null, now + CheckpointInterval);
+        UpdateAtLatest(Gauge.IsFading, now + FadingInterval);
+        PauseUntil(DiskWork.Maintenance, _maintenanceTurns.DueAt);
+        PauseUntil(DiskWork.BackgroundWrites, _backgroundTurns.DueAt);
+        Report(checkpoint);
+    }
+
+    private void PauseUntil(DiskWork kind, TimeSpan time)
+    {
+        _paused |= time > _updatedAt ? kind : DiskWork.None;
+        UpdateAtLatest(time > _updatedAt, time);
+    }
+
+    private void UpdateAtLatest(bool isNeeded, TimeSpan time)
+    {
+        if (isNeeded && !(_updateAt < time))
+        {
+            _updateAt = time;
+        }
+    }
+
+    /// <summary>A follower that is behind takes no writes of any kind, so they wait before they are proposed if it is needed.</summary>
+    private void Report(CheckpointOutlook? checkpoint)
+    {
+        var isBehind = IsFollower && checkpoint is { IsCopying: true } copying && (copying.IsWalFull || (IsInDebt && hasBacklog()));
+        var load = new DiskLoad(isBehind ? DiskWork.Writes : _paused & DiskWork.Writes, isBehind, Gauge.Pace);
+        var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;
+        if ((load, isBusy, Gauge.IsLimit, Gauge.IsStalled) != (_reported.Load, _reported.IsBusy, _reported.IsLimit, _reported.IsStalled))
+        {
+            _reported = new DiskMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
+            report(_reported);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+namespace RestReplicas.Protocol.Tests.Rules;
+
+/// <summary>PROTOCOL.md, Slow disks.</summary>
+public sealed class SlowDiskTests : ReplicaTestBase
+{
+    private const DiskWork Large = DiskWork.LargeWrites;
+    private const DiskWork Background = DiskWork.BackgroundWrites;
+
+    public SlowDiskTests()
+    {
+        Driver = new(terms: [1], voters: 3, with: options => options with { Lease = null });
+        Driver.ElectAndServe();
+        Driver.RunFor(500);
+    }
+
+    [Theory]
+    [InlineData(Large, DiskWork.None, DiskWork.None, Large)]
+    [InlineData(DiskWork.None, Large, DiskWork.None, DiskWork.None)]
+    [InlineData(DiskWork.None, Large, Large | DiskWork.SmallWrites, Large)]
+    [InlineData(DiskWork.None, Background, DiskWork.None, Background)]
+    public void Clients_writes_wait_for_the_leader_and_a_majority_and_background_writes_for_every_voter(
+        DiskWork own, DiskWork second, DiskWork third, DiskWork held)
+    {
+        Driver.Step(new DiskMeasured(new DiskLoad(own, IsBehind: false, Pace: 0)));
+        SetLoad(2, new DiskLoad(second, IsBehind: false, Pace: 0));
+        SetLoad(3, new DiskLoad(third, IsBehind: false, Pace: 0));
+        Driver.RunFor(1000);
+
+        Assert.Equal(held, Driver.View.HeldWork);
+    }
+
+    [Fact]
+    public void A_follower_that_is_behind_gets_no_entries_holds_no_writes_and_is_no_successor()
+    {
+        SetLoad(2, new DiskLoad(DiskWork.Writes, IsBehind: true, Pace: 0));
+        Driver.RunFor(1000);
+        Driver.Propose();
+        Driver.RunFor(1000);
+        var last = Driver.View.Last.Index;
+        Assert.Equal((last, last - 1, false), (Driver.View.Commit, Driver.Follower(2)!.Match, Driver.Follower(2)!.IsWell));
+        Assert.Equal(DiskWork.None, Driver.View.HeldWork);
+
+        SetLoad(2, default);
+        Driver.RunFor(1000);
+
+        Assert.Equal((last, true), (Driver.Follower(2)!.Match, Driver.Follower(2)!.IsWell));
+    }
+
+    [Fact]
+    public void Writes_wait_for_a_followers_disk_while_the_other_follower_is_silent()
+    {
+        SetLoad(2, new DiskLoad(Large, IsBehind: false, Pace: 0));
+        Driver.Unresponsive.Add(3);
+        Driver.RunFor(2000);
+
+        Assert.Equal(Large, Driver.View.HeldWork);
+    }
+
+    /// <param name="successor">Who is to lead; 0: nobody else.</param>
+    [Theory]
+    [InlineData(true, 2500, 2700, 3)]
+    [InlineData(true, 2500, 900, 0)] // a write would wait for n1 or n3 all the same
+    [InlineData(true, 1500, 1500, 0)]
+    [InlineData(true, 2500, 0, 0)]
+    [InlineData(false, 2500, 2700, 0)]
+    public void A_leader_whose_disk_limits_writes_hands_over_only_if_a_majority_has_much_faster_ones(
+        bool isLimit, int second, int third, int successor)
+    {
+        SetLoad(2, new DiskLoad(DiskWork.None, IsBehind: false, second));
+        SetLoad(3, new DiskLoad(DiskWork.None, IsBehind: false, third));
+        Driver.Step(new DiskMeasured(new DiskLoad(Large, IsBehind: false, Pace: 800)) { IsBusy = true, IsLimit = isLimit });
+
+        var handovers = Driver.RunFor(3000).OfType<HandsOver>().Select(handover => Peers.Number(handover.To));
+
+        Assert.Equal(successor == 0 ? [] : [successor], handovers);
+    }
+
+    [Fact]
+    public void Paces_from_before_the_leaders_disk_slowed_down_do_not_count()
+    {
+        Driver.Step(new DiskMeasured(new DiskLoad(Large, IsBehind: false, Pace: 20_000)) { IsBusy = true, IsLimit = true });
+        SetLoad(2, new DiskLoad(DiskWork.None, IsBehind: false, Pace: 20_000));
+        SetLoad(3, new DiskLoad(DiskWork.None, IsBehind: false, Pace: 20_000));
+        Driver.RunFor(1000);
+        Driver.Machines.Clear();
+        Driver.RunFor(1000);
+
+        Driver.Step(new DiskMeasured(new DiskLoad(Large, IsBehind: false, Pace: 800)) { IsBusy = true, IsLimit = true });
+
+        Assert.DoesNotContain(Driver.RunFor(3000), effect => effect is HandsOver);
+    }
+
+    [Fact]
+    public void Slow_saves_beside_a_checkpoint_cause_no_handover()
+    {
+        SetLoad(2, default);
+        SetLoad(3, default);
+        Driver.Step(new DiskMeasured(default(DiskLoad)) { IsBusy = true });
+        Driver.IsDiskBlocked = true;
+        for (var write = 0; write < 20; write++)
+        {
+            Driver.Propose();
+            Assert.DoesNotContain(Driver.RunFor(150), effect => effect is HandsOver);
+            Driver.Save();
+            Driver.RunFor(10);
+        }
+
+        Assert.Equal(TimeSpan.FromMilliseconds(150), Driver.View.Machine.Disk);
+    }
+
+    [Fact]
+    public void A_leader_steps_down_if_writes_wait_for_a_checkpoint_that_makes_no_progress()
+    {
+        Driver.Step(new DiskMeasured(new DiskLoad(DiskWork.Writes, IsBehind: false, Pace: 0)) { IsBusy = true, IsStalled = true });
+        Driver.RunFor(2000);
+        Assert.Equal(Role.Leader, Driver.View.Role);
+
+        Driver.RunFor(10);
+
+        Assert.Equal(Role.Follower, Driver.View.Role);
+        Assert.Contains("a checkpoint made no progress", Driver.View.Refusal, StringComparison.Ordinal);
+    }
+
+    private void SetLoad(int number, DiskLoad load) => Driver.Machines[number] = new MachineReport(default, default) { Load = load };
+}

@@ -1,0 +1,94 @@
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Tests.Replication.Pending;
+
+public sealed class WriteQueueTests
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private readonly WriteQueue _queue = new();
+    private readonly List<PendingWrite> _timedOut = [];
+    private long _last;
+    private long _applied;
+    private TimeSpan _now;
+
+    [Fact]
+    public void Small_writes_pass_large_ones_that_are_held()
+    {
+        var large = Add(documents: 1000);
+        var small = Add(documents: 1);
+
+        Assert.Equal([small], Propose(held: DiskWork.LargeWrites));
+        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+        Assert.Equal([large], Propose());
+    }
+
+    [Fact]
+    public void A_write_that_only_the_leader_must_acknowledge_is_held_too_and_times_out_without_a_position()
+    {
+        var write = Add(documents: 1, Acks.Leader);
+        Assert.Empty(Propose(held: DiskWork.SmallWrites));
+
+        _now += Timeout;
+
+        Assert.Empty(Propose());
+        Assert.Equal([write], _timedOut);
+        Assert.Equal((0, false), (_queue.Count, _queue.HasLeaderAckWrites));
+    }
+
+    [Fact]
+    public void After_a_hold_writes_go_in_portions_until_the_shortage_is_over()
+    {
+        var writes = Enumerable.Range(0, 9).Select(_ => Add(documents: 200)).ToArray();
+        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+
+        Assert.Equal(writes[..2], Propose());
+        Assert.Empty(Propose());
+        _applied = _last;
+        Assert.Equal(writes[2..4], Propose());
+        _now += TimeSpan.FromSeconds(1);
+        Assert.Equal(writes[4..], Propose());
+    }
+
+    [Fact]
+    public void A_small_write_that_was_computed_from_a_held_one_follows_it_and_does_not_hold_others()
+    {
+        var large = Add(documents: 1000);
+        var computed = Add(documents: 1);
+        computed.Basis = new WriteBasis(new Dictionary<int, PendingWrite> { [0] = large }, new Command(null, computed.Changes), false);
+        var other = Add(documents: 1);
+
+        Assert.Equal([other], Propose(held: DiskWork.LargeWrites));
+        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+        Assert.Equal([large, computed], Propose());
+    }
+
+    [Fact]
+    public void Held_writes_expire_with_the_others()
+    {
+        var held = Add(documents: 1000);
+        Propose(held: DiskWork.LargeWrites);
+        var arrived = Add(documents: 1);
+
+        Assert.Empty(_queue.TakeExpired(_now));
+        Assert.Equal([held, arrived], _queue.TakeExpired(_now + Timeout));
+        Assert.Equal(0, _queue.Count);
+    }
+
+    private PendingWrite Add(int documents, Acks acks = Acks.Majority)
+    {
+        var changes = Enumerable.Repeat(new Change.Delete("things", "a", null), documents).ToList();
+        var write = new PendingWrite(new byte[documents], acks, _now + Timeout) { Changes = changes };
+        _queue.Add(write);
+        return write;
+    }
+
+    private List<PendingWrite> Propose(DiskWork held = DiskWork.None)
+    {
+        var view = Views.Leading(2, _last, 0) with { Applied = _applied, HeldWork = held };
+        _queue.Admission.Update(view, _now);
+        var batch = _queue.TakeBatch(maxBytes: 1 << 20, _now, _timedOut.Add);
+        batch.ForEach(write => write.Position = new Position(view.Term, ++_last));
+        return batch;
+    }
+}
