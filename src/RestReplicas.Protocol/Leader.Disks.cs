@@ -5,7 +5,9 @@ internal sealed partial class Leader
 {
     private static readonly DiskWork[] KindsOfWrites = [DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites];
 
-    /// <summary>Clients' writes wait for this disk and for those of a majority. Background writes wait for every voter that keeps up.</summary>
+    /// <summary>
+    /// Clients' writes wait for this disk and for those of a majority. Background writes wait for every voter that keeps up.
+    /// </summary>
     public DiskWork HeldWork
     {
         get

@@ -1,8 +1,8 @@
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Closes the <see cref="ReaderGate"/> once queries are in a checkpoint's way, and opens it when the checkpoint ends. A snapshot or a backup
-/// reads without the gate, for minutes. While only such a reader is in the way, the gate is open.
+/// Closes the <see cref="ReaderGate"/> once queries are in a checkpoint's way, and opens it when the checkpoint ends. A snapshot or a
+/// backup reads without the gate, for minutes. While only such a reader is in the way, the gate is open.
 /// </summary>
 internal sealed class QueryDrain(ReaderGate gate)
 {

@@ -50,8 +50,8 @@ public sealed class ReaderGate
         {
             lock (_lock)
             {
-                var times = _readers.Where(reader => reader is { IsLong: true, MustEnd: false }).Select(reader => reader.Deadline.Remaining);
-                return _readers.Count == 0 ? TimeSpan.Zero : times.DefaultIfEmpty().Max();
+                var running = _readers.Where(reader => reader is { IsLong: true, MustEnd: false });
+                return running.Max(reader => (TimeSpan?)reader.Deadline.Remaining) ?? TimeSpan.Zero;
             }
         }
     }

@@ -12,8 +12,13 @@ namespace RestReplicas.Storage.Disk;
 /// <param name="onDiskFull">Called to free space if the file cannot grow.</param>
 /// <param name="wake">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
 internal sealed class WalCheckpointer(
-    string file, SqliteConnection writer, WalFrames wal, FilePreallocation preallocation, ReaderGate readers, Action onDiskFull, Action wake)
-    : IDisposable
+    string file,
+    SqliteConnection writer,
+    WalFrames wal,
+    FilePreallocation preallocation,
+    ReaderGate readers,
+    Action onDiskFull,
+    Action wake) : IDisposable
 {
     private readonly CheckpointThread _thread = new(file, preallocation, wal.Brake, wake);
     private readonly QueryDrain _queries = new(readers);
@@ -33,7 +38,8 @@ internal sealed class WalCheckpointer(
     public bool IsDue => _running is null ? wal.Length >= Math.Max(Limits.Start, _retryAt) : _thread.IsDone;
 
     /// <summary>Null between checkpoints.</summary>
-    public CheckpointOutlook? Outlook => _running?.OutlookAt(Operations) is { } outlook ? outlook with { QueryTime = readers.LongestTime } : null;
+    public CheckpointOutlook? Outlook =>
+        _running is null ? null : _running.OutlookAt(Operations) with { QueryTime = readers.LongestTime };
 
     /// <summary>
     /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
@@ -68,7 +74,9 @@ internal sealed class WalCheckpointer(
         }
     }
 
-    /// <summary>Begins a round, or ends the checkpoint. Must be called outside transactions. Throws errors of the background thread.</summary>
+    /// <summary>
+    /// Begins a round, or ends the checkpoint. Must be called outside transactions. Throws errors of the background thread.
+    /// </summary>
     /// <param name="pace">See <see cref="DiskBudget.Pace"/>.</param>
     public void Continue(double pace)
     {

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
-/// Sorts the entries of an index by their keys, with an external merge sort. Those with equal keys keep their order. Unlike SQLite's sorter,
-/// it works in short steps, between which the connection does other transactions.
+/// Sorts the entries of an index by their keys, with an external merge sort. Those with equal keys keep their order. Unlike SQLite's
+/// sorter, it works in short steps, between which the connection does other transactions.
 /// </summary>
 /// <param name="scratchFile">It is created only if there is more than one run.</param>
 /// <param name="runBytes">The memory for entries that are not sorted yet. Sorting the default takes about 10 ms.</param>

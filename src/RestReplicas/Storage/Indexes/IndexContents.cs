@@ -36,7 +36,9 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     /// <summary>Discards the cached definitions and states of the indexes, which are read again when needed.</summary>
     public void ForgetDefinitions() => _isLoaded = false;
 
-    /// <summary>Also gives up the builds. Must be called after a rollback, after a change of the level, and before the file is closed.</summary>
+    /// <summary>
+    /// Also gives up the builds. Must be called after a rollback, after a change of the level, and before the file is closed.
+    /// </summary>
     public void Reset()
     {
         foreach (var build in _builds.Values)

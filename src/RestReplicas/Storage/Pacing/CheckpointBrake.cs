@@ -1,8 +1,9 @@
 namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
-/// Makes a checkpoint pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for each tenth of
-/// a second or so. Without pauses, the checkpoint uses them at once, and every save waits for the next grant. With them, it gets as many.
+/// Makes a checkpoint pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for each tenth
+/// of a second or so. Without pauses, the checkpoint uses them at once, and every save waits for the next grant. With them, it gets as
+/// many.
 /// </summary>
 internal sealed class CheckpointBrake
 {

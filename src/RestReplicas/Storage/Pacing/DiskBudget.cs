@@ -4,8 +4,8 @@ namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
 /// Admits work at a part of the pace at which the disk takes a checkpoint's pages. Each round of the checkpoint is then shorter than the
-/// one before, and the last is short. Work is charged after its commit, and may go on when its debt is repaid. Each kind of work has its own
-/// debt, so none waits for another's. Between checkpoints, all work is free. The class reads no clock and no file.
+/// one before, and the last is short. Work is charged after its commit, and may go on when its debt is repaid. Each kind of work has its
+/// own debt, so none waits for another's. Between checkpoints, all work is free. The class reads no clock and no file.
 /// </summary>
 internal sealed class DiskBudget
 {
@@ -60,7 +60,9 @@ internal sealed class DiskBudget
         }
     }
 
-    /// <summary>Whether a follower must wait before it applies more entries. They are in order, so their kinds make no difference.</summary>
+    /// <summary>
+    /// Whether a follower must wait before it applies more entries. They are in order, so their kinds make no difference.
+    /// </summary>
     public bool DelaysFollower =>
         _checkpoint is { IsCopying: true } checkpoint
         && (checkpoint.IsWalFull || _debts.Sum() - DebtOf(DiskWork.Maintenance) > FollowerAllowanceSeconds * Rate);

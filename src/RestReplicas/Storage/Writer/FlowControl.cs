@@ -53,8 +53,8 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
     }
 
     /// <summary>
-    /// Divides the cost of a commit among the entries that it has applied. That of one that has only saved goes to the next entries. Must be
-    /// called before the node learns of the commit, and proposes more.
+    /// Divides the cost of a commit among the entries that it has applied. That of one that has only saved goes to the next entries. Must
+    /// be called before the node learns of the commit, and proposes more.
     /// </summary>
     public void ChargeCommit(ReadOnlySpan<WriteWeight> applied, TimeSpan took)
     {

@@ -20,7 +20,8 @@ public sealed class PacingPartsTests
     [InlineData(16, 256, 7000, 100_000, 16, 256)]
     [InlineData(300, 256, 7000, 100_000, 300, 600)]
     [InlineData(16, 32, 7000, 100_000, 16, 32)]
-    public void Only_the_default_limits_of_the_WAL_grow_with_the_file(long setStart, long setMax, long file, long free, long start, long max)
+    public void Only_the_default_limits_of_the_WAL_grow_with_the_file(
+        long setStart, long setMax, long file, long free, long start, long max)
     {
         var options = new StorageOptions { CheckpointBytes = setStart * MiB, MaxWalBytes = setMax * MiB };
 
