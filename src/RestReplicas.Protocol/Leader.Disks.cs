@@ -5,9 +5,7 @@ internal sealed partial class Leader
 {
     private static readonly DiskWork[] KindsOfWrites = [DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites];
 
-    /// <summary>
-    /// Clients' writes wait for this disk and for those of a majority. Background writes wait for every voter that keeps up.
-    /// </summary>
+    /// <summary>Writes wait for this disk and for those of a majority. Background writes also wait for any voter's long query.</summary>
     public DiskWork HeldWork
     {
         get
@@ -27,7 +25,7 @@ internal sealed partial class Leader
 
     private DiskWork HeldFor(DiskLoad load)
     {
-        var held = load.IsBehind ? DiskWork.None : load.Overdrawn & DiskWork.BackgroundWrites;
+        var held = load.SparesQuery ? DiskWork.BackgroundWrites : DiskWork.None;
         foreach (var kind in KindsOfWrites)
         {
             if (load.Overdrawn.HasFlag(kind) && Followers.All.Count(follower => CanTake(follower, kind)) < Followers.Required)

@@ -16,10 +16,11 @@ internal sealed class MachineHealth(LocalState local)
     private readonly MedianDelay _unexcusedDiskDelay = new();
     private readonly MedianDelay _processorDelay = new();
     private DiskMeasured _disk = new(default(DiskLoad));
+    private TimeSpan _queriesEndAt;
     private TimeSpan? _slowSince;
     private TimeSpan _standsBackUntil;
 
-    public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil) { Load = _disk.Load };
+    public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil) { Load = Load };
 
     /// <summary>The delay by which this machine is judged: without most of what the node's own heavy work causes.</summary>
     public TimeSpan UnexcusedDelay => _unexcusedDiskDelay.Value + _processorDelay.Value;
@@ -51,6 +52,8 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>The time before which this node does not hand over again because of its machine, in this term or a later one.</summary>
     public TimeSpan NextHandoverAt { get; set; }
 
+    private DiskLoad Load => _disk.Load with { SparesQuery = _disk.Load.SparesQuery && local.Clock < _queriesEndAt };
+
     public void RecordSave(TimeSpan duration)
     {
         _diskDelay.Add(duration, local.Clock);
@@ -60,6 +63,7 @@ internal sealed class MachineHealth(LocalState local)
     public void RecordDisk(DiskMeasured disk)
     {
         _disk = disk;
+        _queriesEndAt = local.Clock + disk.QueryTime;
         DiskPace = disk.Load.Pace > 0 ? disk.Load.Pace : DiskPace;
         CheckpointStalledSince = disk.IsStalled ? CheckpointStalledSince ?? local.Clock : null;
     }

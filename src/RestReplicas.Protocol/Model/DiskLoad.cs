@@ -20,7 +20,11 @@ public enum DiskWork
 /// <param name="Overdrawn">The kinds of writes that have used up their budget.</param>
 /// <param name="IsBehind">So many entries wait to be applied that the node should get no more for now.</param>
 /// <param name="Pace">The operations a second of a checkpoint that runs now, or has just ended; 0 if there is none.</param>
-public readonly record struct DiskLoad(DiskWork Overdrawn, bool IsBehind, int Pace);
+public readonly record struct DiskLoad(DiskWork Overdrawn, bool IsBehind, int Pace)
+{
+    /// <summary>Whether more background writes would end a long query on this node, because they would fill the WAL.</summary>
+    public bool SparesQuery { get; init; }
+}
 
 /// <summary>The store's latest measurement of its disk.</summary>
 public sealed record DiskMeasured(DiskLoad Load) : Input
@@ -30,6 +34,9 @@ public sealed record DiskMeasured(DiskLoad Load) : Input
 
     /// <summary>Whether clients' writes have waited for this disk for some seconds of the last minute.</summary>
     public bool IsLimit { get; init; }
+
+    /// <summary>The time after which <see cref="DiskLoad.SparesQuery"/> ends, even if the store hangs and reports nothing more.</summary>
+    public TimeSpan QueryTime { get; init; }
 
     /// <summary>Whether small writes wait for a checkpoint that writes nothing.</summary>
     public bool IsStalled { get; init; }

@@ -267,7 +267,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         WriteResult? result = null;
         try
         {
-            var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, deadline.Remaining, earlier, turn);
+            var (write, refusal) = node.Queue(CommandOf(attempt, changes), attempt.Acks, deadline.Remaining, earlier, turn, caller.Revoked);
             if (write is null)
             {
                 return refusal!;
@@ -275,6 +275,11 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
 
             whenQueued?.Invoke(write);
             result = await write.Answer;
+            if (result is WriteResult.TooSlow)
+            {
+                caller.Revoked.ThrowIfCancellationRequested();
+            }
+
             return result;
         }
         finally

@@ -133,15 +133,21 @@ public sealed partial class Node : IHostedService, IDisposable
     /// </summary>
     public ValueTask<WriteResult> Write(Command command, Acks acks, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var (write, refusal) = Queue(command, acks, timeout, earlier: null);
+        var (write, refusal) = Queue(command, acks, timeout, earlier: null, revoked: CancellationToken.None);
         return write is null ? new(refusal!) : new(write.Answer.WaitAsync(cancellationToken));
     }
 
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
     /// <param name="earlier">The writes from whose documents the command was computed (<see cref="WriteBasis"/>); null if none.</param>
     /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
+    /// <param name="revoked">Refuses the write as too slow if it is held for the disks.</param>
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
-        Command command, Acks acks, TimeSpan timeout, IReadOnlyDictionary<int, PendingWrite>? earlier, IDisposable? untilApplied = null)
+        Command command,
+        Acks acks,
+        TimeSpan timeout,
+        IReadOnlyDictionary<int, PendingWrite>? earlier,
+        IDisposable? untilApplied = null,
+        CancellationToken revoked = default)
     {
         var status = Status;
         if (WriteRefusals.Find(command, status) is { } refusal)
@@ -169,6 +175,7 @@ public sealed partial class Node : IHostedService, IDisposable
             Basis = basis,
             Changes = command.Changes,
             UntilApplied = untilApplied,
+            Revoked = revoked,
         };
         return Submit(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }

@@ -17,9 +17,9 @@ public sealed class SlowDiskTests : ReplicaTestBase
     [InlineData(Large, DiskWork.None, DiskWork.None, Large)]
     [InlineData(DiskWork.None, Large, DiskWork.None, DiskWork.None)]
     [InlineData(DiskWork.None, Large, Large | DiskWork.SmallWrites, Large)]
-    [InlineData(DiskWork.None, Background, DiskWork.None, Background)]
-    public void Clients_writes_wait_for_the_leader_and_a_majority_and_background_writes_for_every_voter(
-        DiskWork own, DiskWork second, DiskWork third, DiskWork held)
+    [InlineData(DiskWork.None, Background, DiskWork.None, DiskWork.None)]
+    [InlineData(DiskWork.None, Background, Background, Background)]
+    public void Writes_wait_for_the_disks_of_the_leader_and_of_a_majority(DiskWork own, DiskWork second, DiskWork third, DiskWork held)
     {
         Driver.Step(new DiskMeasured(new DiskLoad(own, IsBehind: false, Pace: 0)));
         SetLoad(2, new DiskLoad(second, IsBehind: false, Pace: 0));
@@ -27,6 +27,28 @@ public sealed class SlowDiskTests : ReplicaTestBase
         Driver.RunFor(1000);
 
         Assert.Equal(held, Driver.View.HeldWork);
+    }
+
+    [Fact]
+    public void Background_writes_wait_for_the_long_query_of_any_voter()
+    {
+        SetLoad(2, new DiskLoad(Background, IsBehind: false, Pace: 0) { SparesQuery = true });
+        Driver.RunFor(1000);
+
+        Assert.Equal(Background, Driver.View.HeldWork);
+    }
+
+    [Fact]
+    public void A_node_whose_store_reports_nothing_more_stops_sparing_a_query_when_its_time_is_over()
+    {
+        var load = new DiskLoad(Background, IsBehind: false, Pace: 0) { SparesQuery = true };
+        Driver.Step(new DiskMeasured(load) { QueryTime = TimeSpan.FromSeconds(1) });
+        Driver.RunFor(900);
+        Assert.True(Driver.View.Machine.Load.SparesQuery);
+
+        Driver.RunFor(200);
+
+        Assert.False(Driver.View.Machine.Load.SparesQuery);
     }
 
     [Fact]

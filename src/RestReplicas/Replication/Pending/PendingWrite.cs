@@ -19,6 +19,9 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>Whether it waits for the disks (<see cref="WriteQueue"/>).</summary>
     public bool IsHeld { get; set; }
 
+    /// <summary>Canceled when the API key of the write is revoked.</summary>
+    public CancellationToken Revoked { get; init; }
+
     /// <summary><see cref="ConstraintTracker"/> may raise it before the write is proposed.</summary>
     public Acks Acks { get; set; } = acks;
 
@@ -33,6 +36,9 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
 
     /// <summary>Null until the write is applied.</summary>
     public Outcome? Outcome { get; set; }
+
+    /// <summary>Whether it must not be proposed any more. A revocation passes held writes, which must not follow it.</summary>
+    public bool HasExpired(TimeSpan now) => now >= Deadline || (IsHeld && Revoked.IsCancellationRequested);
 
     /// <summary>
     /// Encodes the writes of a batch that have a <see cref="Basis"/>. Returns whether there are any: the batch must then be appended at

@@ -19,7 +19,7 @@ internal sealed class WriteQueue
 
     public int Count => _arrived.Count + _held.Count;
 
-    /// <summary>Whether writes with <c>acks=leader</c> are queued.</summary>
+    /// <summary>Whether writes with <c>acks=leader</c> are queued, and not held.</summary>
     public bool HasLeaderAckWrites => _leaderAckCount > 0;
 
     public void Add(PendingWrite write)
@@ -59,7 +59,7 @@ internal sealed class WriteQueue
 
         void Offer(PendingWrite write)
         {
-            if (now >= write.Deadline)
+            if (write.HasExpired(now))
             {
                 timedOut(Release(write));
             }
@@ -75,7 +75,7 @@ internal sealed class WriteQueue
         }
     }
 
-    /// <summary>Removes the writes whose deadline is not after this time.</summary>
+    /// <summary>Removes the writes that have expired by this time.</summary>
     public List<PendingWrite> TakeExpired(TimeSpan now)
     {
         var expired = new List<PendingWrite>();
@@ -84,7 +84,7 @@ internal sealed class WriteQueue
             for (var left = queue.Count; left > 0; left--)
             {
                 var write = queue.Dequeue();
-                if (now >= write.Deadline)
+                if (write.HasExpired(now))
                 {
                     expired.Add(Release(write));
                 }
@@ -100,6 +100,7 @@ internal sealed class WriteQueue
 
     private void Hold(PendingWrite write)
     {
+        Release(write);
         write.IsHeld = true;
         _held.Enqueue(write);
         _heldKinds |= write.Weight.Kind;
@@ -107,8 +108,8 @@ internal sealed class WriteQueue
 
     private PendingWrite Release(PendingWrite write)
     {
+        _leaderAckCount -= write is { Acks: Acks.Leader, IsHeld: false } ? 1 : 0;
         write.IsHeld = false;
-        _leaderAckCount -= write.Acks == Acks.Leader ? 1 : 0;
         return write;
     }
 }

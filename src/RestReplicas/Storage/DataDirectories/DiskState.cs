@@ -78,6 +78,19 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         }
     }
 
+    /// <summary>Returns the free space that temporary files can take without making the disk short; 0 if it is unknown.</summary>
+    public long MeasureSpareBytes()
+    {
+        try
+        {
+            return _freeBytes() - (2 * options.Reserve);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Called after a write has found no space. Returns true if there may be some now, so that it should be repeated.</summary>
     public bool ReleaseReserve()
     {

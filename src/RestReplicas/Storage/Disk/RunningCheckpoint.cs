@@ -47,13 +47,19 @@ internal sealed class RunningCheckpoint
 
     public bool HasWalRestarted => _wal.Restarts != _restarts;
 
+    private long UsualRoom => _limits.Max - _limits.Start;
+
     public bool IsCopyingAt(double operations) => HasAdvanced || operations > _operationsAtRound;
 
     public CheckpointOutlook OutlookAt(double operations)
     {
         var leftInRound = Math.Max(0, _roundOperations - (operations - _operationsAtRound));
-        var room = _maxWalBytes - _wal.Length;
-        return new(IsCopyingAt(operations), Done: operations - _operationsAtBegin, leftInRound + _wal.Operations, room, QueryTime: default);
+        var isCopying = IsCopyingAt(operations);
+
+        // Queries end at the fixed limit. Work that is under way must still fit below it.
+        var limit = isCopying ? _maxWalBytes : _limits.Max - (UsualRoom / 4);
+        var left = leftInRound + _wal.Operations;
+        return new(isCopying, Done: operations - _operationsAtBegin, left, WalRoom: limit - _wal.Length, QueryTime: default);
     }
 
     /// <summary>Whether the writer may copy the rest itself. Must be asked between rounds.</summary>
@@ -89,5 +95,5 @@ internal sealed class RunningCheckpoint
     }
 
     /// <summary>If readers have let the WAL grow, writes still get half of the usual room while the checkpoint copies it.</summary>
-    private void KeepRoom() => _maxWalBytes = Math.Max(_limits.Max, _wal.Length + ((_limits.Max - _limits.Start) / 2));
+    private void KeepRoom() => _maxWalBytes = Math.Max(_limits.Max, _wal.Length + (UsualRoom / 2));
 }

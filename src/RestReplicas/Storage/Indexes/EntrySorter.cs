@@ -7,8 +7,8 @@ namespace RestReplicas.Storage.Indexes;
 /// sorter, it works in short steps, between which the connection does other transactions.
 /// </summary>
 /// <param name="scratchFile">It is created only if there is more than one run.</param>
-/// <param name="runBytes">The memory for entries that are not sorted yet. Sorting the default takes about 10 ms.</param>
-internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : IDisposable
+/// <param name="runBytes">The memory for entries that are not sorted yet.</param>
+internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposable
 {
     /// <summary>While the runs are merged, each has so much in memory.</summary>
     private const int ChunkBytes = 32 << 10;
@@ -19,8 +19,11 @@ internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : 
     private readonly List<IEnumerable<byte[]>> _runs = [];
     private PriorityQueue<Run, Run>? _merging;
 
-    /// <summary>The number of entries that were added.</summary>
-    public long Count { get; private set; }
+    /// <summary>The size of all entries that were added.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Whether <see cref="StoreRun"/> or <see cref="TakeNext"/> must be called before more is added.</summary>
+    public bool IsRunFull => _unsorted.WrittenCount >= runBytes;
 
     /// <summary>Must not be called after <see cref="TakeNext"/>.</summary>
     public void Add(IndexEntry entry)
@@ -30,12 +33,10 @@ internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : 
         _unsorted.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<Head>(in head)));
         _unsorted.Write(entry.Key);
         Encoding.UTF8.GetBytes(entry.Id, _unsorted);
-        Count++;
-        if (_unsorted.WrittenCount >= runBytes)
-        {
-            _runs.Add(_scratch.Store(SortRun()));
-        }
+        Bytes += head.EntryBytes;
     }
+
+    public void StoreRun() => _runs.Add(_scratch.Store(SortRun()));
 
     /// <summary>Returns null after the last entry.</summary>
     public IndexEntry? TakeNext()
@@ -57,12 +58,12 @@ internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : 
 
     public void Dispose() => _scratch.Dispose();
 
-    private static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> entry) => entry.Slice(Head.Bytes, Head.Of(entry).KeyBytes);
+    private static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> entry) => entry.Slice(Head.Size, Head.Of(entry).KeyBytes);
 
     private static IndexEntry Decode(ReadOnlySpan<byte> entry)
     {
         var head = Head.Of(entry);
-        return new(KeyOf(entry).ToArray(), Encoding.UTF8.GetString(entry.Slice(Head.Bytes + head.KeyBytes, head.IdBytes)), head.Document);
+        return new(KeyOf(entry).ToArray(), Encoding.UTF8.GetString(entry.Slice(Head.Size + head.KeyBytes, head.IdBytes)), head.Document);
     }
 
     /// <summary>Returns the unsorted entries in order, in chunks of whole entries, and forgets them.</summary>
@@ -105,9 +106,9 @@ internal sealed class EntrySorter(string scratchFile, int runBytes = 2 << 20) : 
     [StructLayout(LayoutKind.Sequential)]
     private readonly record struct Head(int KeyBytes, int IdBytes, long Document)
     {
-        public static int Bytes => Unsafe.SizeOf<Head>();
+        public static int Size => Unsafe.SizeOf<Head>();
 
-        public int EntryBytes => Bytes + KeyBytes + IdBytes;
+        public int EntryBytes => Size + KeyBytes + IdBytes;
 
         public static Head Of(ReadOnlySpan<byte> entry) => MemoryMarshal.Read<Head>(entry);
     }

@@ -7,22 +7,28 @@ namespace RestReplicas.Storage.Indexes;
 /// of the keys, so that each page is written about once. A write to a document that was read changes the index itself, and makes the
 /// document's sorted entries void. Nothing of this is stored, so a build begins again after a restart or a rollback.
 /// </summary>
-internal sealed class IndexBuild(string scratchFile) : IDisposable
+/// <param name="room">
+/// Returns the bytes that the disk can spare. When the runs and their entries in the index would not both fit, those are stored early.
+/// </param>
+internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> room) : IDisposable
 {
-    private readonly EntrySorter _sorter = new(scratchFile);
-
     /// <summary>The rows whose entries do not come from the sorter. A new document may get the row of a deleted one.</summary>
     private readonly NumberSet _changedRows = new();
+    private EntrySorter _sorter = new(scratchFile, runBytes);
     private long _documents;
+    private long _addedEntries;
     private long _takenEntries;
 
     /// <summary>The id of the last document that was read.</summary>
     public string LastId { get; private set; } = "";
 
-    public bool HasReadAll { get; set; }
+    public bool HasReadAll { get; private set; }
+
+    /// <summary>Whether the sorted entries must be taken before more documents are read.</summary>
+    public bool IsMerging { get; private set; }
 
     /// <summary>The progress as a number of documents. Reading them and storing their entries count half each.</summary>
-    public long Progress => (long)(_documents * (1 + ((double)_takenEntries / Math.Max(1, _sorter.Count))) / 2);
+    public long Progress => (long)(_documents * (1 + ((double)_takenEntries / Math.Max(1, _addedEntries))) / 2);
 
     public bool HasRead(string id) => HasReadAll || string.CompareOrdinal(id, LastId) <= 0;
 
@@ -41,7 +47,19 @@ internal sealed class IndexBuild(string scratchFile) : IDisposable
             _sorter.Add(new IndexEntry(key, id, row));
         }
 
+        _addedEntries += keys.Count;
+        if (_sorter.IsRunFull)
+        {
+            EndRun();
+        }
+
         return true;
+    }
+
+    public void EndReading()
+    {
+        HasReadAll = true;
+        IsMerging = true;
     }
 
     public void RecordChange(long row) => _changedRows.Add(row);
@@ -50,11 +68,29 @@ internal sealed class IndexBuild(string scratchFile) : IDisposable
     /// <param name="entry">Null if it is void.</param>
     public bool TryTake(out IndexEntry? entry)
     {
-        var next = _sorter.TakeNext();
-        _takenEntries += next is null ? 0 : 1;
-        entry = next is { } taken && !_changedRows.Contains(taken.Document) ? taken : null;
-        return next is not null;
+        entry = _sorter.TakeNext();
+        if (entry is not { } taken)
+        {
+            _sorter.Dispose();
+            _sorter = new(scratchFile, runBytes);
+            IsMerging = false;
+            return false;
+        }
+
+        _takenEntries++;
+        entry = _changedRows.Contains(taken.Document) ? null : taken;
+        return true;
     }
 
     public void Dispose() => _sorter.Dispose();
+
+    /// <summary>The entries need about their size once more in the index, and once in the WAL.</summary>
+    private void EndRun()
+    {
+        IsMerging = room() < (2 * _sorter.Bytes) + runBytes;
+        if (!IsMerging)
+        {
+            _sorter.StoreRun();
+        }
+    }
 }

@@ -5,6 +5,12 @@ namespace RestReplicas.Storage.Indexes;
 // Builds, converts and clears indexes in small steps.
 internal sealed partial class IndexContents
 {
+    /// <summary>The size of a sorted run. Sorting the default takes about 10 ms.</summary>
+    public int RunBytes { get; set; } = 2 << 20;
+
+    /// <summary>Returns the bytes that the disk can spare for sorted runs.</summary>
+    public Func<long> RoomForRuns { get; set; } = () => long.MaxValue;
+
     /// <summary>Works on one index until <paramref name="isOver"/> is true. Throws <see cref="DamagedStateException"/>.</summary>
     public void Continue(Func<bool> isOver)
     {
@@ -60,12 +66,12 @@ internal sealed partial class IndexContents
 
     private void Build(Content content, IndexBuild build, Func<bool> isOver)
     {
-        if (!build.HasReadAll)
+        if (!build.IsMerging)
         {
             ReadDocuments(content, build, isOver);
         }
 
-        if (build.HasReadAll && StoreEntries(content, build, isOver))
+        if (build.IsMerging && StoreEntries(content, build, isOver) && build.HasReadAll)
         {
             Complete(content);
             EndBuild(content);
@@ -83,13 +89,13 @@ internal sealed partial class IndexContents
             while (_documentsAfter.Step())
             {
                 AddRow(content, build, new DocumentRow(_documentsAfter));
-                if (isOver())
+                if (build.IsMerging || isOver())
                 {
                     return;
                 }
             }
 
-            build.HasReadAll = true;
+            build.EndReading();
         }
         finally
         {
@@ -166,7 +172,8 @@ internal sealed partial class IndexContents
 
     private IndexBuild BeginBuild(Content content)
     {
-        content.Build = new IndexBuild(string.Create(CultureInfo.InvariantCulture, $"{connection.DataSource}-index{content.Number}"));
+        var scratchFile = string.Create(CultureInfo.InvariantCulture, $"{connection.DataSource}-index{content.Number}");
+        content.Build = new IndexBuild(scratchFile, RunBytes, RoomForRuns);
         _builds.Add(content.Number, content.Build);
         SaveShape(content, IndexShape.Flat);
         return content.Build;

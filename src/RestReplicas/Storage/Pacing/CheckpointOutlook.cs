@@ -9,4 +9,7 @@ namespace RestReplicas.Storage.Pacing;
 internal readonly record struct CheckpointOutlook(bool IsCopying, double Done, double Left, long WalRoom, TimeSpan QueryTime)
 {
     public bool IsWalFull => IsCopying && WalRoom <= 0;
+
+    /// <summary>Whether a further write may end a query for which the checkpoint waits.</summary>
+    public bool EndangersQuery => !IsCopying && WalRoom <= 0 && QueryTime > TimeSpan.Zero;
 }

@@ -45,18 +45,23 @@ internal sealed class DiskBudget
     {
         get
         {
-            if (_checkpoint is not { IsWalFull: false })
+            if (_checkpoint is not { } checkpoint)
             {
-                return _checkpoint is null ? DiskWork.None : DiskWork.Writes | DiskWork.Maintenance;
+                return DiskWork.None;
             }
 
-            var overdrawn = 0;
+            if (checkpoint.IsWalFull)
+            {
+                return DiskWork.Writes | DiskWork.Maintenance;
+            }
+
+            var overdrawn = checkpoint.EndangersQuery ? DiskWork.BackgroundWrites | DiskWork.Maintenance : DiskWork.None;
             for (var kind = 0; kind < _debts.Length; kind++)
             {
-                overdrawn |= _debts[kind] > AllowanceSeconds * Rate ? 1 << kind : 0;
+                overdrawn |= _debts[kind] > AllowanceSeconds * Rate ? (DiskWork)(1 << kind) : DiskWork.None;
             }
 
-            return (DiskWork)overdrawn;
+            return overdrawn;
         }
     }
 

@@ -129,11 +129,15 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
     private void Report(CheckpointOutlook? checkpoint)
     {
         var isBehind = IsFollower && checkpoint is { IsCopying: true } copying && (copying.IsWalFull || (IsInDebt && hasBacklog()));
-        var load = new DiskLoad(isBehind ? DiskWork.Writes : _paused & DiskWork.Writes, isBehind, Gauge.Pace);
+        var queryTime = checkpoint is { IsCopying: false } blocked ? blocked.QueryTime : TimeSpan.Zero;
+        var load = new DiskLoad(isBehind ? DiskWork.Writes : _paused & DiskWork.Writes, isBehind, Gauge.Pace)
+        {
+            SparesQuery = queryTime > TimeSpan.Zero && _paused.HasFlag(DiskWork.BackgroundWrites),
+        };
         var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;
         if ((load, isBusy, Gauge.IsLimit, Gauge.IsStalled) != (_reported.Load, _reported.IsBusy, _reported.IsLimit, _reported.IsStalled))
         {
-            _reported = new DiskMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
+            _reported = new(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled, QueryTime = queryTime };
             report(_reported);
         }
     }

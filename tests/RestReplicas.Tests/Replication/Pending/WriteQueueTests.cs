@@ -2,15 +2,30 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication.Pending;
 
-public sealed class WriteQueueTests
+public sealed class WriteQueueTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly WriteQueue _queue = new();
     private readonly List<PendingWrite> _timedOut = [];
+    private readonly CancellationTokenSource _key = new();
     private long _last;
     private long _applied;
     private TimeSpan _now;
+
+    public void Dispose() => _key.Dispose();
+
+    [Fact]
+    public void A_held_write_is_not_proposed_after_its_key_was_revoked()
+    {
+        var write = Add(documents: 1000);
+        Propose(held: DiskWork.LargeWrites);
+
+        _key.Cancel();
+
+        Assert.Empty(Propose());
+        Assert.Equal([write], _timedOut);
+    }
 
     [Fact]
     public void Small_writes_pass_large_ones_that_are_held()
@@ -28,6 +43,7 @@ public sealed class WriteQueueTests
     {
         var write = Add(documents: 1, Acks.Leader);
         Assert.Empty(Propose(held: DiskWork.SmallWrites));
+        Assert.False(_queue.HasLeaderAckWrites); // or all other writes would ignore the window meanwhile
 
         _now += Timeout;
 
@@ -78,7 +94,7 @@ public sealed class WriteQueueTests
     private PendingWrite Add(int documents, Acks acks = Acks.Majority)
     {
         var changes = Enumerable.Repeat(new Change.Delete("things", "a", null), documents).ToList();
-        var write = new PendingWrite(new byte[documents], acks, _now + Timeout) { Changes = changes };
+        var write = new PendingWrite(new byte[documents], acks, _now + Timeout) { Changes = changes, Revoked = _key.Token };
         _queue.Add(write);
         return write;
     }

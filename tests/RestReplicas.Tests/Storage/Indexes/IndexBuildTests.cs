@@ -39,6 +39,8 @@ public sealed class IndexBuildTests : IDisposable
     public void An_index_that_was_built_beside_random_writes_equals_one_that_had_every_write(int seed)
     {
         var random = new Random(seed);
+        _state.Indexes.RunBytes = random.Next(50, 500);
+        _state.Indexes.RoomForRuns = () => random.Next(5000);
         Apply(IndexOn("reference"));
         Finish();
         for (var i = 0; i < 2 * Ids; i++)
@@ -89,6 +91,21 @@ public sealed class IndexBuildTests : IDisposable
         Assert.Equal(2, EntriesOf("built").Count);
     }
 
+    [Fact]
+    public void Without_room_for_runs_each_one_goes_directly_into_the_index()
+    {
+        using var build = new IndexBuild(Path.Combine(_world.Path, "no such folder", "runs"), runBytes: 1, room: () => 0);
+
+        Assert.True(build.TryAdd("a", row: 1, keys: [[2], [1]]));
+
+        Assert.True(build.IsMerging);
+        Assert.Equal(["01 a 1", "02 a 1"], [Take(), Take()]);
+        Assert.False(build.TryTake(out _));
+        Assert.False(build.IsMerging || build.HasReadAll);
+
+        string Take() => build.TryTake(out var entry) ? Text(entry!.Value) : "";
+    }
+
     [Theory]
     [InlineData(0, 100)]
     [InlineData(500, 1 << 20)]
@@ -102,7 +119,15 @@ public sealed class IndexBuildTests : IDisposable
         var sorted = new List<IndexEntry>();
         using (var sorter = new EntrySorter(file, runBytes))
         {
-            entries.ForEach(sorter.Add);
+            foreach (var entry in entries)
+            {
+                sorter.Add(entry);
+                if (sorter.IsRunFull)
+                {
+                    sorter.StoreRun();
+                }
+            }
+
             while (sorter.TakeNext() is { } next)
             {
                 sorted.Add(next);

@@ -89,7 +89,7 @@ public sealed class DiskBudgetTests
                 steps += left > TimeSpan.FromSeconds(30) ? 1 : 0;
             }
 
-            Assert.True(room > 0 || left < TimeSpan.FromSeconds(0.5), $"The WAL is full {left} before the query's end.");
+            Assert.True(room > -StepBytes, $"Steps go on in a full WAL, {left} before the query's end.");
         }
 
         Assert.InRange(steps, 30, 160);
