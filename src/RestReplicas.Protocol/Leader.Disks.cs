@@ -5,17 +5,16 @@ internal sealed partial class Leader
 {
     private static readonly DiskWork[] KindsOfWrites = [DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites];
 
-    /// <summary>Writes wait for this disk and for those of a majority. Background writes also wait for any voter's long query.</summary>
     public DiskWork HeldWork
     {
         get
         {
-            var held = _local.Machine.Report.Load.Overdrawn;
+            var held = _local.Machine.Load.Overdrawn;
             foreach (var follower in Followers.All)
             {
                 if (follower.Load.Overdrawn != DiskWork.None && Followers.IsHealthy(follower))
                 {
-                    held |= HeldFor(follower.Load);
+                    held |= HeldFor(follower);
                 }
             }
 
@@ -23,12 +22,18 @@ internal sealed partial class Leader
         }
     }
 
-    private DiskWork HeldFor(DiskLoad load)
+    /// <summary>
+    /// All writes wait for a majority. Large and background writes also wait for a voter that can keep up. Otherwise it would fall behind
+    /// for good, although its disk is like the others, and writes would stop if the cluster needed it.
+    /// </summary>
+    private DiskWork HeldFor(Progress follower)
     {
-        var held = load.SparesQuery ? DiskWork.BackgroundWrites : DiskWork.None;
+        var overdrawn = follower.Load.Overdrawn;
+        var canKeepUp = KeepsUp(follower) && !Slowness.HasMuchSlowerDisk(follower);
+        var held = canKeepUp ? overdrawn & ~DiskWork.SmallWrites : DiskWork.None;
         foreach (var kind in KindsOfWrites)
         {
-            if (load.Overdrawn.HasFlag(kind) && Followers.All.Count(follower => CanTake(follower, kind)) < Followers.Required)
+            if (overdrawn.HasFlag(kind) && !HasMajorityFor(kind))
             {
                 held |= kind;
             }
@@ -37,10 +42,16 @@ internal sealed partial class Leader
         return held;
     }
 
-    /// <summary>A follower that is catching up has a budget, but would not acknowledge a new write soon.</summary>
-    private bool CanTake(Progress follower, DiskWork kind)
+    /// <summary>A follower that is behind gets entries only if a majority needs it.</summary>
+    private bool IsSpared(Progress follower) => follower.Load.IsBehind && Followers.All.Count(KeepsUp) >= Followers.Required;
+
+    private bool HasMajorityFor(DiskWork kind) =>
+        Followers.All.Count(follower => KeepsUp(follower) && !follower.Load.Overdrawn.HasFlag(kind)) >= Followers.Required;
+
+    /// <summary>Whether a voter would acknowledge a new write soon. One that is catching up would not.</summary>
+    private bool KeepsUp(Progress follower)
     {
         var isCurrent = follower.Match >= _local.Commit || _local.Clock - follower.HasLogOf < Options.Heartbeat * 2;
-        return isCurrent && Followers.IsHealthy(follower) && !follower.Load.Overdrawn.HasFlag(kind);
+        return isCurrent && Followers.IsHealthy(follower) && !follower.Load.IsBehind && !follower.Report.Low;
     }
 }

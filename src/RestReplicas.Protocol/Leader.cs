@@ -216,12 +216,12 @@ internal sealed partial class Leader
 
     /// <summary>
     /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space, and one
-    /// that is behind with applying gets none meanwhile. A follower that cannot read the log's level never gets any.
+    /// that is behind gets none while a majority keeps up. A follower that cannot read the log's level never gets any.
     /// </summary>
     private bool HasBatchFor(Progress follower) =>
         !follower.IsPaused
         && HasUnsent(follower)
-        && !follower.Load.IsBehind
+        && !IsSpared(follower)
         && (!follower.Report.Low || IsStorageFull)
         && Followers.CanRead(follower);
 

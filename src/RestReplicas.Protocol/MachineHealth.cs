@@ -12,15 +12,20 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>Saves may take so many times as long on a busy disk. Every voter's is busy at times, but not at the same moment.</summary>
     private const int BusyTolerance = 10;
 
+    private static readonly TimeSpan MaxLoadAge = TimeSpan.FromSeconds(3);
+
     private readonly MedianDelay _diskDelay = new();
     private readonly MedianDelay _unexcusedDiskDelay = new();
     private readonly MedianDelay _processorDelay = new();
     private DiskMeasured _disk = new(default(DiskLoad));
-    private TimeSpan _queriesEndAt;
+    private TimeSpan _diskMeasuredAt;
     private TimeSpan? _slowSince;
     private TimeSpan _standsBackUntil;
 
     public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil) { Load = Load };
+
+    /// <summary>A store that hangs reports nothing more. Writes must not wait for its last report for ever.</summary>
+    public DiskLoad Load => local.Clock - _diskMeasuredAt < MaxLoadAge ? _disk.Load : _disk.Load with { Overdrawn = DiskWork.None };
 
     /// <summary>The delay by which this machine is judged: without most of what the node's own heavy work causes.</summary>
     public TimeSpan UnexcusedDelay => _unexcusedDiskDelay.Value + _processorDelay.Value;
@@ -52,8 +57,6 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>The time before which this node does not hand over again because of its machine, in this term or a later one.</summary>
     public TimeSpan NextHandoverAt { get; set; }
 
-    private DiskLoad Load => _disk.Load with { SparesQuery = _disk.Load.SparesQuery && local.Clock < _queriesEndAt };
-
     public void RecordSave(TimeSpan duration)
     {
         _diskDelay.Add(duration, local.Clock);
@@ -63,7 +66,7 @@ internal sealed class MachineHealth(LocalState local)
     public void RecordDisk(DiskMeasured disk)
     {
         _disk = disk;
-        _queriesEndAt = local.Clock + disk.QueryTime;
+        _diskMeasuredAt = local.Clock;
         DiskPace = disk.Load.Pace > 0 ? disk.Load.Pace : DiskPace;
         CheckpointStalledSince = disk.IsStalled ? CheckpointStalledSince ?? local.Clock : null;
     }

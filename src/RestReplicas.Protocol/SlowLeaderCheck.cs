@@ -47,6 +47,10 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// <summary>Whether a follower is a good successor.</summary>
     public bool IsWell(Progress follower) => IsQuick(follower) && !StandsBack(follower);
 
+    /// <summary>False if either pace is unknown.</summary>
+    public bool HasMuchSlowerDisk(Progress follower) =>
+        follower.Load.Pace > 0 && follower.Load.Pace <= Machine.DiskPace / MinPaceImprovement;
+
     /// <summary>Returns null if this node should go on leading.</summary>
     public Progress? FindBetterLeader() => local.Clock < Machine.NextHandoverAt ? null : FindQuickerMachine() ?? FindFasterDisk();
 

@@ -7,10 +7,11 @@ public enum DiskWork
     None = 0,
     SmallWrites = 1,
     LargeWrites = 2,
+    ClientWrites = SmallWrites | LargeWrites,
 
     /// <summary>Entries that the leader proposes by itself, such as the removals of expired documents.</summary>
     BackgroundWrites = 4,
-    Writes = SmallWrites | LargeWrites | BackgroundWrites,
+    Writes = ClientWrites | BackgroundWrites,
 
     /// <summary>Work that each node does for itself, such as building an index.</summary>
     Maintenance = 8,
@@ -18,15 +19,14 @@ public enum DiskWork
 
 /// <summary>How a node's disk keeps up with the log (PROTOCOL.md, Slow disks). The default value is that of a disk that does.</summary>
 /// <param name="Overdrawn">The kinds of writes that have used up their budget.</param>
-/// <param name="IsBehind">So many entries wait to be applied that the node should get no more for now.</param>
+/// <param name="IsBehind">So many entries wait to be applied that the node should get no more, unless a majority needs it.</param>
 /// <param name="Pace">The operations a second of a checkpoint that runs now, or has just ended; 0 if there is none.</param>
 public readonly record struct DiskLoad(DiskWork Overdrawn, bool IsBehind, int Pace)
 {
-    /// <summary>Whether more background writes would end a long query on this node, because they would fill the WAL.</summary>
-    public bool SparesQuery { get; init; }
+    public bool LimitsClients => (Overdrawn & DiskWork.ClientWrites) != DiskWork.None;
 }
 
-/// <summary>The store's latest measurement of its disk.</summary>
+/// <summary>The store's latest measurement of its disk. It is repeated every second while anything is overdrawn.</summary>
 public sealed record DiskMeasured(DiskLoad Load) : Input
 {
     /// <summary>Whether a checkpoint runs, or large entries are applied, so that saves take longer than on an idle disk.</summary>
@@ -34,9 +34,6 @@ public sealed record DiskMeasured(DiskLoad Load) : Input
 
     /// <summary>Whether clients' writes have waited for this disk for some seconds of the last minute.</summary>
     public bool IsLimit { get; init; }
-
-    /// <summary>The time after which <see cref="DiskLoad.SparesQuery"/> ends, even if the store hangs and reports nothing more.</summary>
-    public TimeSpan QueryTime { get; init; }
 
     /// <summary>Whether small writes wait for a checkpoint that writes nothing.</summary>
     public bool IsStalled { get; init; }

@@ -1,17 +1,16 @@
 namespace RestReplicas.Peers;
 
 /// <summary>
-/// The header of a response that tells how fast the sender's machine is. Earlier releases ignore the header, and send none.
+/// The header that tells how fast the sender's machine is. Earlier releases ignore the header, and send none.
 /// </summary>
 /// <remarks>
-/// Example: <c>disk=3.1, processor=0.4, overdrawn=6, pace=2400, behind, query, stands-back</c>. Times are in milliseconds.
+/// Example: <c>disk=3.1, processor=0.4, overdrawn=6, pace=2400, behind, stands-back</c>. Times are in milliseconds.
 /// Readers ignore the items that they do not know between the second and the last.
 /// </remarks>
 internal static class MachineHeader
 {
     public const string Name = "Replica-Machine";
     private const string Behind = "behind";
-    private const string Query = "query";
     private const string StandsBack = ", stands-back";
 
     public static string Text(MachineReport machine)
@@ -36,17 +35,16 @@ internal static class MachineHeader
         }
 
         var overdrawn = (DiskWork)ReadNumber(items, "overdrawn=") & DiskWork.Writes;
-        var load = new DiskLoad(overdrawn, items.Contains(Behind), ReadNumber(items, "pace=")) { SparesQuery = items.Contains(Query) };
+        var load = new DiskLoad(overdrawn, items.Contains(Behind), ReadNumber(items, "pace="));
         return new MachineReport(disk, processor, value.EndsWith(StandsBack, StringComparison.Ordinal)) { Load = load };
     }
 
     private static string Text(DiskLoad load)
     {
         var behind = load.IsBehind ? $", {Behind}" : "";
-        var query = load.SparesQuery ? $", {Query}" : "";
         return load == default
             ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", overdrawn={(int)load.Overdrawn}, pace={load.Pace}{behind}{query}");
+            : string.Create(CultureInfo.InvariantCulture, $", overdrawn={(int)load.Overdrawn}, pace={load.Pace}{behind}");
     }
 
     /// <summary>Returns 0 if no item has the prefix and a number.</summary>

@@ -186,6 +186,11 @@ public sealed partial class PeerClient : IDisposable
         message.Content = new ReadOnlyMemoryContent(WireFormat.Encode(request));
         message.Headers.TryAddWithoutValidation(PeerLevel.MaxLevelHeader, PeerLevel.Text(request.Header.MaxLevel));
         message.Headers.TryAddWithoutValidation(PeerLevel.LogHeader, PeerLevel.Text(request.Header.Level));
+        if (request.Header.Machine is { Load.LimitsClients: true } machine)
+        {
+            message.Headers.TryAddWithoutValidation(MachineHeader.Name, MachineHeader.Text(machine));
+        }
+
         return message;
     }
 

@@ -42,7 +42,6 @@ internal static partial class WireFormat
                 writer.Int((int)machine.Load.Overdrawn);
                 writer.Flag(machine.Load.IsBehind);
                 writer.Int(machine.Load.Pace);
-                writer.Flag(machine.Load.SparesQuery);
             }
         }
 
@@ -61,9 +60,8 @@ internal static partial class WireFormat
     private static MachineReport? ReadMachine(ByteReader reader) =>
         reader.Flag() ? new MachineReport(ReadDuration(reader), ReadDuration(reader), reader.Flag()) { Load = ReadLoad(reader) } : null;
 
-    private static DiskLoad ReadLoad(ByteReader reader) => reader.AtEnd
-        ? default
-        : new DiskLoad((DiskWork)reader.Int() & DiskWork.Writes, reader.Flag(), reader.Int()) { SparesQuery = reader.Flag() };
+    private static DiskLoad ReadLoad(ByteReader reader) =>
+        reader.AtEnd ? default : new DiskLoad((DiskWork)reader.Int() & DiskWork.Writes, reader.Flag(), reader.Int());
 
     private static string? ReadOptionalText(ByteReader reader) => reader.Text() is { Length: > 0 } text ? text : null;
 }

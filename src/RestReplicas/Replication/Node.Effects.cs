@@ -133,6 +133,7 @@ public sealed partial class Node
         else
         {
             Step(received);
+            JoinCheckpoint(isLimited: received.Request is AppendRequest { Header.Machine.Load.LimitsClients: true });
         }
     }
 

@@ -103,6 +103,19 @@ public sealed partial class Node
         var progress = _store?.Connection.Progress ?? 0;
         Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress });
         _storeProgress = progress;
+        JoinCheckpoint(isLimited: (View.HeldWork & DiskWork.ClientWrites) != DiskWork.None);
+    }
+
+    /// <summary>
+    /// While writes are slowed for one node's checkpoint, the others do theirs, too. One after the other, they would slow writes three
+    /// times as long. The leader learns of that from its followers, and they from its heartbeats.
+    /// </summary>
+    private void JoinCheckpoint(bool isLimited)
+    {
+        if (isLimited)
+        {
+            _store?.Connection.InviteCheckpoint();
+        }
     }
 
     /// <param name="ticked">Whether this iteration included a tick.</param>

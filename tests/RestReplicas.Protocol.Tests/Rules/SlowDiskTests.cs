@@ -3,6 +3,7 @@ namespace RestReplicas.Protocol.Tests.Rules;
 /// <summary>PROTOCOL.md, Slow disks.</summary>
 public sealed class SlowDiskTests : ReplicaTestBase
 {
+    private const DiskWork Small = DiskWork.SmallWrites;
     private const DiskWork Large = DiskWork.LargeWrites;
     private const DiskWork Background = DiskWork.BackgroundWrites;
 
@@ -15,11 +16,11 @@ public sealed class SlowDiskTests : ReplicaTestBase
 
     [Theory]
     [InlineData(Large, DiskWork.None, DiskWork.None, Large)]
-    [InlineData(DiskWork.None, Large, DiskWork.None, DiskWork.None)]
-    [InlineData(DiskWork.None, Large, Large | DiskWork.SmallWrites, Large)]
-    [InlineData(DiskWork.None, Background, DiskWork.None, DiskWork.None)]
-    [InlineData(DiskWork.None, Background, Background, Background)]
-    public void Writes_wait_for_the_disks_of_the_leader_and_of_a_majority(DiskWork own, DiskWork second, DiskWork third, DiskWork held)
+    [InlineData(DiskWork.None, Large | Small, DiskWork.None, Large)]
+    [InlineData(DiskWork.None, Small, Small, Small)]
+    [InlineData(DiskWork.None, Background, DiskWork.None, Background)]
+    public void Small_writes_wait_for_the_leader_and_a_majority_and_the_others_for_every_voter_that_keeps_up(
+        DiskWork own, DiskWork second, DiskWork third, DiskWork held)
     {
         Driver.Step(new DiskMeasured(new DiskLoad(own, IsBehind: false, Pace: 0)));
         SetLoad(2, new DiskLoad(second, IsBehind: false, Pace: 0));
@@ -29,26 +30,40 @@ public sealed class SlowDiskTests : ReplicaTestBase
         Assert.Equal(held, Driver.View.HeldWork);
     }
 
-    [Fact]
-    public void Background_writes_wait_for_the_long_query_of_any_voter()
+    [Theory]
+    [InlineData(2000, Large | Background)]
+    [InlineData(1000, DiskWork.None)]
+    public void Nothing_waits_for_a_follower_with_a_much_slower_disk(int pace, DiskWork held)
     {
-        SetLoad(2, new DiskLoad(Background, IsBehind: false, Pace: 0) { SparesQuery = true });
+        Driver.Step(new DiskMeasured(new DiskLoad(DiskWork.None, IsBehind: false, Pace: 3000)));
+        SetLoad(2, new DiskLoad(DiskWork.Writes, IsBehind: false, pace));
         Driver.RunFor(1000);
 
-        Assert.Equal(Background, Driver.View.HeldWork);
+        Assert.Equal(held, Driver.View.HeldWork);
     }
 
     [Fact]
-    public void A_node_whose_store_reports_nothing_more_stops_sparing_a_query_when_its_time_is_over()
+    public void A_node_whose_store_reports_nothing_more_stops_holding_writes()
     {
-        var load = new DiskLoad(Background, IsBehind: false, Pace: 0) { SparesQuery = true };
-        Driver.Step(new DiskMeasured(load) { QueryTime = TimeSpan.FromSeconds(1) });
-        Driver.RunFor(900);
-        Assert.True(Driver.View.Machine.Load.SparesQuery);
+        Driver.Step(new DiskMeasured(new DiskLoad(Background, IsBehind: false, Pace: 0)));
+        Driver.RunFor(2900);
+        Assert.Equal(Background, Driver.View.Machine.Load.Overdrawn);
 
         Driver.RunFor(200);
 
-        Assert.False(Driver.View.Machine.Load.SparesQuery);
+        Assert.Equal(DiskWork.None, Driver.View.Machine.Load.Overdrawn);
+    }
+
+    [Fact]
+    public void A_follower_that_is_behind_saves_small_writes_when_the_majority_needs_it()
+    {
+        SetLoad(2, new DiskLoad(Large | Background, IsBehind: true, Pace: 0));
+        Driver.Unresponsive.Add(3);
+        Driver.RunFor(1000);
+        Driver.Propose();
+        Driver.RunFor(100);
+
+        Assert.Equal((Driver.View.Last.Index, Large | Background), (Driver.View.Commit, Driver.View.HeldWork));
     }
 
     [Fact]
@@ -71,11 +86,11 @@ public sealed class SlowDiskTests : ReplicaTestBase
     [Fact]
     public void Writes_wait_for_a_followers_disk_while_the_other_follower_is_silent()
     {
-        SetLoad(2, new DiskLoad(Large, IsBehind: false, Pace: 0));
+        SetLoad(2, new DiskLoad(Small, IsBehind: false, Pace: 0));
         Driver.Unresponsive.Add(3);
         Driver.RunFor(2000);
 
-        Assert.Equal(Large, Driver.View.HeldWork);
+        Assert.Equal(Small, Driver.View.HeldWork);
     }
 
     /// <param name="successor">Who is to lead; 0: nobody else.</param>

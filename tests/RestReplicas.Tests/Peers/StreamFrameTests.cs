@@ -32,12 +32,12 @@ public sealed class StreamFrameTests
     [Fact]
     public void The_load_of_the_disk_is_sent_only_to_a_leader_that_reads_it()
     {
-        var machine = Machine with { Load = new(DiskWork.LargeWrites, IsBehind: true, Pace: 2400) { SparesQuery = true } };
+        var machine = Machine with { Load = new(DiskWork.LargeWrites, IsBehind: true, Pace: 2400) };
         var loaded = Reply with { Header = Reply.Header with { Machine = machine } };
 
         Assert.Equal(loaded, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(loaded, withLoad: true)));
         Assert.Equal(WireFormat.EncodeForStream(Reply).Span, WireFormat.EncodeForStream(loaded, withLoad: false).Span);
-        Assert.Equal("disk=3, processor=0.4, overdrawn=2, pace=2400, behind, query, stands-back", MachineHeader.Text(machine));
+        Assert.Equal("disk=3, processor=0.4, overdrawn=2, pace=2400, behind, stands-back", MachineHeader.Text(machine));
         Assert.Equal(machine, MachineHeader.Read(MachineHeader.Text(machine)));
         Assert.Equal(Machine, MachineHeader.Read("disk=3, processor=0.4, overdrawn=-1, pace=99999999999, other, stands-back"));
     }

@@ -69,9 +69,14 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.Overloaded:
                 return Problems.Overloaded();
 
+            case WriteResult.TooSlow { WasHeld: true }:
+                return Problems.Busy(
+                    "The timeout expired while the write waited for the nodes' disks, which are the limit now, so nothing was written. "
+                    + "Writes of more than 32 documents or 64 KiB wait longest. For an import, send timeout=60000.");
+
             case WriteResult.TooSlow:
                 return Problems.Busy(
-                    "The timeout expired while the write waited for other requests or for the disks, so nothing was written. "
+                    "The timeout expired while the write waited for other requests, so nothing was written. "
                     + "Send fewer at a time, or raise timeout.");
 
             case WriteResult.TooMuchWork:

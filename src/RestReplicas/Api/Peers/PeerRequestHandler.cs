@@ -116,6 +116,7 @@ internal sealed class PeerRequestHandler(
                 {
                     MaxLevel = PeerLevel.Read(context.Request.Headers[PeerLevel.MaxLevelHeader]),
                     Level = PeerLevel.Read(context.Request.Headers[PeerLevel.LogHeader]),
+                    Machine = MachineHeader.Read(context.Request.Headers[MachineHeader.Name]),
                 },
             };
             if (PeerRoutes.For(request) != path)

@@ -19,6 +19,9 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>Whether it waits for the disks (<see cref="WriteQueue"/>).</summary>
     public bool IsHeld { get; set; }
 
+    /// <summary>Whether it has ever waited for the disks.</summary>
+    public bool WasHeld { get; set; }
+
     /// <summary>Canceled when the API key of the write is revoked.</summary>
     public CancellationToken Revoked { get; init; }
 

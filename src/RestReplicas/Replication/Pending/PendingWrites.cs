@@ -42,7 +42,7 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
 
     /// <summary>Dequeues the next proposal, which may be empty. Writes that have timed out are completed, and not returned.</summary>
     public List<PendingWrite> DequeueBatch(int maxBytes, TimeSpan now) =>
-        _queued.TakeBatch(maxBytes, now, timedOut: write => Complete(write, new WriteResult.TooSlow()));
+        _queued.TakeBatch(maxBytes, now, timedOut: write => Complete(write, TooSlow(write)));
 
     /// <summary>Records that the batch is in the log, from this position on.</summary>
     public void Proposed(List<PendingWrite> batch, Position first)
@@ -170,7 +170,7 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
     {
         foreach (var write in _queued.TakeExpired(now))
         {
-            Complete(write, view.Serving ? new WriteResult.TooSlow() : new WriteResult.NotLeader());
+            Complete(write, view.Serving ? TooSlow(write) : new WriteResult.NotLeader());
         }
 
         foreach (var write in _proposed)
@@ -236,6 +236,8 @@ internal sealed class PendingWrites(NodeName self, DiskId disk, WriteInbox inbox
             Complete(write, ResultOf(write, count));
         }
     }
+
+    private static WriteResult.TooSlow TooSlow(PendingWrite write) => new() { WasHeld = write.WasHeld };
 
     private static bool IsOfThisTerm(PendingWrite write, ReplicaView view) =>
         view.Role == Role.Leader && view.Term == write.Position!.Value.Term;

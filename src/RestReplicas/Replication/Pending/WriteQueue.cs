@@ -102,6 +102,7 @@ internal sealed class WriteQueue
     {
         Release(write);
         write.IsHeld = true;
+        write.WasHeld = true;
         _held.Enqueue(write);
         _heldKinds |= write.Weight.Kind;
     }

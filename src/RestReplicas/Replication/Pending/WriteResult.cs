@@ -43,7 +43,11 @@ public abstract record WriteResult
     public sealed record Overloaded : WriteResult;
 
     /// <summary>The timeout passed before this leader could propose the write. Nothing was written.</summary>
-    public sealed record TooSlow : WriteResult;
+    public sealed record TooSlow : WriteResult
+    {
+        /// <summary>Whether it has waited because the disks had no budget for it.</summary>
+        public bool WasHeld { get; init; }
+    }
 
     /// <summary>The patches take more work than allowed. Nothing was queued.</summary>
     public sealed record TooMuchWork : WriteResult;

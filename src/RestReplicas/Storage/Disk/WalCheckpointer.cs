@@ -28,6 +28,7 @@ internal sealed class WalCheckpointer(
 
     /// <summary>After a checkpoint that could not restart the WAL, the length of the WAL at which the next one begins.</summary>
     private long _retryAt;
+    private volatile bool _isInvited;
 
     public WalLimits Limits { get; set; } = new(long.MaxValue, long.MaxValue);
 
@@ -35,11 +36,13 @@ internal sealed class WalCheckpointer(
     public double Operations => _thread.Operations;
 
     /// <summary>Whether <see cref="Continue"/> would begin or end a round.</summary>
-    public bool IsDue => _running is null ? wal.Length >= Math.Max(Limits.Start, _retryAt) : _thread.IsDone;
+    public bool IsDue => _running is null ? wal.Length >= StartAt : _thread.IsDone;
 
     /// <summary>Null between checkpoints.</summary>
     public CheckpointOutlook? Outlook =>
         _running is null ? null : _running.OutlookAt(Operations) with { QueryTime = readers.LongestTime };
+
+    private long StartAt => Math.Max(_isInvited ? Limits.Start / 2 : Limits.Start, _retryAt);
 
     /// <summary>
     /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
@@ -63,6 +66,15 @@ internal sealed class WalCheckpointer(
         {
             throw new IOException("It is locked by another reader.");
         }
+    }
+
+    /// <summary>
+    /// Lets the next <see cref="Continue"/> begin a checkpoint if half of the usual WAL is there. Can be called from any thread.
+    /// </summary>
+    public void Invite()
+    {
+        _isInvited = true;
+        wake();
     }
 
     /// <summary>Ends long queries if the WAL must not grow further. Must be called before each transaction.</summary>
@@ -90,6 +102,7 @@ internal sealed class WalCheckpointer(
             EndRound(_running, pace);
         }
 
+        _isInvited = false;
         if (_running?.OutlookAt(Operations) is { } outlook)
         {
             _queries.Expect(copying: TimeSpan.FromSeconds(outlook.IsCopying ? outlook.Left / pace : 0));

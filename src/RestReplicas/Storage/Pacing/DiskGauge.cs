@@ -8,7 +8,7 @@ internal sealed class DiskGauge
 
     private const double RecoveryPerSecond = LimitSeconds / 60;
 
-    /// <summary>A smaller checkpoint says little about the pace, because its syncs take most of its time.</summary>
+    /// <summary>A short checkpoint with fewer says little about the pace, because its syncs take most of its time.</summary>
     private const double MinOperations = 1000;
 
     /// <summary>The interval between two values of <see cref="Pace"/>, and the time for which the last one stays.</summary>
@@ -52,7 +52,7 @@ internal sealed class DiskGauge
         var isSilent = checkpoint is { IsCopying: true } && checkpoint.Value.Done == _checkpoint?.Done;
         _silence = isSilent ? _silence + elapsed : TimeSpan.Zero;
         IsStalled = _silence > MaxSilence && (IsStalled || overdrawn.HasFlag(DiskWork.SmallWrites));
-        _werePaused = (overdrawn & (DiskWork.SmallWrites | DiskWork.LargeWrites)) != DiskWork.None;
+        _werePaused = (overdrawn & DiskWork.ClientWrites) != DiskWork.None;
         _checkpoint = checkpoint;
     }
 
@@ -75,8 +75,9 @@ internal sealed class DiskGauge
         }
 
         _copying += before.IsCopying ? elapsed : TimeSpan.Zero;
-        var isDue = checkpoint is null || (_paceAge >= PaceInterval && _copying >= PaceInterval);
-        if (isDue && before.Done >= MinOperations && _copying > TimeSpan.Zero)
+        var isLong = _copying >= PaceInterval;
+        var isDue = checkpoint is null ? isLong || before.Done >= MinOperations : isLong && _paceAge >= PaceInterval;
+        if (isDue && _copying > TimeSpan.Zero)
         {
             Pace = (int)Math.Clamp(before.Done / _copying.TotalSeconds, 1, int.MaxValue);
             Volatile.Write(ref _lastPace, Pace);

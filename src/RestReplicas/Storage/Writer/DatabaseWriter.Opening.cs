@@ -15,6 +15,7 @@ public sealed partial class DatabaseWriter
         try
         {
             var disk = new DiskState(setup.Directory, setup.Options, setup.Logger);
+            AnnounceLongRecovery(file, setup.Logger);
             connection = SqliteConnections.OpenWriter(file, create: false);
             SyncFile(connection, disk);
             if (setup.Bootstraps)
@@ -42,6 +43,20 @@ public sealed partial class DatabaseWriter
             throw;
         }
     }
+
+    private static void AnnounceLongRecovery(string file, ILogger logger)
+    {
+        const long QuickMebibytes = 16;
+        if (new FileInfo($"{file}-wal") is { Exists: true } wal && wal.Length >> 20 is > QuickMebibytes and var mebibytes)
+        {
+            LogRecovering(logger, mebibytes);
+        }
+    }
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "Copying a write-ahead log of up to {Mebibytes} MiB into the database. On a slow disk, that can take a minute.")]
+    private static partial void LogRecovering(ILogger logger, long mebibytes);
 
     /// <summary>Makes a full checkpoint, so that all data is known to be synced (PROTOCOL.md, Disks that fail).</summary>
     private static void SyncFile(SqliteConnection connection, DiskState disk)

@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.Writer;
 internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBacklog, Action<DiskMeasured> report)
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan FadingInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The time for which the disk counts as busy after a large or background write.</summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
@@ -22,6 +22,7 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
     private DiskMeasured _reported = new(default(DiskLoad));
     private DiskCost _costOfSaves;
     private DiskWork _paused;
+    private TimeSpan _reportedAt;
     private TimeSpan _busyUntil;
     private TimeSpan _updatedAt;
     private TimeSpan? _updateAt;
@@ -105,7 +106,8 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
         _updatedAt = now;
         _updateAt = null;
         UpdateAtLatest(checkpoint is not null, now + CheckpointInterval);
-        UpdateAtLatest(Gauge.IsFading, now + FadingInterval);
+        UpdateAtLatest(Gauge.IsFading, now + ReportInterval);
+        UpdateAtLatest(now < _busyUntil, _busyUntil);
         PauseUntil(DiskWork.Maintenance, _maintenanceTurns.DueAt);
         PauseUntil(DiskWork.BackgroundWrites, _backgroundTurns.DueAt);
         Report(checkpoint);
@@ -125,19 +127,19 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
         }
     }
 
-    /// <summary>A follower that is behind takes no writes of any kind, so they wait before they are proposed if it is needed.</summary>
+    /// <summary>A follower that is behind can still save small writes, if a majority needs it, until they are overdrawn, too.</summary>
     private void Report(CheckpointOutlook? checkpoint)
     {
         var isBehind = IsFollower && checkpoint is { IsCopying: true } copying && (copying.IsWalFull || (IsInDebt && hasBacklog()));
-        var queryTime = checkpoint is { IsCopying: false } blocked ? blocked.QueryTime : TimeSpan.Zero;
-        var load = new DiskLoad(isBehind ? DiskWork.Writes : _paused & DiskWork.Writes, isBehind, Gauge.Pace)
-        {
-            SparesQuery = queryTime > TimeSpan.Zero && _paused.HasFlag(DiskWork.BackgroundWrites),
-        };
+        var overdrawn = isBehind ? _paused | DiskWork.LargeWrites | DiskWork.BackgroundWrites : _paused;
+        var load = new DiskLoad(overdrawn & DiskWork.Writes, isBehind, Gauge.Pace);
         var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;
-        if ((load, isBusy, Gauge.IsLimit, Gauge.IsStalled) != (_reported.Load, _reported.IsBusy, _reported.IsLimit, _reported.IsStalled))
+        var isRepeated = load.Overdrawn != DiskWork.None && _updatedAt - _reportedAt >= ReportInterval;
+        var reported = (_reported.Load, _reported.IsBusy, _reported.IsLimit, _reported.IsStalled);
+        if (isRepeated || (load, isBusy, Gauge.IsLimit, Gauge.IsStalled) != reported)
         {
-            _reported = new(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled, QueryTime = queryTime };
+            _reported = new DiskMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
+            _reportedAt = _updatedAt;
             report(_reported);
         }
     }

@@ -83,6 +83,9 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>Reads the size inside a transaction.</summary>
     public DatabaseSize ReadSize() => DatabaseSize.Of(_connection);
 
+    /// <inheritdoc cref="WalCheckpointer.Invite"/>
+    public void InviteCheckpoint() => _checkpointer.Invite();
+
     /// <inheritdoc cref="WalFrames.TakeCost"/>
     public DiskCost TakeCost() => _wal.TakeCost();
 

@@ -57,6 +57,26 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public async Task An_invited_checkpoint_begins_at_half_of_the_usual_size()
+    {
+        using var world = new StoreWorld(new() { CheckpointBytes = MaxWal, MaxWalBytes = 2 * MaxWal, Reserve = 0 }, isChecked: false);
+        var connection = world.Store.Connection;
+        await world.Save(CommandEntry(1, 1, Put("a", new string('x', (int)MaxWal / 3))));
+        connection.InviteCheckpoint();
+        await world.Save(Noop(1, 2));
+        world.WaitUntilIdle();
+        await world.Save(CommandEntry(1, 3, Put("b", new string('x', (int)MaxWal / 3))));
+        world.WaitUntilIdle();
+        Assert.Equal(0, CheckpointerOf(connection).Operations);
+
+        await Eventually.Holds(() =>
+        {
+            connection.InviteCheckpoint();
+            return CheckpointerOf(connection).Operations > 0;
+        });
+    }
+
+    [Fact]
     public async Task Statements_and_background_checkpoints_count_as_progress_and_an_idle_store_makes_none()
     {
         using var world = new StoreWorld(new() { CheckpointBytes = MaxWal / 2, MaxWalBytes = MaxWal, Reserve = 0 }, isChecked: false);
