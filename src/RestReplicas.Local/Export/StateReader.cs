@@ -198,16 +198,18 @@ internal sealed class StateReader(
         }
     }
 
-    /// <summary>Reads changes until there are no more for now.</summary>
+    /// <summary>Reads at least the changes that exist now. It does not wait for a page without changes, which may never come.</summary>
     /// <returns>The position after the last change.</returns>
     private async Task<string> ReadChanges(string position)
     {
         try
         {
+            string? end = null;
             while (true)
             {
                 var answer = await store.GetChanges(collection, position, wait: default, CancellationToken.None);
                 var page = answer.Read(WireFormat.Default.ChangePage);
+                end ??= answer.Position ?? page.Next;
                 _isUnsure |= page.Emptied is null;
                 foreach (var name in page.Emptied ?? [])
                 {
@@ -223,7 +225,7 @@ internal sealed class StateReader(
                 }
 
                 position = page.Next;
-                if (page.Events.Count == 0)
+                if (page.Events.Count == 0 || !Position.IsBefore(Position.Parse(position), Position.Parse(end)))
                 {
                     return position;
                 }
