@@ -45,7 +45,7 @@ internal static class BackupEncryption
             using (var source = File.OpenRead(file))
             using (var target = PrivateFile.Create(encrypted))
             {
-                Encrypt(source, key, target, cancellation);
+                Encrypt(source, key, new WriteBackStream(target), cancellation);
             }
 
             using (var written = File.OpenRead(encrypted))

@@ -1,6 +1,7 @@
 using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
@@ -54,7 +55,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <exception cref="InvalidDataException">The backup cannot be restored.</exception>
     internal async Task<BackupContent> Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
     {
-        if (!await LowPriorityThread.Run("backup", () => HasRoom(files: 1)))
+        if (await LowPriorityThread.Run("backup", () => SizeIfRoomFor(files: 1)) is null)
         {
             throw new IOException("Its disk has no space for the check. Free as much space as the backup takes.");
         }
@@ -67,10 +68,11 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
             {
                 using (var target = PrivateFile.Create(file))
                 {
-                    BackupEncryption.Decrypt(source, key, target, cancellation);
+                    BackupEncryption.Decrypt(source, key, new WriteBackStream(target), cancellation);
                 }
 
-                SnapshotFile.Check(file);
+                using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
+                SnapshotFile.Check(file, run: run);
                 return BackupContents.Read(file);
             }).WaitAsync(cancellation); // the backup may be on a network disk that never responds
         }
@@ -82,18 +84,20 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
 
     public void Dispose() => _making.Dispose();
 
-    private bool HasRoom(int files)
+    /// <summary>Returns the size of a copy; null if the disk has no room for so many files of that size.</summary>
+    private long? SizeIfRoomFor(int files)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        return CopySize.FitsWithoutHistory(connection, (directory.FreeBytes() - storage.Reserve) / files);
+        var room = (directory.Copies.UnclaimedBytes - storage.Reserve) / files;
+        var bytes = CopySize.IfAmple(connection, room) ?? CopySize.WithoutHistory(connection);
+        return bytes <= room ? bytes : null;
     }
 
     /// <summary>Returns false, and leaves no file, if a damaged log entry may have cost the copy an idempotency key.</summary>
-    private bool TryCopyWithAllKeys(string file, CancellationToken cancellation)
+    private bool TryCopyWithAllKeys(string file, long bytes, CopyRun run)
     {
-        cancellation.ThrowIfCancellationRequested();
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        if (SnapshotFile.CopyForBackup(connection, file, cancellation.ThrowIfCancellationRequested))
+        if (new DatabaseCopy(connection, file, run) { ExpectedBytes = bytes }.WriteBackup())
         {
             return true;
         }
@@ -107,20 +111,21 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
         try
         {
-            if (!HasRoom(files))
+            using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
+            if (SizeIfRoomFor(files) is not { } bytes)
             {
                 return new BackupCopy.DiskFull();
             }
 
-            var hasAllKeys = TryCopyWithAllKeys(file, cancellation);
+            var hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
             if (!hasAllKeys)
             {
                 // The running node still has the key of the damaged entry in memory.
                 node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
-                hasAllKeys = TryCopyWithAllKeys(file, cancellation);
+                hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
             }
 
-            return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file).Applied) : new BackupCopy.Damaged();
+            return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied) : new BackupCopy.Damaged();
         }
         catch (Exception e)
         {

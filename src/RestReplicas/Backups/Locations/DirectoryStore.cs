@@ -183,18 +183,19 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         var unfinished = finished + Unfinished;
         return DirectoryFailure.Explain(directory, "written", () => Store(unfinished, finished, CopyTo, Compare));
 
-        void CopyTo(Stream target) => BackupEncryption.Copy(source, target, cancellation);
+        void CopyTo(FileStream target) => BackupEncryption.Copy(source, new WriteBackStream(target), cancellation);
 
         void Compare()
         {
-            if (SnapshotFile.Checksum(unfinished, cancellation) != SnapshotFile.Checksum(file, cancellation))
+            using var run = new CopyRun(cancellation);
+            if (SnapshotFile.Checksum(unfinished, run) != SnapshotFile.Checksum(file, run))
             {
                 throw new IOException($"'{unfinished}' differs from what was written.");
             }
         }
     }
 
-    private static bool Store(string unfinished, string finished, Action<Stream> write, Action check)
+    private static bool Store(string unfinished, string finished, Action<FileStream> write, Action check)
     {
         try
         {

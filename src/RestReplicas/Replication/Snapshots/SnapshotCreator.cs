@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
@@ -89,59 +90,41 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
 
     private Snapshot Create(Guid id, string file, CancellationToken cancellation)
     {
-        using (var connection = directory.OpenOn(SqliteConnections.OpenReader))
-        {
-            Copy(connection, file, cancellation);
-        }
-
+        using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
+        Copy(file, run);
         SnapshotFile.Strip(file);
-        cancellation.ThrowIfCancellationRequested();
-        var content = SnapshotFile.Check(file);
         DurableFiles.SyncFile(file);
-        var bytes = new FileInfo(file).Length;
-        var checksum = SnapshotFile.Checksum(file, cancellation);
-        return new Snapshot(id, content.Applied, bytes, checksum, content.Digest);
+        var checksum = SnapshotFile.Checksum(file, run);
+        var content = SnapshotFile.Check(file, run: run);
+        return new Snapshot(id, content.Applied, new FileInfo(file).Length, checksum, content.Digest);
     }
 
-    /// <summary>
-    /// Copies a single state. The WAL cannot restart meanwhile, so the copy is cancelled if the WAL outgrows both the database and four
-    /// times its limit.
-    /// </summary>
-    private void Copy(SqliteConnection connection, string file, CancellationToken cancellation)
+    private void Copy(string file, CopyRun run)
     {
-        var wal = new FileInfo(connection.DataSource + "-wal");
-        var fileBytes = new FileInfo(connection.DataSource).Length;
-        var maxWal = Math.Max(fileBytes, 4 * WalLimits.For(options, fileBytes, freeBytes: long.MaxValue).Max);
-        if (HasRoomForHistory(connection))
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        var room = directory.Copies.UnclaimedBytes - options.Reserve;
+        if (HasRoomForHistory(connection, room))
         {
-            SnapshotFile.Copy(connection, file, Check);
-        }
-        else
-        {
-            CheckFreeSpace(CopySize.WithoutHistory(connection));
-            SnapshotFile.CopyWithoutHistory(connection, file, Check);
-            LogWithoutHistory(logger);
+            new DatabaseCopy(connection, file, run).WriteAll();
+            return;
         }
 
-        void Check()
+        var bytes = CopySize.WithoutHistory(connection);
+        if (bytes > room)
         {
-            cancellation.ThrowIfCancellationRequested();
-            CheckFreeSpace(0);
-            wal.Refresh();
-            if (wal.Exists && wal.Length > maxWal)
-            {
-                throw new IOException($"the WAL grew to {wal.Length} bytes during the copy");
-            }
+            throw new IOException($"it needs {bytes} bytes, and {Math.Max(0, room)} are free beside Storage:Reserve");
         }
+
+        new DatabaseCopy(connection, file, run) { ExpectedBytes = bytes }.WriteWithoutHistory();
+        LogWithoutHistory(logger);
     }
 
     /// <summary>
     /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a
     /// backup, if a snapshot without the history would.
     /// </summary>
-    private bool HasRoomForHistory(SqliteConnection connection)
+    private bool HasRoomForHistory(SqliteConnection connection, long room)
     {
-        var room = directory.FreeBytes() - options.Reserve;
         var withHistory = DatabaseSize.Of(connection).Used;
         if (withHistory > room)
         {
@@ -156,16 +139,6 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
 
         var omittingHistoryHelps = CopySize.FitsWithoutHistory(connection, room / (options.BackupCopies + 1));
         return !omittingHistoryHelps;
-    }
-
-    /// <summary>A snapshot must not use the space reserved for other writes.</summary>
-    private void CheckFreeSpace(long bytes)
-    {
-        var free = directory.FreeBytes();
-        if (free < bytes + options.Reserve)
-        {
-            throw new IOException($"it needs {bytes} bytes; {free} bytes are free, of which {options.Reserve} are reserved");
-        }
     }
 
     private void Replace(Guid id)

@@ -1,6 +1,8 @@
+using RestReplicas.Common;
 using RestReplicas.Peers;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Replication.Snapshots;
 
@@ -63,9 +65,10 @@ public sealed class SnapshotFetcher(
                 return false;
             }
 
-            await Receive(from, snapshot, file, cancellation);
+            using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
+            await Receive(from, snapshot, file, run, cancellation);
             log.SnapshotReceived(snapshot.At, from, snapshot.Bytes, (long)time.GetElapsedTime(started).TotalMilliseconds);
-            directory.Verify(snapshot, cancellation);
+            directory.Verify(snapshot, run);
             return true;
         }
         catch (InvalidDataException e)
@@ -100,7 +103,7 @@ public sealed class SnapshotFetcher(
         return hasSpace;
     }
 
-    private async Task Receive(NodeName from, Snapshot snapshot, string file, CancellationToken cancellation)
+    private async Task Receive(NodeName from, Snapshot snapshot, string file, CopyRun run, CancellationToken cancellation)
     {
         await using var part = new FileStream(
             file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.Asynchronous);
@@ -110,12 +113,21 @@ public sealed class SnapshotFetcher(
         }
 
         var loggedAt = time.GetTimestamp();
-        await peers.FetchSnapshot(from, snapshot, part, LogProgress, cancellation);
+        var writtenBack = part.Length;
+        run.Begin(CopySteps.Receiving, snapshot.Bytes);
+        await peers.FetchSnapshot(from, snapshot, part, OnReceived, cancellation);
         part.Flush(flushToDisk: true);
         DurableFiles.SyncDirectory(directory.Incoming);
 
-        void LogProgress(long present)
+        void OnReceived(long present)
         {
+            if (present - writtenBack >= WriteBack.PartBytes)
+            {
+                WriteBack.Range(part.SafeFileHandle, writtenBack, present);
+                writtenBack = present;
+                run.Advance(present);
+            }
+
             if (time.GetElapsedTime(loggedAt) >= LogInterval)
             {
                 loggedAt = time.GetTimestamp();

@@ -23,16 +23,8 @@ public sealed partial class DataDirectory
     /// Checks a fetched snapshot. Throws <see cref="InvalidDataException"/> if it is damaged or not the expected one. <see cref="Install"/>
     /// does not repeat the check: the node does nothing else during an installation, so an installation must be short.
     /// </summary>
-    public void Verify(Snapshot snapshot, CancellationToken cancellation)
-    {
-        var file = IncomingFile(snapshot.Id);
-        if (SnapshotFile.Checksum(file, cancellation) != snapshot.Checksum)
-        {
-            throw new InvalidDataException("The checksum of the snapshot differs.");
-        }
-
-        _verified = (snapshot, SnapshotFile.Check(file, snapshot));
-    }
+    internal void Verify(Snapshot snapshot, CopyRun run) =>
+        _verified = (snapshot, SnapshotFile.CheckReceived(IncomingFile(snapshot.Id), snapshot, run));
 
     /// <summary>
     /// Replaces the log and the state with a fetched snapshot; disk id and cluster stay. Returns the number of commands saved in
@@ -76,7 +68,7 @@ public sealed partial class DataDirectory
                 var database = Path.Combine(generation, DatabaseName);
                 using (var connection = SqliteConnections.OpenReader(Database))
                 {
-                    SnapshotFile.Copy(connection, database, () => { });
+                    new DatabaseCopy(connection, database).WriteAll();
                 }
 
                 Passed?.Invoke("copied");

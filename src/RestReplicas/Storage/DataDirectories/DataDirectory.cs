@@ -1,6 +1,7 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Revocations;
+using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -45,6 +46,7 @@ public sealed partial class DataDirectory : IDisposable
         Snapshots = Path.Combine(path, SnapshotsName);
         Incoming = Path.Combine(path, "incoming");
         FreeBytes = () => new DriveInfo(path).AvailableFreeSpace;
+        Copies = new(() => FreeBytes());
     }
 
     public string Root { get; }
@@ -74,6 +76,8 @@ public sealed partial class DataDirectory : IDisposable
     public RevokedKeys RevokedKeys { get; }
 
     internal PublishedStates States { get; }
+
+    internal RunningCopies Copies { get; }
 
     /// <summary>Free bytes on this disk. Tests replace it.</summary>
     internal Func<long> FreeBytes { get; set; }

@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Storage.DataDirectories;
 
@@ -48,6 +49,9 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     /// <summary>Whether some work has found no space, so that it becomes due again by time alone.</summary>
     public bool HasPausedWork => _pausedUntil.AsSpan().ContainsAnyExcept(0);
 
+    /// <summary>Whether a copy of a database is being made, received or checked.</summary>
+    public bool HasCopies => directory.Copies.Count > 0;
+
     /// <summary>The current maximum size of the database in bytes; 0 for no limit. The setting includes a reserve, too.</summary>
     public long DatabaseLimit =>
         options.MaxDatabaseBytes > 0 && _reserve.IsAllocated ? options.MaxDatabaseBytes - options.Reserve : options.MaxDatabaseBytes;
@@ -83,13 +87,16 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     {
         try
         {
-            return _freeBytes() - (2 * options.Reserve);
+            return _freeBytes() - directory.Copies.BytesToWrite - (2 * options.Reserve);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return 0;
         }
     }
+
+    /// <summary>Returns null unless a copy keeps the WAL from restarting.</summary>
+    public CopyOutlook? MeasureCopies() => directory.Copies.HoldWalFor is { } time ? new(time, WalRoom: MeasureSpareBytes()) : null;
 
     /// <summary>Called after a write has found no space. Returns true if there may be some now, so that it should be repeated.</summary>
     public bool ReleaseReserve()

@@ -15,7 +15,7 @@ internal sealed class CheckpointThread : IDisposable
 
     private readonly SqliteConnection _connection;
     private readonly FilePreallocation _preallocation;
-    private readonly CheckpointBrake _brake;
+    private readonly DiskBrake _brake;
     private readonly Action _whenDone;
     private readonly PacedWrites _writes;
     private readonly Thread _thread;
@@ -26,7 +26,7 @@ internal sealed class CheckpointThread : IDisposable
     private volatile bool _isStopping;
 
     /// <param name="whenDone">Called on this thread after each round.</param>
-    public CheckpointThread(string file, FilePreallocation preallocation, CheckpointBrake brake, Action whenDone)
+    public CheckpointThread(string file, FilePreallocation preallocation, DiskBrake brake, Action whenDone)
     {
         _brake = brake;
         _preallocation = preallocation;

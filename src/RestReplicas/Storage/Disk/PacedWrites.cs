@@ -16,7 +16,7 @@ internal sealed unsafe class PacedWrites : IDisposable
     private readonly NativeFile* _file;
     private readonly ReplacedMethods* _replaced;
     private readonly SafeFileHandle _handle;
-    private readonly CheckpointBrake _brake;
+    private readonly DiskBrake _brake;
     private double _done;
     private double _partOperations;
     private long _partStart;
@@ -24,7 +24,7 @@ internal sealed unsafe class PacedWrites : IDisposable
 
     /// <param name="connection">It must be closed after this object.</param>
     /// <param name="handle">Another handle of its database file.</param>
-    public PacedWrites(SqliteConnection connection, SafeFileHandle handle, CheckpointBrake brake)
+    public PacedWrites(SqliteConnection connection, SafeFileHandle handle, DiskBrake brake)
     {
         _brake = brake;
         _handle = handle;
@@ -55,15 +55,6 @@ internal sealed unsafe class PacedWrites : IDisposable
         NativeMemory.Free(_replaced);
     }
 
-    /// <summary>A sleep of no milliseconds would give the processor away.</summary>
-    private static void Pause(TimeSpan time)
-    {
-        if (time.TotalMilliseconds >= 1)
-        {
-            Thread.Sleep(time);
-        }
-    }
-
     /// <summary>Parts consist of whole blocks, so that no block is written twice.</summary>
     private void Add(long offset, int length)
     {
@@ -77,7 +68,7 @@ internal sealed unsafe class PacedWrites : IDisposable
         if (_partOperations >= PartOperations)
         {
             EndPart();
-            Pause(_brake.NextPause());
+            _brake.Pause();
         }
         else if (start < _end)
         {

@@ -29,7 +29,10 @@ internal sealed class WalFrames(int pageSize)
 
     public long UnsyncedBytes { get; private set; }
 
-    public CheckpointBrake Brake { get; } = new();
+    public DiskBrake Brake { get; } = new();
+
+    /// <summary>Called with the duration and the bytes of each sync.</summary>
+    public Action<TimeSpan, long>? Synced { get; init; }
 
     /// <summary>The work of copying the pages that have changed since <see cref="TakeOperations"/>. Each page counts once.</summary>
     public double Operations { get; private set; }
@@ -56,6 +59,7 @@ internal sealed class WalFrames(int pageSize)
     public void RecordSync(TimeSpan took)
     {
         Brake.RecordSync(took, UnsyncedBytes);
+        Synced?.Invoke(took, UnsyncedBytes);
         UnsyncedBytes = 0;
     }
 

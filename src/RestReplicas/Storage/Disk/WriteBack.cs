@@ -8,6 +8,9 @@ namespace RestReplicas.Storage.Disk;
 /// </summary>
 internal static class WriteBack
 {
+    /// <summary>The size of a part of a file that is written in order: a hundredth of a second on a cloud's standard disk.</summary>
+    public const int PartBytes = 1 << 20;
+
     /// <summary>SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER.</summary>
     private const uint WriteAndWait = 7;
 

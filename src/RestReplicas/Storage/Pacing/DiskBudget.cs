@@ -5,7 +5,8 @@ namespace RestReplicas.Storage.Pacing;
 /// <summary>
 /// Admits work at a part of the pace at which the disk takes a checkpoint's pages. Each round of the checkpoint is then shorter than the
 /// one before, and the last is short. Work is charged after its commit, and may go on when its debt is repaid. Each kind of work has its
-/// own debt, so none waits for another's. Between checkpoints, all work is free. The class reads no clock and no file.
+/// own debt, so none waits for another's. While a copy keeps the WAL from restarting, work also pays for its part of the free disk space.
+/// At other times, all work is free. The class reads no clock and no file.
 /// </summary>
 internal sealed class DiskBudget
 {
@@ -27,11 +28,15 @@ internal sealed class DiskBudget
     /// <summary>Keeps the times finite while a disk hangs.</summary>
     private const double MinPace = 10;
 
+    /// <summary>The WAL may always grow so fast beside a copy. If that fills the disk, the copy ends, and not the writes.</summary>
+    private const double MinWalBytesPerSecond = 256 << 10;
+
     /// <summary>The kinds that have debts share the budget in these proportions. They are in the order of <see cref="DiskWork"/>.</summary>
     private static readonly int[] Weights = [12, 4, 1, 1];
 
     private readonly double[] _debts = new double[Weights.Length];
     private CheckpointOutlook? _checkpoint;
+    private CopyOutlook? _copy;
 
     // Until there is a measurement, the pace is that of a cloud's standard disk.
     private double _measuredOperations = 300;
@@ -45,17 +50,12 @@ internal sealed class DiskBudget
     {
         get
         {
-            if (_checkpoint is not { } checkpoint)
-            {
-                return DiskWork.None;
-            }
-
-            if (checkpoint.IsWalFull)
+            if (_checkpoint is { IsWalFull: true })
             {
                 return DiskWork.Writes | DiskWork.Maintenance;
             }
 
-            var overdrawn = checkpoint.EndangersQuery ? DiskWork.BackgroundWrites | DiskWork.Maintenance : DiskWork.None;
+            var overdrawn = _checkpoint is { EndangersQuery: true } ? DiskWork.BackgroundWrites | DiskWork.Maintenance : DiskWork.None;
             for (var kind = 0; kind < _debts.Length; kind++)
             {
                 overdrawn |= _debts[kind] > AllowanceSeconds * Rate ? (DiskWork)(1 << kind) : DiskWork.None;
@@ -69,15 +69,19 @@ internal sealed class DiskBudget
     /// Whether a follower must wait before it applies more entries. They are in order, so their kinds make no difference.
     /// </summary>
     public bool DelaysFollower =>
-        _checkpoint is { IsCopying: true } checkpoint
-        && (checkpoint.IsWalFull || _debts.Sum() - DebtOf(DiskWork.Maintenance) > FollowerAllowanceSeconds * Rate);
+        _checkpoint is { IsWalFull: true }
+        || (LimitsClients && _debts.Sum() - DebtOf(DiskWork.Maintenance) > FollowerAllowanceSeconds * Rate);
+
+    /// <summary>Whether clients' writes are charged now.</summary>
+    public bool LimitsClients => _checkpoint is { IsCopying: true } || _copy is not null;
 
     private double Rate => Share * Pace;
 
     /// <summary>Measures the pace, and repays debts.</summary>
     /// <param name="elapsed">The time since the last call.</param>
     /// <param name="checkpoint">Null between checkpoints.</param>
-    public void Advance(TimeSpan elapsed, CheckpointOutlook? checkpoint)
+    /// <param name="copy">Null unless a copy keeps the WAL from restarting.</param>
+    public void Advance(TimeSpan elapsed, CheckpointOutlook? checkpoint, CopyOutlook? copy = null)
     {
         if (_checkpoint is { IsCopying: true } before && checkpoint is { } now)
         {
@@ -85,7 +89,8 @@ internal sealed class DiskBudget
         }
 
         _checkpoint = checkpoint;
-        if (checkpoint is null)
+        _copy = copy;
+        if (checkpoint is null && copy is null)
         {
             Array.Clear(_debts);
         }
@@ -99,14 +104,22 @@ internal sealed class DiskBudget
     /// <param name="kind">A single kind.</param>
     public void Charge(DiskWork kind, DiskCost cost)
     {
-        if (_checkpoint is not { } checkpoint)
-        {
-            return;
-        }
+        var besideCheckpoint = _checkpoint is { } checkpoint ? PriceBeside(checkpoint, kind, cost) : 0;
+        var besideCopy = _copy is { } copy ? PriceBeside(copy, cost) : 0;
+        DebtOf(kind) += Math.Max(besideCheckpoint, besideCopy);
+    }
 
+    private double PriceBeside(CopyOutlook copy, DiskCost cost)
+    {
+        var bytesPerSecond = Share * copy.WalRoom / (copy.TimeLeft.TotalSeconds + MarginSeconds);
+        return cost.WalBytes / Math.Max(bytesPerSecond, MinWalBytesPerSecond) * Rate;
+    }
+
+    private double PriceBeside(CheckpointOutlook checkpoint, DiskWork kind, DiskCost cost)
+    {
         var partOfRoom = (double)cost.WalBytes / Math.Max(checkpoint.WalRoom, cost.WalBytes + 1);
         var priceOfRoom = partOfRoom * SecondsToLast(kind, checkpoint) * Rate;
-        DebtOf(kind) += Math.Max(checkpoint.IsCopying ? cost.Operations : 0, priceOfRoom);
+        return Math.Max(checkpoint.IsCopying ? cost.Operations : 0, priceOfRoom);
     }
 
     /// <summary>

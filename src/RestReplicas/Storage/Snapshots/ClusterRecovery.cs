@@ -64,7 +64,7 @@ internal static class ClusterRecovery
         using (var connection = SqliteConnections.OpenReader(source))
         {
             DatabaseFormat.CheckFormat(connection, source);
-            SnapshotFile.Copy(connection, database, () => { });
+            new DatabaseCopy(connection, database).WriteAll();
         }
 
         RecoveryResult recovered = null!;
@@ -114,7 +114,7 @@ internal static class ClusterRecovery
                 return;
             }
 
-            SnapshotFile.Copy(connection, copy, () => { });
+            new DatabaseCopy(connection, copy).WriteAll();
         }
         catch (SqliteException e) when (DiskErrors.IsRefusedCopy(e))
         {

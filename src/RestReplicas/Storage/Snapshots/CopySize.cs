@@ -4,8 +4,8 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Snapshots;
 
 /// <summary>
-/// Estimates the size of a copy without the history (<see cref="SnapshotFile.CopyWithoutHistory"/>). SQLite does not say how many pages
-/// a table has, so the estimate comes from the lengths of the rows. Like the copy, it reads beside the writer.
+/// Estimates the size of a <see cref="DatabaseCopy"/>. SQLite does not say how many pages a table has, or how full they are, so the
+/// estimate comes from the lengths of the rows. Like the copy, it reads beside the writer.
 /// </summary>
 internal static class CopySize
 {
@@ -21,7 +21,19 @@ internal static class CopySize
         DatabaseSize.Of(connection).Used <= bytes || WithoutHistory(connection) <= bytes;
 
     /// <summary>Returns the size in bytes. Reads the beginning of every row that is copied.</summary>
-    public static long WithoutHistory(SqliteConnection connection)
+    public static long WithoutHistory(SqliteConnection connection) => Without(connection, DatabaseFormat.History);
+
+    /// <inheritdoc cref="WithoutHistory"/>
+    public static long Whole(SqliteConnection connection) => Without(connection, tables: []);
+
+    /// <summary>Returns an upper bound, without reading rows, if that takes at most half of the room. Otherwise returns null.</summary>
+    public static long? IfAmple(SqliteConnection connection, long room)
+    {
+        var used = DatabaseSize.Of(connection).Used;
+        return used <= room / 2 ? used : null;
+    }
+
+    private static long Without(SqliteConnection connection, IReadOnlyList<string> tables)
     {
         var pageSize = connection.QuerySingle<long>("PRAGMA page_size");
         var trees = connection.Query<(string Name, string Table, bool IsIndex, bool IsPartial)>("""
@@ -29,8 +41,8 @@ internal static class CopySize
             FROM sqlite_schema s
             """).AsList();
         var rows = trees
-            // The partial index has only the log's configurations.
-            .Where(tree => !tree.IsPartial && !DatabaseFormat.History.Contains(tree.Table))
+            // Partial indexes have only the log's configurations, and the names of deleted documents.
+            .Where(tree => !tree.IsPartial && !tables.Contains(tree.Table))
             .Sum(tree => OfRows(connection, tree.Table, ColumnsOf(connection, tree.Name, tree.IsIndex), pageSize));
         return Math.Min(rows + (trees.Count * pageSize), DatabaseSize.Of(connection).Used); // even an empty table has a page
     }

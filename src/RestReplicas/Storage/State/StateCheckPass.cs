@@ -40,6 +40,9 @@ internal sealed class StateCheckPass : IDisposable
     /// <summary>Checks every document against the indexes; null to skip this.</summary>
     public IndexChecker? Indexes { get; init; }
 
+    /// <summary>Collects the documents' names; null to look up each in the index on names.</summary>
+    public NameIndexSum? Names { get; init; }
+
     /// <summary>Reads about <paramref name="bytes"/> more, and returns how many. Throws <see cref="DamagedStateException"/>.</summary>
     /// <param name="differences">
     /// Returns the changes up to an index since the last call; null if some are unknown, so that the pass must restart.
@@ -157,18 +160,30 @@ internal sealed class StateCheckPass : IDisposable
         return read;
     }
 
-    /// <summary>Readers find a document by its name, so the index on names must contain it.</summary>
     private void CheckIndexes(DocumentRow row)
     {
         var collection = StateTable.CollectionOf(row);
         var document = row.ToListed();
-        var isFound = _byName.Bind(1, collection).Bind(2, document.Id).Step() && _byName.Long(0) == row.Number;
-        _byName.Reset();
-        if (!isFound)
+        if (Names is null)
         {
-            throw new DamagedStateException($"The document {collection}/{document.Id} is missing in the index on names.");
+            LookUp(collection, document.Id, row.Number);
+        }
+        else
+        {
+            Names.Add(collection, document.Id, row.Number);
         }
 
         Indexes?.Check(collection, row.Number, document);
+    }
+
+    /// <summary>Readers find a document by its name, so the index on names must contain it.</summary>
+    private void LookUp(string collection, string id, long number)
+    {
+        var isFound = _byName.Bind(1, collection).Bind(2, id).Step() && _byName.Long(0) == number;
+        _byName.Reset();
+        if (!isFound)
+        {
+            throw new DamagedStateException($"The document {collection}/{id} is missing in the index on names.");
+        }
     }
 }

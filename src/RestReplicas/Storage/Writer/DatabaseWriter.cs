@@ -45,7 +45,7 @@ public sealed partial class DatabaseWriter : IDisposable
 
         _damage = new(damage => _callbacks.Report(damage));
         Connection = new(connection, directory, options, disk, new WriterCaches(_log.Reload, ReloadState, _damage.Report), wake);
-        Flow = new(Connection, () => _log.HasBacklog(_state.LastIndex), measured => _callbacks.Report(measured));
+        Flow = new(Connection, disk, () => _log.HasBacklog(_state.LastIndex), measured => _callbacks.Report(measured));
         _readers = new(directory, options.PooledReaders);
         Log = new(_readers);
         Repairs = new(Connection, directory, _log, _state, _damage, logger, wake);

@@ -1,3 +1,4 @@
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Storage.Writer;
@@ -7,12 +8,12 @@ namespace RestReplicas.Storage.Writer;
 /// user of the write connection calls it.
 /// </summary>
 /// <param name="hasBacklog">Returns whether applying the saved entries would take long, even at full speed.</param>
-internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBacklog, Action<DiskMeasured> report)
+internal sealed class FlowControl(WriteConnection connection, DiskState disk, Func<bool> hasBacklog, Action<DiskMeasured> report)
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time for which the disk counts as busy after a large or background write.</summary>
+    /// <summary>The time for which the disk counts as busy after a copy, or a large or background write.</summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
 
     private readonly long _startedAt = Stopwatch.GetTimestamp();
@@ -100,12 +101,14 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
     {
         var now = Now;
         var checkpoint = connection.Outlook;
-        _budget.Advance(now - _updatedAt, checkpoint);
+        var copy = disk.MeasureCopies();
+        _budget.Advance(now - _updatedAt, checkpoint, copy);
         _paused = _budget.Overdrawn;
         Gauge.Advance(now - _updatedAt, checkpoint, _paused);
         _updatedAt = now;
         _updateAt = null;
-        UpdateAtLatest(checkpoint is not null, now + CheckpointInterval);
+        _busyUntil = disk.HasCopies ? now + BusyTime : _busyUntil;
+        UpdateAtLatest(checkpoint is not null || copy is not null, now + CheckpointInterval);
         UpdateAtLatest(Gauge.IsFading, now + ReportInterval);
         UpdateAtLatest(now < _busyUntil, _busyUntil);
         PauseUntil(DiskWork.Maintenance, _maintenanceTurns.DueAt);
@@ -130,7 +133,7 @@ internal sealed class FlowControl(WriteConnection connection, Func<bool> hasBack
     /// <summary>A follower that is behind can still save small writes, if a majority needs it, until they are overdrawn, too.</summary>
     private void Report(CheckpointOutlook? checkpoint)
     {
-        var isBehind = IsFollower && checkpoint is { IsCopying: true } copying && (copying.IsWalFull || (IsInDebt && hasBacklog()));
+        var isBehind = IsFollower && (checkpoint is { IsWalFull: true } || (_budget.LimitsClients && IsInDebt && hasBacklog()));
         var overdrawn = isBehind ? _paused | DiskWork.LargeWrites | DiskWork.BackgroundWrites : _paused;
         var load = new DiskLoad(overdrawn & DiskWork.Writes, isBehind, Gauge.Pace);
         var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;

@@ -43,7 +43,7 @@ internal sealed class WriteConnection : IDisposable
         _commit = connection.Prepare("COMMIT");
         _pages = connection.Prepare("PRAGMA page_count");
         _preallocation = new(directory.Database);
-        _wal = new((int)PageSize);
+        _wal = new((int)PageSize) { Synced = directory.Copies.RecordSync };
         _walBuffer = new(connection, _wal, options.JoinWalWrites);
         _checkpointer = new(directory.Database, connection, _wal, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
     }

@@ -96,6 +96,35 @@ public sealed class DiskBudgetTests
     }
 
     [Fact]
+    public void Beside_a_copy_writes_spread_the_free_space_over_its_time_and_users_do_not_wait()
+    {
+        const long Room = 500 << 20;
+        var user = new DiskCost(Operations: 2, WalBytes: 10_000);
+        var batch = new DiskCost(Operations: 1000, WalBytes: 3 << 20);
+        var budget = new DiskBudget();
+        var tick = TimeSpan.FromMilliseconds(10);
+        var room = Room;
+        for (var left = TimeSpan.FromSeconds(100); left > TimeSpan.Zero; left -= tick)
+        {
+            budget.Advance(tick, checkpoint: null, new CopyOutlook(left, room));
+            Assert.False(budget.Overdrawn.HasFlag(DiskWork.SmallWrites));
+            Write(DiskWork.SmallWrites, user);
+            if (!budget.Overdrawn.HasFlag(DiskWork.LargeWrites))
+            {
+                Write(DiskWork.LargeWrites, batch);
+            }
+        }
+
+        Assert.InRange(room, 0, Room / 4);
+
+        void Write(DiskWork kind, DiskCost cost)
+        {
+            budget.Charge(kind, cost);
+            room -= cost.WalBytes;
+        }
+    }
+
+    [Fact]
     public void A_follower_delays_entries_only_beyond_a_second_of_debt_and_the_end_of_the_checkpoint_forgives_it()
     {
         var budget = new DiskBudget();

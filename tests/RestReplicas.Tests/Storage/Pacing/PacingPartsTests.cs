@@ -48,7 +48,7 @@ public sealed class PacingPartsTests
     [InlineData(5000, 4096, 25)]
     public void A_checkpoint_pauses_after_a_slow_small_sync_and_recovers(int milliseconds, long bytes, int pause)
     {
-        var brake = new CheckpointBrake();
+        var brake = new DiskBrake();
         brake.RecordSync(TimeSpan.FromMilliseconds(milliseconds), bytes);
 
         var pauses = Enumerable.Range(0, 400).Select(_ => brake.NextPause().TotalMilliseconds).ToList();

@@ -98,7 +98,7 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
             await World.ApplyThrough(4 + i);
             using (var connection = SqliteConnections.OpenReader(World.Data.Database))
             {
-                SnapshotFile.Copy(connection, backup, () => { });
+                new DatabaseCopy(connection, backup).WriteAll();
             }
 
             SnapshotFile.Strip(backup);

@@ -35,7 +35,7 @@ public sealed class RoomForCopiesTests : FolderTest
         var copy = Path.Combine(Folder, "copy.db");
         using var connection = SqliteConnections.OpenReader(world.Data.Database);
 
-        SnapshotFile.CopyWithoutHistory(connection, copy, () => { });
+        new DatabaseCopy(connection, copy).WriteWithoutHistory();
 
         Assert.InRange((double)CopySize.WithoutHistory(connection) / new FileInfo(copy).Length, 0.95, 1.3);
     }

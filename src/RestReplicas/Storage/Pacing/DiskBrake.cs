@@ -1,11 +1,11 @@
 namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
-/// Makes a checkpoint pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for each tenth
-/// of a second or so. Without pauses, the checkpoint uses them at once, and every save waits for the next grant. With them, it gets as
-/// many.
+/// Makes a checkpoint or a copy pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for
+/// each tenth of a second or so. Without pauses, that work uses them at once, and every save waits for the next grant. With them, it gets
+/// as many.
 /// </summary>
-internal sealed class CheckpointBrake
+internal sealed class DiskBrake
 {
     /// <summary>A larger sync may be slow because of its own size.</summary>
     private const long MaxSmallBytes = 512 << 10;
@@ -13,7 +13,7 @@ internal sealed class CheckpointBrake
     /// <summary>The part of a sync's delay by which the pause grows.</summary>
     private const double Gain = 0.05;
 
-    /// <summary>The factor by which it shrinks after each part of the checkpoint.</summary>
+    /// <summary>The factor by which it shrinks after each part.</summary>
     private const double Decay = 0.99;
 
     private static readonly TimeSpan TolerableSync = TimeSpan.FromMilliseconds(20);
@@ -36,11 +36,20 @@ internal sealed class CheckpointBrake
     /// <summary>Forgets the syncs since the last round, which the checkpoint has not delayed. Called on its thread.</summary>
     public void BeginRound() => Volatile.Write(ref _delayTicks, 0);
 
-    /// <summary>Called on the checkpoint's thread, after each part.</summary>
+    /// <summary>Called on the work's thread, after each part.</summary>
     public TimeSpan NextPause()
     {
         var pause = (_pause * Decay) + (TimeSpan.FromTicks(Interlocked.Exchange(ref _delayTicks, 0)) * Gain);
         _pause = pause < MaxPause ? pause : MaxPause;
         return _pause;
+    }
+
+    /// <summary>Sleeps for <see cref="NextPause"/>, unless that is under a millisecond, and would only give the processor away.</summary>
+    public void Pause()
+    {
+        if (NextPause() is { TotalMilliseconds: >= 1 } pause)
+        {
+            Thread.Sleep(pause);
+        }
     }
 }

@@ -1,0 +1,124 @@
+using RestReplicas.Common;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Pacing;
+using static SQLitePCL.raw;
+
+namespace RestReplicas.Storage.Snapshots;
+
+/// <summary>
+/// Accompanies one copy of a database through its steps: shows its progress, lets it yield the disk to saves, and ends it if it is
+/// cancelled or the disk fills. One thread at a time does the work, and any thread can read the properties.
+/// </summary>
+internal sealed class CopyRun(CancellationToken cancellation = default) : IDisposable
+{
+    /// <summary>Steps of SQLite's virtual machine between two readings of the clock. They are few, because a row can be large.</summary>
+    private const int StepsBetweenLooks = 100;
+
+    /// <summary>The speed that is assumed at first, as the time for one part.</summary>
+    private static readonly TimeSpan AssumedPartTime = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(1);
+
+    private volatile StepState _step = new(CopySteps.Preparing, TotalBytes: 0, StartedAt: 0);
+    private long _pausedAtBytes;
+
+    /// <summary>Null for a copy outside a running node.</summary>
+    public RunningCopies? Owner { get; init; }
+
+    public string Purpose { get; init; } = "";
+
+    /// <summary>The disk space that must stay free.</summary>
+    public long Reserve { get; init; }
+
+    public DiskBrake Brake { get; } = new();
+
+    public CopyProgress Progress
+    {
+        get
+        {
+            var step = _step;
+            return new(Purpose, step.Name, step.Bytes, Math.Max(step.TotalBytes, step.Bytes));
+        }
+    }
+
+    /// <summary>The disk space that the copy will still take.</summary>
+    public long BytesToWrite => _step is { Writes: true } step ? step.BytesLeft : 0;
+
+    /// <summary>The time for which the copy will keep the WAL from restarting; null if it does not.</summary>
+    public TimeSpan? HoldsWalFor => _step is { Name: CopySteps.Copying } step
+        ? (Stopwatch.GetElapsedTime(step.StartedAt) + AssumedPartTime) * ((double)step.BytesLeft / (step.Bytes + WriteBack.PartBytes))
+        : null;
+
+    public void Begin(string step, long totalBytes)
+    {
+        _step = new(step, totalBytes, Stopwatch.GetTimestamp());
+        _pausedAtBytes = 0;
+        Advance(0);
+    }
+
+    /// <summary>Throws if the copy must end.</summary>
+    /// <param name="bytes">All bytes of this step so far.</param>
+    public void Advance(long bytes)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        _step = _step with { Bytes = bytes };
+        if (_step.Writes && Owner?.FreeBytes < Reserve)
+        {
+            throw new IOException("the disk has filled up to Storage:Reserve meanwhile", DiskErrors.NoSpace);
+        }
+
+        if (bytes - _pausedAtBytes >= WriteBack.PartBytes)
+        {
+            _pausedAtBytes = bytes;
+            Brake.Pause();
+        }
+    }
+
+    /// <summary>Runs statements, and calls <see cref="Advance"/> while they work.</summary>
+    /// <param name="measure">Returns the bytes so far.</param>
+    public void Watch(SqliteConnection connection, Func<long> measure, Action statements)
+    {
+        Exception? reason = null;
+        long measuredAt = 0;
+        sqlite3_progress_handler(connection.Handle, StepsBetweenLooks, _ => MayGoOn() ? 0 : 1, null);
+        try
+        {
+            statements();
+        }
+        catch (Exception) when (reason is not null)
+        {
+            throw reason;
+        }
+        finally
+        {
+            sqlite3_progress_handler(connection.Handle, 0, null, null);
+        }
+
+        bool MayGoOn()
+        {
+            try
+            {
+                if (Stopwatch.GetElapsedTime(measuredAt) >= MeasureInterval)
+                {
+                    Advance(measure());
+                    measuredAt = Stopwatch.GetTimestamp();
+                }
+
+                return true;
+            }
+            catch (Exception e)
+            {
+                reason = e; // it must not pass through SQLite's frames
+                return false;
+            }
+        }
+    }
+
+    public void Dispose() => Owner?.End(this);
+
+    private sealed record StepState(string Name, long TotalBytes, long StartedAt, long Bytes = 0)
+    {
+        public bool Writes => Name is CopySteps.Copying or CopySteps.Receiving;
+
+        public long BytesLeft => Math.Max(0, TotalBytes - Bytes);
+    }
+}
