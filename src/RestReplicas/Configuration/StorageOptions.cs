@@ -41,6 +41,9 @@ public sealed record StorageOptions
     [Range(1, 256)]
     public int PooledReaders { get; init; } = 16;
 
+    /// <summary>The time after which an idle node gives its WAL's space back.</summary>
+    internal TimeSpan IdleTime { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>The section <c>History</c>.</summary>
     internal HistoryOptions History { get; init; } = new();
 

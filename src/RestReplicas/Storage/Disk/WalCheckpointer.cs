@@ -15,6 +15,7 @@ internal sealed class WalCheckpointer(
     string file,
     SqliteConnection writer,
     WalFrames wal,
+    IdleWal idle,
     FilePreallocation preallocation,
     ReaderGate readers,
     Action onDiskFull,
@@ -22,6 +23,7 @@ internal sealed class WalCheckpointer(
 {
     private readonly CheckpointThread _thread = new(file, preallocation, wal.Brake, wake);
     private readonly QueryDrain _queries = new(readers);
+    private readonly long _startedAt = Stopwatch.GetTimestamp();
 
     /// <summary>Null between checkpoints.</summary>
     private RunningCheckpoint? _running;
@@ -36,11 +38,18 @@ internal sealed class WalCheckpointer(
     public double Operations => _thread.Operations;
 
     /// <summary>Whether <see cref="Continue"/> would begin or end a round.</summary>
-    public bool IsDue => _running is null ? wal.Length >= StartAt : _thread.IsDone;
+    public bool IsDue => _running is null ? wal.Length >= StartAt || IsIdle : _thread.IsDone;
+
+    /// <summary>The time after which a checkpoint truncates the WAL's file unless much is written; null if the file is short.</summary>
+    public TimeSpan? IdleIn => idle.DueAt(wal.PeakLength, wal.WrittenBytes, Now) - Now;
 
     /// <summary>Null between checkpoints.</summary>
     public CheckpointOutlook? Outlook =>
         _running is null ? null : _running.OutlookAt(Operations) with { QueryTime = readers.LongestTime };
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_startedAt);
+
+    private bool IsIdle => IdleIn <= TimeSpan.Zero;
 
     private long StartAt => Math.Max(_isInvited ? Limits.Start / 2 : Limits.Start, _retryAt);
 
@@ -94,6 +103,8 @@ internal sealed class WalCheckpointer(
     {
         if (_running is null && IsDue)
         {
+            // A copy or a query may let the file grow beyond the limit. SQLite cuts it back when the WAL restarts.
+            writer.Run($"PRAGMA journal_size_limit = {Limits.Max}");
             _running = new RunningCheckpoint(wal, Limits, Operations);
             BeginRound(_running);
         }
@@ -140,7 +151,7 @@ internal sealed class WalCheckpointer(
         }
         else if (round.Failure is not null || (running.IsRestShort(pace) && _queries.TryEmpty()))
         {
-            Finish(SQLITE_CHECKPOINT_RESTART, round.Failure);
+            Finish(IsIdle ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_RESTART, round.Failure);
         }
         else
         {
@@ -159,6 +170,7 @@ internal sealed class WalCheckpointer(
             if (hasRestarted)
             {
                 wal.Clear();
+                wal.PeakLength = mode == SQLITE_CHECKPOINT_TRUNCATE ? 0 : wal.PeakLength;
             }
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e))
@@ -172,6 +184,7 @@ internal sealed class WalCheckpointer(
         }
         finally
         {
+            idle.RecordAttempt(Now);
             End(hasRestarted);
         }
     }

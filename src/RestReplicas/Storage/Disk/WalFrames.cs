@@ -27,6 +27,11 @@ internal sealed class WalFrames(int pageSize)
     /// <summary>Rises whenever the WAL is written from its start. SQLite does that by itself if all frames are copied.</summary>
     public int Restarts { get; private set; }
 
+    /// <summary>The greatest <see cref="Length"/> since the file was empty.</summary>
+    public long PeakLength { get; set; }
+
+    public long WrittenBytes { get; private set; }
+
     public long UnsyncedBytes { get; private set; }
 
     public DiskBrake Brake { get; } = new();
@@ -42,6 +47,7 @@ internal sealed class WalFrames(int pageSize)
     /// <summary>Must be called for each of SQLite's writes: the file's header, a frame's header, or a page.</summary>
     public void RecordWrite(ReadOnlySpan<byte> bytes, long offset)
     {
+        WrittenBytes += bytes.Length;
         UnsyncedBytes += bytes.Length;
         _cost = _cost.Plus(new DiskCost(Operations: 0, bytes.Length));
         if (offset == 0)
@@ -53,6 +59,7 @@ internal sealed class WalFrames(int pageSize)
         {
             RecordPage(BinaryPrimitives.ReadUInt32BigEndian(bytes));
             Length = IsCommit(bytes) ? offset + HeaderBytes + pageSize : Length;
+            PeakLength = Math.Max(PeakLength, Length);
         }
     }
 

@@ -106,7 +106,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
         _paused = _budget.Overdrawn;
         Gauge.Advance(now - _updatedAt, checkpoint, _paused);
         _updatedAt = now;
-        _updateAt = null;
+        _updateAt = checkpoint is null ? now + connection.IdleIn : null;
         _busyUntil = disk.HasCopies ? now + BusyTime : _busyUntil;
         UpdateAtLatest(checkpoint is not null || copy is not null, now + CheckpointInterval);
         UpdateAtLatest(Gauge.IsFading, now + ReportInterval);

@@ -45,7 +45,9 @@ internal sealed class WriteConnection : IDisposable
         _preallocation = new(directory.Database);
         _wal = new((int)PageSize) { Synced = directory.Copies.RecordSync };
         _walBuffer = new(connection, _wal, options.JoinWalWrites);
-        _checkpointer = new(directory.Database, connection, _wal, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
+        var idle = new IdleWal(options.IdleTime);
+        _checkpointer = new(
+            directory.Database, connection, _wal, idle, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
     }
 
     public long PageSize { get; }
@@ -60,6 +62,9 @@ internal sealed class WriteConnection : IDisposable
     public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + (int)(long)_checkpointer.Operations);
 
     public bool IsCheckpointDue => _checkpointer.IsDue;
+
+    /// <inheritdoc cref="WalCheckpointer.IdleIn"/>
+    public TimeSpan? IdleIn => _checkpointer.IdleIn;
 
     /// <inheritdoc cref="WalCheckpointer.Outlook"/>
     public CheckpointOutlook? Outlook => _checkpointer.Outlook;
