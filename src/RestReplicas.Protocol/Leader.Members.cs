@@ -155,6 +155,7 @@ internal sealed partial class Leader
         foreach (var gone in learners.Where(f => _local.Clock - f.HeardAt > Options.LearnerTimeout).ToList())
         {
             Followers.Remove(gone.Name);
+            Retention.RecordAbsence(gone);
         }
 
         if (Options.ReplaceAfter is not { } timeout || ChangeRefusal is not null)

@@ -3,12 +3,6 @@ namespace RestReplicas.Protocol;
 /// <summary>Snapshots for followers that need trimmed entries, or are damaged (PROTOCOL.md, Trimming and snapshots).</summary>
 internal sealed partial class Leader
 {
-    /// <summary>The last index that all recently heard followers have.</summary>
-    public long MatchOfAll => Followers.All.Where(Followers.IsRecent).Min(f => (long?)f.Match) ?? long.MaxValue;
-
-    /// <summary>The index of the oldest snapshot that a follower still continues from.</summary>
-    public long OldestSnapshotInUse => Followers.All.Min(f => f.SnapshotIndex) ?? long.MaxValue;
-
     /// <summary>
     /// Whether enough voters are healthy to verify a snapshot. If not, nothing can be committed without an unverified one.
     /// </summary>
@@ -22,11 +16,12 @@ internal sealed partial class Leader
             var needsSnapshot = Followers.NeedsSnapshot(follower);
             if (!Followers.IsRecent(follower) || (!needsSnapshot && Followers.HasNearlyAll(follower)))
             {
-                follower.SnapshotIndex = null;
+                follower.UseSnapshot(index: null, _local.Clock);
             }
-            else if (needsSnapshot && SnapshotFor(follower) is { } snapshot)
+            else if (needsSnapshot && follower.AwaitsSnapshot)
             {
-                follower.SnapshotIndex = snapshot.At.Index;
+                _snapshot.RecordNeed();
+                follower.UseSnapshot(SnapshotIndexFor(follower), _local.Clock);
             }
         }
     }
@@ -35,17 +30,23 @@ internal sealed partial class Leader
     private void CheckSnapshots()
     {
         KeepLogForSnapshots();
-        if (Followers.All.Any(f => Followers.NeedsSnapshot(f) && Followers.IsRecent(f) && SnapshotFor(f) is null))
+        if (Followers.All.Any(f => f.AwaitsSnapshot && Followers.NeedsSnapshot(f) && Followers.IsRecent(f) && f.SnapshotIndex is null))
         {
             _snapshot.Request();
         }
     }
 
-    /// <summary>The last snapshot, if the log after it still exists and it would not set a damaged follower back; otherwise null.</summary>
-    private Snapshot? SnapshotFor(Progress follower) =>
-        _snapshot.Last is { } last && last.At.Index >= Log.Base && (!follower.Report.Damaged || last.At.Index >= follower.Report.Applied)
-            ? last
-            : null;
+    /// <summary>The index of the snapshot that the follower fetches, or else can be offered; null if it needs a new one.</summary>
+    private long? SnapshotIndexFor(Progress follower) =>
+        IsReceiving(follower) ? follower.Receiving?.Index : SnapshotFor(follower)?.At.Index;
+
+    private bool IsReceiving(Progress follower) => follower.Receiving is { } receipt && CanUse(follower, receipt.Index);
+
+    private Snapshot? SnapshotFor(Progress follower) => _snapshot.Last is { } last && CanUse(follower, last.At.Index) ? last : null;
+
+    /// <summary>Whether the log after a snapshot still exists, and the snapshot would not set a damaged follower back.</summary>
+    private bool CanUse(Progress follower, long index) =>
+        index >= Log.Base && (!follower.Report.Damaged || index >= follower.Report.Applied);
 
     /// <summary>
     /// The snapshot to offer to a follower; null if there is none. The leader need not be serving yet, because its noop may need this
@@ -54,7 +55,7 @@ internal sealed partial class Leader
     private SnapshotOffer? OfferTo(Progress follower)
     {
         var isWanted = !Integrity.IsDamaged && Followers.CanRead(follower) && Followers.NeedsSnapshot(follower);
-        if (!isWanted || SnapshotFor(follower) is not { } snapshot)
+        if (!isWanted || IsReceiving(follower) || SnapshotFor(follower) is not { } snapshot)
         {
             return null;
         }

@@ -22,6 +22,7 @@ internal sealed partial class Leader
         Followers = new(local);
         Clock = new(local, Followers);
         Slowness = new(local, Followers);
+        Retention = new(local, Followers, snapshot);
         Since = local.Clock;
         WasOrdered = campaign.Ordered;
         NoopIndex = local.Log.LastIndex + 1;
@@ -41,6 +42,8 @@ internal sealed partial class Leader
     public LeaderClock Clock { get; }
 
     public SlowLeaderCheck Slowness { get; }
+
+    public LogRetention Retention { get; }
 
     public TimeSpan Since { get; }
 
@@ -99,6 +102,7 @@ internal sealed partial class Leader
     {
         if (Followers.Find(received.From) is { } follower && follower.HandleResponse(received.Sequence, response, _local.Now))
         {
+            follower.AwaitsSnapshot = Followers.NeedsSnapshot(follower);
             CompareDigests(follower);
         }
     }
@@ -286,7 +290,8 @@ internal sealed partial class Leader
         if (follower.CanSend(kind))
         {
             var request = AppendRequestTo(follower, previous: follower.Match, OfferTo(follower), follower.DigestMismatch);
-            var sequence = _local.Send(follower.Name, request);
+            var isVoter = Configuration.Find(follower.Name) is not null;
+            var sequence = _local.Send(follower.Name, request with { KeepAfter = isVoter ? Retention.KeepAfter : null });
             follower.Sent(sequence, kind, _local.Now, commit: Math.Min(_local.Commit, follower.Match));
         }
     }

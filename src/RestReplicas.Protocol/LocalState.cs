@@ -61,6 +61,11 @@ internal sealed class LocalState
 
     public LogTerms Log { get; }
 
+    public LogBounds Bounds { get; set; } = new(0, 0, 0);
+
+    /// <summary>The index after which the last leader, perhaps this node, has kept its log; null if none is known.</summary>
+    public long? KeptAfter { get; set; }
+
     public LoggedConfigurations Configurations { get; }
 
     public PendingSaves Saves { get; }

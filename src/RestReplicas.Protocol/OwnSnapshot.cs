@@ -7,8 +7,11 @@ internal sealed class OwnSnapshot(LocalState local)
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private TimeSpan _nextRequestAt;
+    private TimeSpan _neededAt;
 
-    /// <summary>Null if none was taken.</summary>
+    public SnapshotTrouble Trouble { get; private set; }
+
+    /// <summary>Null if there is none.</summary>
     public Snapshot? Last { get; private set; }
 
     /// <summary>The applied index when the snapshot that is being taken was requested; null if none is being taken.</summary>
@@ -18,13 +21,39 @@ internal sealed class OwnSnapshot(LocalState local)
     {
         if (!local.Integrity.IsDamaged && RequestedIndex is null && local.Clock >= _nextRequestAt)
         {
+            Trouble = Last?.At.Index < local.Log.Base ? SnapshotTrouble.Outrun : Trouble;
+            Last = null;
             RequestedIndex = local.Applied;
             local.Emit(new TakeSnapshot());
         }
     }
 
+    /// <summary>Called while a follower needs a snapshot.</summary>
+    public void RecordNeed() => _neededAt = local.Clock;
+
+    /// <summary>A former leader keeps its snapshot for a receiver, while its successor keeps the log after it.</summary>
+    public void DropIfUnused(bool leads)
+    {
+        var unneededFor = local.Clock - _neededAt;
+        var isUnused = leads
+            ? unneededFor > local.Options.DiscoveryTime
+            : unneededFor > local.Options.SnapshotPin || local.KeptAfter > Last?.At.Index;
+        if (!isUnused)
+        {
+            return;
+        }
+
+        Trouble = SnapshotTrouble.None;
+        if (Last is not null)
+        {
+            Last = null;
+            local.Emit(new DropSnapshot());
+        }
+    }
+
     public void OnNotTaken()
     {
+        Trouble = SnapshotTrouble.NotTaken;
         RequestedIndex = null;
         _nextRequestAt = local.Clock + RetryDelay;
     }
@@ -39,6 +68,7 @@ internal sealed class OwnSnapshot(LocalState local)
             return false;
         }
 
+        Trouble = Trouble == SnapshotTrouble.Outrun ? Trouble : SnapshotTrouble.None;
         Last = snapshot;
         return true;
     }

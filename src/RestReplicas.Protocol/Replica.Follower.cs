@@ -28,11 +28,7 @@ public sealed partial class Replica
             _local.Integrity.OnMismatch(mismatch);
         }
 
-        if (append.Offer is { } offer)
-        {
-            OnOffer(append.Header, offer);
-        }
-
+        FollowSnapshots(append);
         if (!Log.Contains(append.Previous))
         {
             Ensure.That(append.Previous.Index > _local.Commit, "what is committed here is in every later leader's log");
@@ -98,7 +94,10 @@ public sealed partial class Replica
             var integrity = _local.Integrity;
             var state = new StateReport(
                 _local.Applied, integrity.IsDamaged, _local.Machine.IsStorageLow, integrity.Digests.Mark, integrity.Digests.Latest);
-            return new AppendResponse(Header, Wall, matched, acknowledged(), new(_local.Nonce, _local.Now), Options.Address, state);
+            return new AppendResponse(Header, Wall, matched, acknowledged(), new(_local.Nonce, _local.Now), Options.Address, state)
+            {
+                Receiving = Receipt,
+            };
         });
 
     /// <summary>

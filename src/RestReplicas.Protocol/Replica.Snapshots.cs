@@ -3,20 +3,20 @@ namespace RestReplicas.Protocol;
 /// <summary>Trims the log, and fetches and installs the snapshots that a leader offers (PROTOCOL.md, Trimming and snapshots).</summary>
 public sealed partial class Replica
 {
-    private LogBounds _bounds = new(0, 0, 0);
     private Fetch? _fetch;
     private TimeSpan _nextFetchAt;
+    private long _fetchProgress;
+    private SnapshotTrouble _fetchTrouble;
 
-    /// <summary>
-    /// Trims entries that no recently heard follower needs. For a slow follower, only a limited part of the log is kept. The log after a
-    /// snapshot in progress is kept longer, because its receiver would otherwise need another snapshot.
-    /// </summary>
+    private SnapshotReceipt? Receipt => _fetch is null ? null : new(_fetch.Snapshot.At.Index, _fetchProgress);
+
+    /// <summary>Trims the entries that no other node needs. A follower keeps what its leader keeps, as far as its disk allows.</summary>
     private void TrimLog()
     {
-        var needed = _leader?.MatchOfAll ?? long.MaxValue;
-        var pinned = Math.Min(_leader?.OldestSnapshotInUse ?? long.MaxValue, _snapshot.RequestedIndex ?? long.MaxValue);
-        var through = Math.Max(_bounds.Full, Math.Min(_bounds.Idle, needed));
-        through = Math.Min(_local.Applied, Math.Max(_bounds.Hard, Math.Min(through, pinned)));
+        var bounds = _local.Bounds;
+        var keepAfter = _leader?.Retention.Update() ?? Math.Max(bounds.Hard, _local.KeptAfter ?? bounds.Full);
+        _snapshot.DropIfUnused(leads: _leader is not null);
+        var through = Math.Min(_local.Applied, Math.Min(bounds.Idle, keepAfter));
         if (through > Log.Base)
         {
             Log.Trim(through);
@@ -34,6 +34,38 @@ public sealed partial class Replica
         }
     }
 
+    private void FollowSnapshots(AppendRequest append)
+    {
+        if (append.Entries.Count == 0)
+        {
+            _local.KeptAfter = append.KeepAfter ?? long.MaxValue;
+        }
+
+        if (_fetch?.IsValidUnder(append.Header) == false)
+        {
+            _fetch = null;
+        }
+
+        if (append.Offer is { } offer)
+        {
+            OnOffer(append.Header, offer);
+        }
+        else if (append.Entries.Count > 0 && Log.Contains(append.Previous) && !_local.Integrity.IsDamaged)
+        {
+            _fetchTrouble = SnapshotTrouble.None;
+        }
+    }
+
+    private void RecordFetchProgress(long progress)
+    {
+        if (progress != _fetchProgress && _fetch is not null)
+        {
+            _fetchTrouble = SnapshotTrouble.None;
+        }
+
+        _fetchProgress = progress;
+    }
+
     /// <summary>Fetches an offered snapshot if it is useful and not already being fetched.</summary>
     private void OnOffer(Header leader, SnapshotOffer offer)
     {
@@ -46,10 +78,10 @@ public sealed partial class Replica
             _local.CommitThrough(offer.Snapshot.At.Index);
         }
 
-        var isFetched = _fetch?.Snapshot == offer.Snapshot && _fetch.From == leader.Disk;
+        var isFetched = _fetch?.Snapshot == offer.Snapshot;
         if (IsUseful(offer.Snapshot) && offer.Repairs == _local.Integrity.IsDamaged && !isFetched && Clock >= _nextFetchAt)
         {
-            _fetch = new(offer.Snapshot, leader.Disk, Done: false);
+            _fetch = new(offer.Snapshot, leader, offer.MajorityAgrees, Done: false);
             Emit(new FetchSnapshot(leader.From, offer.Snapshot));
         }
     }
@@ -67,12 +99,13 @@ public sealed partial class Replica
         }
 
         _fetch = done ? _fetch with { Done = true } : null;
+        _fetchTrouble = done ? SnapshotTrouble.None : SnapshotTrouble.NotFetched;
         _nextFetchAt = Clock + (done ? TimeSpan.Zero : OwnSnapshot.RetryDelay);
     }
 
     /// <summary>
-    /// Installs a fetched snapshot. Its sender must still be the leader now. No save may be in progress, because its entries would be
-    /// missing from the new file.
+    /// Installs a fetched snapshot while this node follows a leader. No save may be in progress, because its entries would be missing from
+    /// the new file.
     /// </summary>
     private void InstallWhenReady()
     {
@@ -81,18 +114,23 @@ public sealed partial class Replica
             return;
         }
 
-        if (KnownLeader?.Disk != fetch.From || !IsUseful(fetch.Snapshot))
+        if (_leader is not null || !IsUseful(fetch.Snapshot))
         {
             _fetch = null;
         }
-        else if (_local.Saves.OldestSince is null)
+        else if (KnownLeader is not null && _local.Saves.OldestSince is null)
         {
             _ended = true;
             Emit(new InstallSnapshot(fetch.Snapshot, new(_local.Term, _local.VotedFor), KeepsLog: Log.Contains(fetch.Snapshot.At)));
         }
     }
 
-    /// <param name="From">The disk of the leader that offered it.</param>
+    /// <param name="Sender">The leader that offered it.</param>
+    /// <param name="MajorityAgrees">See <see cref="SnapshotOffer.MajorityAgrees"/>.</param>
     /// <param name="Done">Whether the snapshot is complete, and can be installed.</param>
-    private sealed record Fetch(Snapshot Snapshot, DiskId From, bool Done);
+    private sealed record Fetch(Snapshot Snapshot, Header Sender, bool MajorityAgrees, bool Done)
+    {
+        /// <summary>Committed state is valid under every later leader. But if no majority has confirmed it, it may be damaged.</summary>
+        public bool IsValidUnder(Header leader) => leader.Cluster == Sender.Cluster && (MajorityAgrees || leader.Disk == Sender.Disk);
+    }
 }

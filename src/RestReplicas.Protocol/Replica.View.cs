@@ -52,7 +52,8 @@ public sealed partial class Replica
         HoldsWrites: _leader?.HoldsWrites ?? false,
         OutOfSpace: _local.Machine.IsOutOfSpace,
         HeldWork: _leader?.HeldWork ?? DiskWork.None,
-        IsDiskLimit: _local.Machine.IsDiskLimit);
+        IsDiskLimit: _local.Machine.IsDiskLimit,
+        SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble);
 
     /// <summary>A serving leader has all that was acknowledged when it sent the messages that a majority has answered.</summary>
     private static StalenessBound? FreshnessOf(Leader leader) =>

@@ -104,7 +104,7 @@ public sealed partial class Replica
             case RequestFailed failed: OnRequestFailed(failed); break;
             case Saved saved: OnSaved(saved.Ticket); break;
             case Applied applied: OnApplied(applied.Index, applied.Digests ?? []); break;
-            case LogBounds bounds: _bounds = bounds; break;
+            case LogBounds bounds: _local.Bounds = bounds; break;
             case SnapshotTaken taken: OnSnapshotTaken(taken.Snapshot); break;
             case SnapshotNotTaken: _snapshot.OnNotTaken(); break;
             case SnapshotFetched fetched: OnFetched(fetched.Snapshot.Id, done: true); break;
@@ -125,6 +125,7 @@ public sealed partial class Replica
     private void OnTick(Tick tick)
     {
         _local.Machine.RecordTick(tick.Late);
+        RecordFetchProgress(tick.FetchProgress);
         if (tick.HasStoreAdvanced)
         {
             RecordApplyProgress();

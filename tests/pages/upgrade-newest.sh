@@ -7,4 +7,5 @@ source tests/pages/upgrade.bash
 released=5edd1175
 upgrade_from $released
 replay_with $released
+send_snapshots_with $released
 hand_over_backups $released

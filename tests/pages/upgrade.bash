@@ -32,6 +32,13 @@ replay_with() {
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests' -explicit only
 }
 
+# send_snapshots_with RELEASE
+send_snapshots_with() {
+    step "$1 and today's build install each other's snapshots"
+    RESTREPLICAS_EARLIER=$(program "$1") \
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests' -explicit only
+}
+
 url=http://127.0.0.1:8081
 
 # serve RELEASE DATA SETTING...: starts the only node of a cluster, and sets "node" to its process.

@@ -50,9 +50,12 @@ public sealed record Trim(long Through) : Effect;
 
 /// <summary>
 /// Take a snapshot of the state as it is now or later, while writes continue. Ends in <see cref="SnapshotTaken"/> or
-/// <see cref="SnapshotNotTaken"/>. There is at most one such request at a time.
+/// <see cref="SnapshotNotTaken"/>. There is at most one such request at a time. Delete the previous snapshot first.
 /// </summary>
 public sealed record TakeSnapshot : Effect;
+
+/// <summary>Delete the snapshot that was taken last, because nobody needs it. Needs no report.</summary>
+public sealed record DropSnapshot : Effect;
 
 /// <summary>
 /// Fetch the snapshot from that peer. Resume an earlier attempt at the same snapshot; cancel a fetch of another one. Ends in

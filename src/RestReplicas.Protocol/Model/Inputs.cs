@@ -14,6 +14,9 @@ public sealed record Tick(TimeSpan Late = default) : Input
 
     /// <summary>Whether the store has done work since the last tick. It tells a slow <see cref="Apply"/> from one that hangs.</summary>
     public bool HasStoreAdvanced { get; init; }
+
+    /// <summary>See <see cref="SnapshotReceipt.Progress"/>.</summary>
+    public long FetchProgress { get; init; }
 }
 
 /// <summary>Append client commands, in this order. The same step gives <see cref="Proposed"/> or <see cref="NotProposed"/>.</summary>
@@ -68,10 +71,14 @@ public sealed record Applied(long Index, IReadOnlyList<StateDigest>? Digests = n
 /// <summary>How far the log may be trimmed, given the space that it takes.</summary>
 /// <param name="Idle">Entries up to here may be trimmed if no follower needs them.</param>
 /// <param name="Full">Entries up to here are trimmed even if a slow follower needs them.</param>
-/// <param name="Hard">Entries up to here are trimmed even if the receiver of a snapshot needs them.</param>
-public sealed record LogBounds(long Idle, long Full, long Hard) : Input;
+/// <param name="Hard">The disk has no room for the entries up to here.</param>
+public sealed record LogBounds(long Idle, long Full, long Hard) : Input
+{
+    /// <summary>No log is kept for an absent follower that lacks entries up to here, because a snapshot would be smaller.</summary>
+    public long Away { get; init; } = Idle;
+}
 
-/// <summary><see cref="TakeSnapshot"/> succeeded. Peers can now fetch this snapshot, and no longer the previous one.</summary>
+/// <summary><see cref="TakeSnapshot"/> succeeded. Peers can now fetch this snapshot.</summary>
 public sealed record SnapshotTaken(Snapshot Snapshot) : Input;
 
 /// <summary><see cref="TakeSnapshot"/> failed, for example for lack of space. The leader keeps leading.</summary>

@@ -49,7 +49,14 @@ public sealed record AppendRequest(
     string? LeaseToken,
     SnapshotOffer? Offer = null,
     StateDigest? DigestMismatch = null,
-    bool Quiet = false) : Request(Header);
+    bool Quiet = false) : Request(Header)
+{
+    /// <summary>
+    /// In a heartbeat to a voter: other nodes need the entries after this index, so a successor must have them. Null from releases up to
+    /// 1.0.1931. Sent in an HTTP header.
+    /// </summary>
+    public long? KeepAfter { get; init; }
+}
 
 /// <summary>Raft's RequestVote. In a pre-vote, <c>Header.Term</c> is the term that the candidate would campaign in.</summary>
 /// <param name="Last">The last position in the candidate's log.</param>
@@ -102,7 +109,11 @@ public enum RequestRefusal : byte
 /// </param>
 public sealed record AppendResponse(
     Header Header, long Wall, bool Matched, Position Acknowledged, Stamp Stamp, NodeAddress Address, StateReport State)
-    : Response(Header, Wall);
+    : Response(Header, Wall)
+{
+    /// <summary>In the reply to a heartbeat. Null from releases up to 1.0.1931. Sent in an HTTP header.</summary>
+    public SnapshotReceipt? Receiving { get; init; }
+}
 
 /// <summary>The reply to a <see cref="VoteRequest"/>.</summary>
 /// <param name="PreVote">Whether the request was a pre-vote.</param>

@@ -67,6 +67,9 @@ public sealed record ReplicaOptions
 
     public TimeSpan SnapshotPin { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>The time in which a running node without a leader finds the new one, even if some voters do not answer.</summary>
+    public TimeSpan DiscoveryTime => ElectionSilence + TimeSpan.FromSeconds(6);
+
     public long DigestEvery { get; init; } = 1024;
 
     /// <summary>The maximum size of an entry's payload, in bytes. A larger one could not be sent.</summary>

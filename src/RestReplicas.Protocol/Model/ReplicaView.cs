@@ -79,7 +79,8 @@ public sealed record ReplicaView(
     bool HoldsWrites = false,
     bool OutOfSpace = false,
     DiskWork HeldWork = DiskWork.None,
-    bool IsDiskLimit = false);
+    bool IsDiskLimit = false,
+    SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None);
 
 /// <summary>
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before

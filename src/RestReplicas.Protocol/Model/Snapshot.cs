@@ -28,6 +28,26 @@ public sealed record Snapshot(Guid Id, Position At, long Bytes, string Checksum,
 /// </param>
 public sealed record SnapshotOffer(Snapshot Snapshot, bool Repairs, bool MajorityAgrees);
 
+/// <summary>A snapshot that a follower is fetching, perhaps from an earlier leader.</summary>
+/// <param name="Index">The last index that it has applied.</param>
+/// <param name="Progress">A number that changes while the follower receives or checks it.</param>
+public readonly record struct SnapshotReceipt(long Index, long Progress);
+
+/// <summary>Why a node that needs a snapshot does not get one.</summary>
+public enum SnapshotTrouble
+{
+    None = 0,
+
+    /// <summary>This leader's last attempt to take one has failed.</summary>
+    NotTaken = 1,
+
+    /// <summary>This leader has trimmed the log after its last snapshot before the follower had installed that.</summary>
+    Outrun = 2,
+
+    /// <summary>This follower's last attempt to fetch one has failed.</summary>
+    NotFetched = 3,
+}
+
 /// <summary>The state that a follower reports in every reply.</summary>
 /// <param name="Applied">The last applied index.</param>
 /// <param name="Low">Its disk has less free space than <c>Storage:Reserve</c>.</param>

@@ -8,6 +8,7 @@ public sealed record StorageOptions
     // The defaults of earlier releases, which copied settings files contain.
     internal const long AutomaticCheckpointBytes = 128L << 20;
     internal const long AutomaticMaxWalBytes = 256L << 20;
+    internal const long AutomaticLogBytes = 1L << 30;
 
     [Range(0, long.MaxValue)]
     public long MaxDatabaseBytes { get; init; }
@@ -33,7 +34,7 @@ public sealed record StorageOptions
     public long LogWindowBytes { get; init; } = 64L << 20;
 
     [Range(64L << 10, 1L << 40)]
-    public long LogBytes { get; init; } = 1L << 30;
+    public long LogBytes { get; init; } = AutomaticLogBytes;
 
     [Range(0, 16L << 30)]
     public long CacheBytes { get; init; } = 16L << 20;

@@ -191,6 +191,11 @@ public sealed partial class PeerClient : IDisposable
             message.Headers.TryAddWithoutValidation(MachineHeader.Name, MachineHeader.Text(machine));
         }
 
+        if (request is AppendRequest { KeepAfter: { } index })
+        {
+            message.Headers.TryAddWithoutValidation(CatchUpHeaders.KeepAfter, CatchUpHeaders.Text(index));
+        }
+
         return message;
     }
 
@@ -206,6 +211,11 @@ public sealed partial class PeerClient : IDisposable
         if (!PeerRoutes.Answers(request, response))
         {
             throw new WireFormatException($"{response.GetType().Name} is no response to {request.GetType().Name}");
+        }
+
+        if (response is AppendResponse append)
+        {
+            response = append with { Receiving = CatchUpHeaders.ReadReceipt(FirstValue(answer.Headers, CatchUpHeaders.Receiving)) };
         }
 
         var header = response.Header with

@@ -34,6 +34,9 @@ public sealed partial class Node
             case TakeSnapshot:
                 _snapshots.Take(PostForIncarnation(_incarnation));
                 break;
+            case DropSnapshot:
+                _snapshots.Drop();
+                break;
             case FetchSnapshot fetch:
                 _fetcher.Fetch(fetch, PostForIncarnation(_incarnation));
                 break;

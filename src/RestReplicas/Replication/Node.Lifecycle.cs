@@ -257,6 +257,7 @@ public sealed partial class Node
         }
 
         _replica = null;
+        _snapshots.Drop();
         _peerRequests.ReplyToNobody();
     }
 

@@ -101,7 +101,7 @@ public sealed partial class Node
     private void StepTick()
     {
         var progress = _store?.Connection.Progress ?? 0;
-        Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress });
+        Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress, FetchProgress = _fetcher.Progress });
         _storeProgress = progress;
         JoinCheckpoint(isLimited: (View.HeldWork & DiskWork.ClientWrites) != DiskWork.None);
     }

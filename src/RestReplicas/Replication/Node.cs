@@ -85,6 +85,8 @@ public sealed partial class Node : IHostedService, IDisposable
         _peers.WarningChanged = Warnings.Set;
         _peers.OtherClusterReported = _identity.Related.ReportOtherCluster;
         _snapshots.EntryDamaged = RepairEntry;
+        _snapshots.ErrorReported = ReportError;
+        _fetcher.ErrorReported = ReportError;
         _thread = new Thread(Run) { Name = "replica", IsBackground = true };
     }
 

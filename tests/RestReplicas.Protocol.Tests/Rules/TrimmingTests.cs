@@ -24,6 +24,8 @@ public sealed class TrimmingTests : ReplicaTestBase
         Driver.AdvanceClock(25);
         Write();
         Driver.Step(new LogBounds(Idle: 90, Full: 90, Hard: 90));
+        Driver.TickFor(100);
+        Driver.Ack(2, Driver.LastHeartbeat(2));
         Driver.TickUntil<TakeSnapshot>();
         var at = Driver.View.Last;
         Driver.Step(new SnapshotTaken(new(Guid.NewGuid(), at, 1000, "", default)));

@@ -209,7 +209,10 @@ internal sealed class SimCluster
 
     /// <summary>How much log there may be, in entries where the service counts bytes.</summary>
     public LogBounds BoundsAt(long applied) => new(
-        Math.Max(0, applied - _mix.LogWindow), Math.Max(0, applied - _mix.LogLimit), Math.Max(0, applied - (4 * _mix.LogLimit)));
+        Math.Max(0, applied - _mix.LogWindow), Math.Max(0, applied - _mix.LogLimit), Math.Max(0, applied - (4 * _mix.LogLimit)))
+    {
+        Away = Math.Max(0, applied - _mix.LogLimit),
+    };
 
     public bool SnapshotFails() => !FaultsStopped && Random.Chance(_mix.FailedSnapshot);
 

@@ -24,6 +24,7 @@ internal sealed partial class SimNode
             case LeaseCall call: CallRedis(call); break;
             case Trim trim: _log.Trim(trim.Through); Disk.Trim(trim.Through); cluster.Observer.Count("trims"); break;
             case Protocol.TakeSnapshot: TakeSnapshot(); break;
+            case DropSnapshot: _snapshot = null; break;
             case FetchSnapshot fetch: Fetch(fetch); break;
             case InstallSnapshot install: Install(install); break;
             case MarkDamaged: Disk.IsMarkedDamaged = true; cluster.Observer.Count("damages noticed"); break;

@@ -35,6 +35,7 @@ internal sealed partial class SimNode
 
     private void TakeSnapshot() => Later(cluster.Random.Delay(50), () =>
     {
+        _snapshot = null;
         if (Disk.IsCorrupt && _evident)
         {
             // Every row is checked as it is copied.
@@ -77,6 +78,7 @@ internal sealed partial class SimNode
     {
         var fetched = _fetched!;
         cluster.Observer.Installing(this, fetched, View, repairs: Disk.IsMarkedDamaged, _fetchAgrees);
+        cluster.Observer.Count(View.Leader == _fetch!.From ? "snapshots of the leader" : "snapshots of an earlier leader");
         Stop();
         if (!cluster.SnapshotFails())
         {

@@ -138,8 +138,9 @@ internal sealed class PeerRequestHandler(
         }
 
         ForgetRefusal(context);
-        if (request is AppendRequest)
+        if (request is AppendRequest append)
         {
+            request = append with { KeepAfter = CatchUpHeaders.ReadNumber(context.Request.Headers[CatchUpHeaders.KeepAfter]) };
             context.Features.GetRequiredFeature<OpenConnection>().Leader = request.Header.From;
         }
 
@@ -156,6 +157,11 @@ internal sealed class PeerRequestHandler(
             {
                 streams.Accept(request.Header.From, invitation, needsTls: context.Request.IsHttps);
             }
+        }
+
+        if (response is AppendResponse { Receiving: { } receipt })
+        {
+            context.Response.Headers[CatchUpHeaders.Receiving] = CatchUpHeaders.Text(receipt);
         }
 
         context.Response.Headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(response.Header.MaxLevel);

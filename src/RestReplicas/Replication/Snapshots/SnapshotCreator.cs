@@ -7,8 +7,8 @@ using RestReplicas.Storage.Snapshots;
 namespace RestReplicas.Replication.Snapshots;
 
 /// <summary>
-/// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. Only the last complete
-/// snapshot can be read.
+/// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. The disk holds at most
+/// one.
 /// </summary>
 [LogCategory("RestReplicas.Storage.Snapshots.SnapshotCreator")]
 public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
@@ -21,27 +21,26 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     /// <summary>Called with the index of a damaged entry that prevents snapshots.</summary>
     public Action<long>? EntryDamaged { get; set; }
 
+    /// <summary>Called with a sentence for operators after a failure.</summary>
+    public Action<string>? ErrorReported { get; set; }
+
     /// <summary>
     /// Starts to create a snapshot, without waiting. <paramref name="answer"/> is called on another thread with
-    /// <see cref="SnapshotTaken"/> or <see cref="SnapshotNotTaken"/>. A snapshot that is still being created is cancelled.
+    /// <see cref="SnapshotTaken"/> or <see cref="SnapshotNotTaken"/>. The previous snapshot is dropped first.
     /// </summary>
-    public void Take(Action<Input> answer)
+    public void Take(Action<Input> answer) =>
+        DropAndThen(cancellation => answer(Create(cancellation) is { } snapshot ? new SnapshotTaken(snapshot) : new SnapshotNotTaken()));
+
+    /// <summary>Deletes the snapshot, or cancels its creation, without waiting.</summary>
+    public void Drop()
     {
-        _cancel.Cancel();
-        _cancel = new();
-        var before = _thread;
-        var cancellation = _cancel.Token;
-        _thread = new(() =>
+        if (_thread is not null)
         {
-            before?.Join();
-            var snapshot = Create(cancellation);
-            answer(snapshot is null ? new SnapshotNotTaken() : new SnapshotTaken(snapshot));
-        })
-        { IsBackground = true, Name = "snapshot" };
-        _thread.Start();
+            DropAndThen(_ => { });
+        }
     }
 
-    /// <summary>Null if there is no such snapshot. An open file can be read to its end even if a newer snapshot replaces it.</summary>
+    /// <summary>Null if there is no such snapshot. An open file can be read to its end even if the snapshot is dropped.</summary>
     public FileStream? Open(Guid id)
     {
         lock (_lock)
@@ -57,7 +56,23 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         _thread?.Join();
     }
 
-    /// <summary>Null on failure. The previous snapshot is kept until the new one is complete.</summary>
+    private void DropAndThen(Action<CancellationToken> work)
+    {
+        _cancel.Cancel();
+        _cancel = new();
+        var before = _thread;
+        var cancellation = _cancel.Token;
+        _thread = new(() =>
+        {
+            before?.Join();
+            Replace(id: null);
+            work(cancellation);
+        })
+        { IsBackground = true, Name = "snapshot" };
+        _thread.Start();
+    }
+
+    /// <summary>Null on failure.</summary>
     private Snapshot? Create(CancellationToken cancellation)
     {
         var id = Guid.NewGuid();
@@ -82,6 +97,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
             if (e is not OperationCanceledException)
             {
                 LogFailed(logger, e.Message);
+                ErrorReported?.Invoke($"Could not create a snapshot: {e.Message.TrimEnd('.')}.");
             }
 
             return null;
@@ -120,7 +136,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     }
 
     /// <summary>
-    /// Whether a snapshot with the history fits on the disk. It stays there until the next one, so it must also leave room for a
+    /// Whether a snapshot with the history fits on the disk. It stays there until it is installed, so it must also leave room for a
     /// backup, if a snapshot without the history would.
     /// </summary>
     private bool HasRoomForHistory(SqliteConnection connection, long room)
@@ -141,7 +157,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         return !omittingHistoryHelps;
     }
 
-    private void Replace(Guid id)
+    private void Replace(Guid? id)
     {
         Guid? before;
         lock (_lock)

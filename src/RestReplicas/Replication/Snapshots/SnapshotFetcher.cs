@@ -19,6 +19,13 @@ public sealed class SnapshotFetcher(
     private CancellationTokenSource _cancel = new();
     private Task _fetching = Task.CompletedTask;
     private bool _lacksSpace;
+    private volatile CopyRun? _lastRun;
+
+    /// <summary>Called with a sentence for operators after a failed download.</summary>
+    public Action<string>? ErrorReported { get; set; }
+
+    /// <summary>See <see cref="SnapshotReceipt.Progress"/>.</summary>
+    public long Progress => _lastRun?.Progress.Bytes ?? 0;
 
     /// <summary>
     /// Starts a download without waiting, and cancels one that is in progress. Reports <see cref="SnapshotFetched"/> or
@@ -66,6 +73,7 @@ public sealed class SnapshotFetcher(
             }
 
             using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
+            _lastRun = run;
             await Receive(from, snapshot, file, run, cancellation);
             log.SnapshotReceived(snapshot.At, from, snapshot.Bytes, (long)time.GetElapsedTime(started).TotalMilliseconds);
             directory.Verify(snapshot, run);
@@ -74,6 +82,7 @@ public sealed class SnapshotFetcher(
         catch (InvalidDataException e)
         {
             log.SnapshotDamaged(snapshot.At, from, e.Message);
+            ErrorReported?.Invoke($"The snapshot from {from} is damaged. {e.Message}");
             File.Delete(file);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -81,10 +90,16 @@ public sealed class SnapshotFetcher(
         }
         catch (Exception e)
         {
-            log.SnapshotNotReceived(snapshot.At, from, e.Message);
+            ReportFailure(order, e.Message);
         }
 
         return false;
+    }
+
+    private void ReportFailure(FetchSnapshot order, string why)
+    {
+        log.SnapshotNotReceived(order.Snapshot.At, order.From, why);
+        ErrorReported?.Invoke($"The snapshot from {order.From} was not received: {why.TrimEnd('.')}.");
     }
 
     /// <summary>Logs a lack of space only when it begins, because the snapshot is offered again every few seconds.</summary>
@@ -96,7 +111,7 @@ public sealed class SnapshotFetcher(
         if (!hasSpace && !_lacksSpace)
         {
             var why = $"{missing} bytes are missing, but only {free} are free, of which {options.Reserve} are reserved";
-            log.SnapshotNotReceived(order.Snapshot.At, order.From, why);
+            ReportFailure(order, why);
         }
 
         _lacksSpace = !hasSpace;
@@ -115,6 +130,7 @@ public sealed class SnapshotFetcher(
         var loggedAt = time.GetTimestamp();
         var writtenBack = part.Length;
         run.Begin(CopySteps.Receiving, snapshot.Bytes);
+        run.Advance(part.Length);
         await peers.FetchSnapshot(from, snapshot, part, OnReceived, cancellation);
         part.Flush(flushToDisk: true);
         DurableFiles.SyncDirectory(directory.Incoming);

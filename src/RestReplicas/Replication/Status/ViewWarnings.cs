@@ -25,7 +25,21 @@ internal sealed class ViewWarnings(
         warnings.Set("network", view.IsNetworkSlow ? WarnOfNetwork() : null);
         warnings.Set("machine", view.IsSlow ? SlowMachine : null);
         warnings.Set("disk", view.IsDiskLimit ? DiskLimit : null);
+        warnings.Set("snapshot", WarnOfSnapshot(view.SnapshotTrouble));
     }
+
+    private static string? WarnOfSnapshot(SnapshotTrouble trouble) => trouble switch
+    {
+        SnapshotTrouble.NotTaken =>
+            "Another node needs a snapshot, and this leader cannot create one. Its lastError and its log say why. "
+            + "If it lacks disk space, enlarge its disk, or let a node with more space lead: restreplicas cluster transfer.",
+        SnapshotTrouble.Outrun =>
+            "Another node needs a snapshot, and has to begin again, because this leader could not keep the log until the last one was "
+            + "installed. If that node has no warning of its own, enlarge this node's disk, or write less until it has caught up.",
+        SnapshotTrouble.NotFetched =>
+            "This node needs a snapshot, and could not fetch it. Its lastError and its log say why. It tries again every two seconds.",
+        _ => null,
+    };
 
     private string? WarnOfLevels(ReplicaView view)
     {

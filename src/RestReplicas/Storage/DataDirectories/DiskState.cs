@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -160,7 +161,9 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
             LogLow(log, directory.Root, isLow ? "low" : "sufficient again");
         }
 
-        _measured!(new DiskReading(level, hasLowChanged, _historyRoom.Measure(database, history, freeOnDisk)));
+        var spare = Math.Min(freeOnDisk - directory.Copies.BytesToWrite + database.Unused, belowLimit) - (2 * options.Reserve);
+        var historyRoom = _historyRoom.Measure(database, history, freeOnDisk);
+        _measured!(new DiskReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
     }
 
     private DiskLevel LevelWith(long free, long history)
@@ -181,4 +184,4 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 /// <param name="Level">Never <see cref="DiskLevel.Full"/>, which only a commit finds out.</param>
 /// <param name="HasLowChanged">Whether the level has become, or has ceased to be, <see cref="DiskLevel.Low"/>.</param>
 /// <param name="HistoryRoom">The maximum size of the history in bytes.</param>
-internal readonly record struct DiskReading(DiskLevel Level, bool HasLowChanged, long HistoryRoom);
+internal readonly record struct DiskReading(DiskLevel Level, bool HasLowChanged, long HistoryRoom, LogSpace LogSpace);

@@ -11,15 +11,25 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// <summary>Approximate overhead of an entry and its outcome, in bytes.</summary>
     private const int Overhead = 48;
 
-    /// <summary>Distance between marks, in bytes: fine enough for the window, with at most a few thousand marks.</summary>
+    private static readonly Comparer<(long Index, long Bytes)> ByBytes =
+        Comparer<(long Index, long Bytes)>.Create((one, other) => one.Bytes.CompareTo(other.Bytes));
+
+    /// <summary>Distance between marks, in bytes: fine enough for the window, with a thousand marks in <c>LogBytes</c>.</summary>
     private readonly long _step = Math.Max(options.LogWindowBytes / 16, options.LogBytes / 1024);
     private readonly List<(long Index, long Bytes)> _marks = [(start, 0)];
     private long _bytes;
 
-    public LogBounds Bounds => new(
-        Idle: IndexBefore(options.LogWindowBytes),
-        Full: IndexBefore(options.LogBytes),
-        Hard: IndexBefore(4 * options.LogBytes));
+    /// <summary>The latest measurement. Can be set from any thread.</summary>
+    public LogSpace? Space { get; set; }
+
+    public LogBounds Bounds
+    {
+        get
+        {
+            var limits = LogLimits.For(options, logBytes: _bytes - _marks[0].Bytes, Space);
+            return new(IndexBefore(limits.Idle), IndexBefore(limits.Full), IndexBefore(limits.Hard)) { Away = IndexBefore(limits.Away) };
+        }
+    }
 
     /// <summary>
     /// Computes the marks at the start from the sizes of applied entries and outcomes. The size of a row of outcomes is divided equally
@@ -90,7 +100,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// <summary>The last mark with at least that many bytes after it; otherwise the first mark.</summary>
     private long IndexBefore(long bytes)
     {
-        var found = _marks.FindLastIndex(mark => _bytes - mark.Bytes >= bytes);
-        return _marks[Math.Max(0, found)].Index;
+        var found = _marks.BinarySearch((Index: 0, _bytes - bytes), ByBytes);
+        return _marks[found >= 0 ? found : Math.Max(0, ~found - 1)].Index;
     }
 }

@@ -33,6 +33,9 @@ internal sealed partial class LogStore(
 
     public LogBounds Bounds => _sizes.Bounds;
 
+    /// <inheritdoc cref="LogSizeTracker.Space"/>
+    public void SetSpace(LogSpace space) => _sizes.Space = space;
+
     /// <summary>Writes the term and vote, removes conflicting entries, and appends the new ones.</summary>
     /// <param name="lastApplied">The last applied index.</param>
     public void Save(Save save, long lastApplied)

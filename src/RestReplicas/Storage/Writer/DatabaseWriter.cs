@@ -140,6 +140,7 @@ public sealed partial class DatabaseWriter : IDisposable
     {
         _state.History.IsShort = reading.Level >= DiskLevel.Short;
         _state.History.Room = reading.HistoryRoom;
+        _log.SetSpace(reading.LogSpace);
         if (reading.HasLowChanged)
         {
             _callbacks.Report(new DiskSpace(reading.Level == DiskLevel.Low));

@@ -105,8 +105,8 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         // Trimming, snapshots, damage.
         new(
             "a log is trimmed beyond what is applied",
-            "Math.Min(_local.Applied, Math.Max(_bounds.Hard, Math.Min(through, pinned)))",
-            "Math.Min(Log.LastIndex, Math.Max(_bounds.Hard + 20, Math.Min(through + 20, pinned)))",
+            "Math.Min(_local.Applied, Math.Min(bounds.Idle, keepAfter))",
+            "Math.Min(Log.LastIndex, Math.Min(bounds.Idle, keepAfter) + 20)",
             1),
         new("what is trimmed is sent", "State != ProgressState.Replicate", "State == ProgressState.Probe", 1),
         new("a snapshot takes back what is committed", ": snapshot.At.Index > _local.Commit && !Log.Contains(snapshot.At);", ": true;", 5),

@@ -1,0 +1,70 @@
+namespace RestReplicas.Protocol;
+
+/// <summary>Decides how much of its log a leader keeps for other nodes (PROTOCOL.md, Trimming and snapshots).</summary>
+internal sealed class LogRetention(LocalState local, Followers followers, OwnSnapshot snapshot)
+{
+    private const long Nothing = long.MaxValue;
+
+    /// <summary>A learner that is away for longer has probably been removed. Nothing but its silence shows that.</summary>
+    private static readonly TimeSpan LongestAbsenceOfLearner = TimeSpan.FromHours(2);
+
+    private readonly Dictionary<NodeName, (long Index, TimeSpan Since)> _absentLearners = [];
+    private readonly TimeSpan _electedAt = local.Clock;
+    private readonly long _baseAtElection = local.Log.Base;
+    private readonly long _inherited = local.KeptAfter ?? Nothing;
+
+    /// <summary>The index after which the log is needed, as of the last <see cref="Update"/>.</summary>
+    public long KeepAfter { get; private set; } = local.Log.Base;
+
+    /// <summary>The receiver of a snapshot gets what the disk allows, and at least as much as any follower.</summary>
+    private long BoundForReceivers => Math.Min(local.Bounds.Hard, local.Bounds.Full);
+
+    /// <summary>Returns the new <see cref="KeepAfter"/>.</summary>
+    public long Update()
+    {
+        // A new leader does not know yet for whom its predecessor has kept the log.
+        var inherited = local.Clock - _electedAt < local.Options.DiscoveryTime ? _inherited : Nothing;
+        var keepAfter = Math.Max(BoundForReceivers, Math.Min(inherited, snapshot.RequestedIndex ?? Nothing));
+        foreach (var follower in followers.All)
+        {
+            keepAfter = Math.Min(keepAfter, KeepFor(follower));
+            _absentLearners.Remove(follower.Name);
+        }
+
+        foreach (var (name, (index, since)) in _absentLearners)
+        {
+            keepAfter = Math.Min(keepAfter, KeepForAbsent(index));
+            if (local.Clock - since > LongestAbsenceOfLearner)
+            {
+                _absentLearners.Remove(name);
+            }
+        }
+
+        KeepAfter = keepAfter;
+        local.KeptAfter = keepAfter;
+        return keepAfter;
+    }
+
+    /// <summary>Called when the leader stops sending to a silent learner.</summary>
+    public void RecordAbsence(Progress learner) => _absentLearners[learner.Name] = (learner.ContinuesAfter, local.Clock);
+
+    private long KeepFor(Progress follower)
+    {
+        if (!followers.IsRecent(follower))
+        {
+            return KeepForAbsent(follower.AnsweredAt is null ? _baseAtElection : follower.Match);
+        }
+
+        if (follower.SnapshotIndex is not { } index)
+        {
+            return follower.State == ProgressState.Snapshot ? Nothing : Math.Max(local.Bounds.Full, follower.Match);
+        }
+
+        var isAdvancing = local.Clock - follower.AdvancedAt < local.Options.SnapshotPin;
+        var needed = followers.NeedsSnapshot(follower) ? index : follower.ContinuesAfter;
+        return Math.Max(isAdvancing ? BoundForReceivers : local.Bounds.Full, needed);
+    }
+
+    /// <summary>A part of what an absent node lacks would not help it.</summary>
+    private long KeepForAbsent(long index) => index >= Math.Max(local.Bounds.Away, local.Log.Base) ? index : Nothing;
+}

@@ -1,0 +1,38 @@
+namespace RestReplicas.Cluster.Tests.Operations;
+
+/// <summary>tests/pages/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
+public sealed class ReleasedSnapshotTests : ClusterTest
+{
+    private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
+
+    [Theory(Explicit = true)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Snapshots_pass_in_both_directions_between_this_build_and_the_release(bool isSentByRelease)
+    {
+        Assert.True(File.Exists(Earlier), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
+        var cluster = PrepareCluster(new() { Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "65536" } });
+        var receiver = cluster.Nodes[2];
+        foreach (var node in isSentByRelease ? cluster.Nodes.Except([receiver]) : [receiver])
+        {
+            node.Program = Earlier;
+        }
+
+        await cluster.Start();
+        await receiver.Process.Stop();
+        for (var i = 0; i < 10; i++)
+        {
+            await cluster.Put($"/v1/scans/{i}", $$"""{"text":"{{new string('x', 50_000)}}"}""", receiver);
+        }
+
+        await Eventually.Holds(async () => (await cluster.Nodes[0].Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray()
+            .Take(2).All(node => node.GetProperty("reachable").GetBoolean() && node.GetProperty("logFrom").GetInt64() > 7));
+        receiver.Start();
+        await receiver.WaitUntilLive();
+
+        await cluster.Put("/v1/scans/later", "{}");
+        await cluster.WaitForDocumentOnAllNodes("/v1/scans/later");
+        await cluster.WaitForDocumentOnAllNodes("/v1/scans/0");
+        Assert.True(Directory.Exists(Path.Combine(receiver.Settings["Node__DataDirectory"]!, "gen-2")), "it has installed a snapshot");
+    }
+}
