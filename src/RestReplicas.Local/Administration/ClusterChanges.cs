@@ -12,8 +12,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
     /// <summary>A new leader raises the level only after 30 seconds.</summary>
     private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(45);
 
-    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromMinutes(30);
-
     /// <summary>The last release whose refusal to remove a node without a vote has no field that says so.</summary>
     private static readonly Version LastWithoutParameter = new(1, 0, 1785);
 
@@ -29,7 +27,11 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         var failure = $"{name} was not made a voter";
         var absent = $"The leader does not reach {name}. Start that node, and check that its peer port is open.";
         await Repeat(failure, ChangeLimit, state => Task.FromResult(state.Find(name) is { Reachable: true } ? null : absent));
-        await Repeat(failure, CatchUpLimit, state => Task.FromResult(DescribeCatchUp(state, name)));
+        if (await CatchUpWait.Until(api, name, stop) is { } obstacle)
+        {
+            throw new UserErrorException($"{failure}: {obstacle}");
+        }
+
         await Repeat(failure, ChangeLimit, state => Change(state, HttpMethod.Put, VoterPath(name)));
         Console.WriteLine($"{name} is a voter.");
         api.Folder?.Description.Nodes[name].Voter = true;
@@ -127,11 +129,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
     }
 
     private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";
-
-    private static string? DescribeCatchUp(ClusterState state, string name) =>
-        state.Leader is not null && state.Find(name) is { Reachable: true, IsReady: false } node
-            ? $"{name} is catching up, and lacks {node.LagEntries} entries. {node.LastError}".TrimEnd()
-            : null;
 
     private static UserErrorException UnknownNode(ClusterState state, string name) =>
         new($"This cluster has no node {name}, only {string.Join(", ", state.Nodes.Select(node => node.Name))}. Nothing was changed.");

@@ -46,6 +46,7 @@ internal sealed class StatusCollector(ClusterApi api)
         return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
         {
             Notes = notes,
+            Copies = [.. state?.DescribeCopies() ?? []],
             LastBackup = nodes.Max(node => node.Backup?.At),
             RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
             AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),

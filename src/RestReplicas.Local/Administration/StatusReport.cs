@@ -13,6 +13,9 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
     /// <summary>Says what could not be compared with the cluster's folder.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The progress of snapshots, backups and compactions, in a sentence each.</summary>
+    public IReadOnlyList<string> Copies { get; init; } = [];
+
     public DateTime? LastBackup { get; init; }
 
     public DateTime? RestorableUntil { get; init; }
@@ -38,7 +41,7 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
             Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");
         }
 
-        foreach (var note in Notes)
+        foreach (var note in Copies.Concat(Notes))
         {
             Console.WriteLine(Printable.Of(note));
         }

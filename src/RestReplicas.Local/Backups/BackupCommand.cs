@@ -39,7 +39,7 @@ internal static class BackupCommand
         command.SetAction(async (parsed, stop) =>
         {
             var target = ClusterTarget.Of(parsed, From);
-            using var http = target.Connection.CreateClient(BackupDownload.CopyTimeout);
+            using var http = target.Connection.CreateClient(Timeout.InfiniteTimeSpan);
             return await new BackupDownload(http, await target.ChooseNode(stop), parsed.GetValue(Output)!).Run(stop);
         });
         return command;

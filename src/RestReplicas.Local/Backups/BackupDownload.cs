@@ -1,5 +1,7 @@
 using RestReplicas.Backups.Files;
+using RestReplicas.Backups.Restore;
 using RestReplicas.CommandLine;
+using RestReplicas.Common;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 
@@ -8,9 +10,6 @@ namespace RestReplicas.Local.Backups;
 /// <summary>Downloads a backup and checks it. The file gets its name only after the check.</summary>
 internal sealed class BackupDownload(HttpClient http, Uri node, string output)
 {
-    /// <summary>How long a node may take to copy its data before it sends the first byte.</summary>
-    public static readonly TimeSpan CopyTimeout = TimeSpan.FromHours(1);
-
     private const int MaxRedirects = 5;
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
@@ -21,9 +20,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
     {
         try
         {
-            var running = Download(stop);
-            await ProgressBar.Show("Copying", () => _total, () => Interlocked.Read(ref _received), running);
-            var (isFile, said) = await running;
+            var (isFile, said) = await Download(stop);
             (isFile ? Console.Out : Console.Error).WriteLine(Printable.Of(said));
             return 0;
         }
@@ -48,12 +45,12 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
     {
         // Fails before the download if the file cannot be written.
         using var named = Directory.Exists(output) ? null : new OutputFile(output);
-        using var response = await Request(stop);
+        using var response = await new CopyWatch(http, node, CopyPurposes.Backup).Run(Request, stop);
         var name = Path.GetFullPath(named is null ? Path.Combine(output, SuggestedName(response)) : output);
         using var target = named ?? new OutputFile(name);
         using var file = target.Unfinished is null ? new OutputFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())) : target;
-        await Copy(response, file.Content, stop);
-        var position = BackupFile.Check(file.Unfinished!);
+        await ProgressBar.Show("Copying", () => _total, () => Interlocked.Read(ref _received), Copy(response, file.Content, stop));
+        var position = await ProgressLine.Show("Checking the file", Task.Run(() => BackupFile.Check(file.Unfinished!, stop), stop));
         if (file != target)
         {
             await using var whole = File.OpenRead(file.Unfinished!);

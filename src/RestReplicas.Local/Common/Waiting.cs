@@ -9,20 +9,34 @@ internal static class Waiting
 
     /// <param name="attempt">Returns its obstacle as a sentence; null if it has succeeded.</param>
     /// <returns>The obstacle that was left at the time limit; null after a success.</returns>
-    public static async Task<string?> Until(Func<Task<string?>> attempt, TimeSpan limit, CancellationToken stop)
+    public static Task<string?> Until(Func<Task<string?>> attempt, TimeSpan limit, CancellationToken stop) =>
+        WhileAdvancing(attempt, progress: () => "", limit, stop);
+
+    /// <summary>Like <see cref="Until"/>, but the limit counts from the last change of <paramref name="progress"/>.</summary>
+    public static async Task<string?> WhileAdvancing(
+        Func<Task<string?>> attempt, Func<string> progress, TimeSpan limit, CancellationToken stop)
     {
         var watch = Stopwatch.StartNew();
         var reportAt = FirstReport;
+        var endAt = limit;
+        var lastProgress = progress();
         while (await attempt() is { } obstacle)
         {
-            if (watch.Elapsed >= limit)
+            if (progress() != lastProgress)
+            {
+                lastProgress = progress();
+                endAt = watch.Elapsed + limit;
+            }
+
+            if (watch.Elapsed >= endAt)
             {
                 return obstacle;
             }
 
             if (watch.Elapsed >= reportAt)
             {
-                ProgressBar.Say($"Waiting ({watch.Elapsed.TotalSeconds:0} s of at most {limit.TotalSeconds:0}): {obstacle}");
+                var ofLimit = endAt == limit ? $" of at most {limit.TotalSeconds:0}" : "";
+                ProgressBar.Say($"Waiting ({watch.Elapsed.TotalSeconds:0} s{ofLimit}): {obstacle}");
                 reportAt = watch.Elapsed + ReportEvery;
             }
 

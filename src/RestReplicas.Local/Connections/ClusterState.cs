@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Peers;
 
 namespace RestReplicas.Local.Connections;
@@ -26,6 +27,14 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
     public bool HasMixedReleases => Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1;
 
     public NodeState? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
+
+    /// <summary>Returns a sentence for each copy that a node is working on.</summary>
+    /// <param name="purpose">One of <see cref="CopyPurposes"/>; null for all.</param>
+    public IEnumerable<string> DescribeCopies(string? purpose = null) =>
+        from node in Nodes
+        from copy in node.Copies ?? []
+        where purpose is null || copy.Purpose == purpose
+        select $"{node.Name}: {copy}.";
 }
 
 internal sealed record NodeState(string Name)
@@ -44,6 +53,8 @@ internal sealed record NodeState(string Name)
     /// <summary>The last index of its log that is on disk.</summary>
     public long? Saved { get; init; }
 
+    public string? Applied { get; init; }
+
     public long? LagEntries { get; init; }
 
     public double? LagMs { get; init; }
@@ -57,6 +68,8 @@ internal sealed record NodeState(string Name)
     public BackupState? Backup { get; init; }
 
     public FolderStatus? Folder { get; init; }
+
+    public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
     public IReadOnlyList<string>? ConfiguredVoters { get; init; }
 

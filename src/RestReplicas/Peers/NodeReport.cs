@@ -1,3 +1,5 @@
+using RestReplicas.Common;
+
 namespace RestReplicas.Peers;
 
 /// <summary>
@@ -68,6 +70,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>Its folder from <c>cluster init</c>; left out if it has none, or an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FolderStatus? Folder { get; init; }
+
+    /// <summary>The snapshots, backups and compactions that it is working on; left out if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>
     /// <param name="At">When the backup was started.</param>

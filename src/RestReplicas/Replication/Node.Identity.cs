@@ -12,6 +12,7 @@ public sealed partial class Node
         Backup = BackupToReport(),
         HandedOver = HandedOver,
         Folder = DescribeFolder?.Invoke(),
+        Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
     };
 
     /// <summary>Returns the part of the report that describes the node's folder. Set before the start.</summary>

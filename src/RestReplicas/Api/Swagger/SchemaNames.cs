@@ -13,6 +13,7 @@ using RestReplicas.Api.Indexes;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Api.Retries;
+using RestReplicas.Common;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Constraints;
 
@@ -45,6 +46,7 @@ internal static class SchemaNames
         [typeof(EventHistoryItem)] = "EventHistoryItem",
         [typeof(FindQuery)] = "FindQuery",
         [typeof(FolderStatus)] = "FolderStatus",
+        [typeof(CopyProgress)] = "CopyProgress",
         [typeof(HealthBody)] = "Health",
         [typeof(IndexBody)] = "Index",
         [typeof(IndexPath)] = "IndexPath",

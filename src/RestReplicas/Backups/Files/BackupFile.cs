@@ -8,9 +8,10 @@ public static class BackupFile
 {
     /// <summary>Reads the whole file. Throws <see cref="InvalidDataException"/> if <c>recover --from</c> would refuse it.</summary>
     /// <returns>The position up to which the file contains the cluster's writes.</returns>
-    public static string Check(string file)
+    public static string Check(string file, CancellationToken cancellation = default)
     {
         SqliteConnections.CheckLibrary();
-        return SnapshotFile.Check(file).Applied.ToString();
+        using var run = new CopyRun(cancellation);
+        return SnapshotFile.Check(file, run: run).Applied.ToString();
     }
 }

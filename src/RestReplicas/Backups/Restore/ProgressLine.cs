@@ -9,7 +9,10 @@ internal static class ProgressLine
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
     /// <param name="bytes">Returns the number of bytes processed so far; null if that is unknown.</param>
-    public static async Task<T> Show<T>(string what, Task<T> running, Func<long>? bytes = null)
+    public static Task<T> Show<T>(string what, Task<T> running, Func<long>? bytes = null) => Show(() => what, running, bytes);
+
+    /// <param name="what">Returns the present step.</param>
+    public static async Task<T> Show<T>(Func<string> what, Task<T> running, Func<long>? bytes = null)
     {
         var watch = Stopwatch.StartNew();
         while (!Console.IsErrorRedirected && await Task.WhenAny(running, Task.Delay(Interval)) != running)
@@ -17,7 +20,7 @@ internal static class ProgressLine
             if (watch.Elapsed > Silence)
             {
                 var done = bytes is null ? "" : string.Create(CultureInfo.InvariantCulture, $", {bytes() / 1e6:N0} MB");
-                var line = string.Create(CultureInfo.InvariantCulture, $"{Clear}{what}: {watch.Elapsed.TotalSeconds:N0} s{done}");
+                var line = string.Create(CultureInfo.InvariantCulture, $"{Clear}{what()}: {watch.Elapsed.TotalSeconds:N0} s{done}");
                 await Console.Error.WriteAsync(line);
             }
         }

@@ -1,0 +1,29 @@
+using RestReplicas.Common;
+using RestReplicas.Storage.DataDirectories;
+
+namespace RestReplicas.Tests.Harness;
+
+/// <summary>Holds a node's next copy where it looks at the free space, for as long as a large one would take.</summary>
+internal sealed class HeldCopy : IDisposable
+{
+    private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _released = new();
+
+    public HeldCopy(DataDirectory directory, string step = CopySteps.Copying)
+    {
+        var freeBytes = directory.FreeBytes;
+        directory.FreeBytes = () =>
+        {
+            if (directory.Copies.Progress.Any(copy => copy.Step == step) && _reached.TrySetResult())
+            {
+                _released.Task.Wait();
+            }
+
+            return freeBytes();
+        };
+    }
+
+    public Task Reached => _reached.Task.WaitAsync(Eventually.Limit, Cancelled);
+
+    public void Dispose() => _released.TrySetResult();
+}
