@@ -19,6 +19,12 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
     private const int FileBytes = 8 << 20;
 
+    /// <summary>If a location takes a backup more slowly, it may hang for this node, so the other nodes stop waiting.</summary>
+    private const double SlowestBytesPerSecond = 256 << 10;
+
+    /// <summary>The disk of a node that is further behind may hang, and its backup with it.</summary>
+    private const double MaxStalenessMs = 3_600_000;
+
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>The time of this file is that of the last successful check.</summary>
@@ -104,30 +110,26 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public IBackupReader OpenReader(IBackupStore store, BackupKey key) => new Reader(creator, store, key);
 
+    public async Task<bool> IsBackupRunningElsewhere(CancellationToken cancellation) =>
+        (await node.AskPeers(ConfirmLimit, cancellation)).Any(peer => peer is { Backup.Running: true, StalenessMs: < MaxStalenessMs });
+
     public async Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
     {
-        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, cancellation);
-        if (copy is not BackupCopy.Made { File: var plain })
-        {
-            throw new IOException(copy is BackupCopy.Damaged
-                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
-                : "Its disk has no space for a copy. Free as much space as its documents take, or twice that with a key.");
-        }
-
+        node.BackupRunsUntil = TimeSpan.MaxValue;
         try
         {
-            return await LowPriorityThread.Run("backup", () =>
-            {
-                var content = BackupContents.Read(plain);
-                var file = key.Secret is null ? plain : BackupEncryption.Replace(plain, key.Secret, cancellation);
-                return new PreparedBackup(file, content, () => File.Delete(file));
-            });
+            var prepared = await Prepare(key, cancellation);
+            var storing = TimeSpan.FromSeconds(new FileInfo(prepared.File).Length / SlowestBytesPerSecond);
+            node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + storing;
+            return prepared with { Delete = End + prepared.Delete };
         }
         catch
         {
-            File.Delete(plain);
+            End();
             throw;
         }
+
+        void End() => node.BackupRunsUntil = TimeSpan.Zero;
     }
 
     public Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation) => LowPriorityThread.Run(
@@ -158,6 +160,32 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     public void ReportNewest(KnownBackup? backup) => node.Backup = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
 
     public void ReportRestorable(DateTime? until) => node.RestorableUntil = until;
+
+    private async Task<PreparedBackup> Prepare(BackupKey key, CancellationToken cancellation)
+    {
+        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, cancellation);
+        if (copy is not BackupCopy.Made { File: var plain })
+        {
+            throw new IOException(copy is BackupCopy.Damaged
+                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
+                : "Its disk has no space for a copy. Free as much space as its documents take, or twice that with a key.");
+        }
+
+        try
+        {
+            return await LowPriorityThread.Run("backup", () =>
+            {
+                var content = BackupContents.Read(plain);
+                var file = key.Secret is null ? plain : BackupEncryption.Replace(plain, key.Secret, cancellation);
+                return new PreparedBackup(file, content, () => File.Delete(file));
+            });
+        }
+        catch
+        {
+            File.Delete(plain);
+            throw;
+        }
+    }
 
     private IReadOnlyList<Entry> ReadEntries(long first, long last)
     {

@@ -26,6 +26,10 @@ internal interface IBackupNode
 
     IBackupReader OpenReader(IBackupStore store, BackupKey key);
 
+    /// <summary>Whether another node says that it is making a scheduled backup. Nodes of earlier releases never do.</summary>
+    Task<bool> IsBackupRunningElsewhere(CancellationToken cancellation);
+
+    /// <summary>The backup counts as running until the result is disposed.</summary>
     /// <exception cref="IOException">No copy was made, for the reason in the message.</exception>
     Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation);
 

@@ -90,6 +90,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
         /// does not know yet, or runs an earlier release.
         /// </summary>
         public DateTime? RestorableUntil { get; init; }
+
+        /// <summary>True while this node makes a scheduled backup; otherwise left out.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public bool? Running { get; init; }
     }
 
     /// <param name="Index">The index of the last entry that the digest includes.</param>

@@ -21,6 +21,9 @@ public sealed partial class Node
     /// <summary>The newest scheduled backup that this node knows of; null if none are scheduled here.</summary>
     internal PeerStatus.BackupStatus? Backup { get; set; }
 
+    /// <summary>The time on the node's clock until which a scheduled backup counts as running here.</summary>
+    internal TimeSpan BackupRunsUntil { get; set; }
+
     /// <summary>The time when an operator last transferred leadership away from this node.</summary>
     internal DateTime? HandedOver { get; set; }
 
@@ -47,6 +50,15 @@ public sealed partial class Node
         Step(new Yield(_identity.Obstacle));
     });
 
+    /// <summary>Returns the reports of the other nodes that this one knows, as far as they answer in time.</summary>
+    internal async Task<IEnumerable<PeerStatus>> AskPeers(TimeSpan limit, CancellationToken cancellation)
+    {
+        var view = Status.View;
+        var voters = view.Configuration?.Voters.Select(voter => voter.Name) ?? [];
+        var others = voters.Union(view.Followers.Select(follower => follower.Name)).Where(name => name != _name);
+        return (await Task.WhenAll(others.Select(name => _peers.GetStatus(name, limit, cancellation)))).OfType<PeerStatus>();
+    }
+
     /// <summary>Records which clusters the leader's cluster was restored from.</summary>
     internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _identity.Related.Record(cluster, restoredFrom);
 
@@ -57,7 +69,11 @@ public sealed partial class Node
             return null;
         }
 
-        return Backup with { RestorableUntil = Backup.Name is null ? null : RestorableUntil };
+        return Backup with
+        {
+            RestorableUntil = Backup.Name is null ? null : RestorableUntil,
+            Running = NodeClock.Elapsed < BackupRunsUntil ? true : null,
+        };
     }
 
     private void OnYieldChanged(string? reason) => Post(() =>

@@ -6,7 +6,7 @@ namespace RestReplicas.Backups.Schedule;
 
 /// <summary>
 /// Makes a backup in every period in which the cluster has none yet. The files in <see cref="BackupOptions.To"/> alone show whether one is
-/// due, so nodes need not remember or coordinate their backups. Followers take turns, and the leader comes last.
+/// due, so nodes need not remember their backups. Followers take turns, and the leader comes last. None begins while another one runs.
 /// </summary>
 [LogCategory("RestReplicas.Backups.BackupSchedule")]
 internal sealed partial class BackupSchedule(
@@ -32,6 +32,7 @@ internal sealed partial class BackupSchedule(
     private long? _newBackupAt;
     private long? _dueSince;
     private long? _failedAt;
+    private bool _isRunningElsewhere;
     private long _failures;
     private bool _isLocationUnreachable;
 
@@ -76,6 +77,8 @@ internal sealed partial class BackupSchedule(
 
     private async Task RunCycle(BackupKey key, CancellationToken stop)
     {
+        // Ask before listing, or a backup that ends in between would be seen by neither.
+        _isRunningElsewhere = (_dueSince is not null || _isRunningElsewhere) && await node.IsBackupRunningElsewhere(stop);
         using var store = node.OpenStore();
         await location.Refresh(store, stop);
         await _identifier.Identify(store, key, name => name.Period(options.Every) == PeriodNow, stop);
@@ -114,6 +117,12 @@ internal sealed partial class BackupSchedule(
         {
             _dueSince = null;
             _failedAt = null;
+            return false;
+        }
+
+        if (_isRunningElsewhere)
+        {
+            _dueSince = null; // if that backup fails, the nodes take turns again
             return false;
         }
 

@@ -10,6 +10,24 @@ public sealed class BackupScheduleTests : BackupTest
 {
     private const int Kept = 3;
 
+    [Fact]
+    public async Task Other_nodes_see_a_running_backup_until_it_is_stored()
+    {
+        await using var cluster = await WebCluster.Start(2, WebCluster.LongTimeouts);
+        var maker = await cluster.Follower();
+        var other = Of(await cluster.Leader());
+        maker.Node.Backup = new(Name: null, At: null);
+
+        using (await Of(maker).CopyState(other.ReadKey(), Cancelled))
+        {
+            await Eventually.Holds(() => other.IsBackupRunningElsewhere(Cancelled));
+        }
+
+        Assert.False(await other.IsBackupRunningElsewhere(Cancelled));
+
+        static BackupNode Of(WebNode node) => new(new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), node.Data);
+    }
+
     [Fact, Trait("Speed", "Slow")]
     public async Task Backups_continue_through_failover_restart_and_snapshot_install_and_the_newest_is_restored()
     {

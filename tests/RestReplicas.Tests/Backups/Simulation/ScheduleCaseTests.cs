@@ -28,6 +28,20 @@ public sealed class ScheduleCaseTests
     }
 
     [Fact]
+    public async Task No_node_begins_a_backup_while_another_one_runs_for_hours_but_one_does_if_that_fails()
+    {
+        var first = _site.Create(nodes: 3).Nodes[1];
+        first.Yields = true; // its schedule waits for its backup
+        first.IsMakingLongBackup = true;
+        await _site.Settle(rounds: 100);
+        Assert.Empty(Location.Backups);
+
+        first.IsMakingLongBackup = false;
+        await _site.Settle(rounds: 35);
+        Assert.Single(Location.Backups);
+    }
+
+    [Fact]
     public async Task Retention_keeps_the_newest_daily_backups_and_the_log_since_the_oldest_of_them()
     {
         var cluster = _site.Create();

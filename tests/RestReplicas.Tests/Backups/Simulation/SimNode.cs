@@ -46,6 +46,8 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public long KeepsLogAfter { get; private set; }
 
+    public bool IsMakingLongBackup { get; set; }
+
     public bool Yields { get; set; }
 
     public TimeSpan? Staleness { get; set; } = TimeSpan.Zero;
@@ -88,6 +90,9 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public IBackupReader OpenReader(IBackupStore store, BackupKey key) =>
         HasRoomForCheck ? _location.Reader([key]) : new ReaderWithoutRoom();
+
+    public Task<bool> IsBackupRunningElsewhere(CancellationToken cancellation) =>
+        Task.FromResult(_cluster.Nodes.Exists(node => node != this && node.IsMakingLongBackup));
 
     public Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
     {
