@@ -9,6 +9,7 @@ public sealed record StorageOptions
     internal const long AutomaticCheckpointBytes = 128L << 20;
     internal const long AutomaticMaxWalBytes = 256L << 20;
     internal const long AutomaticLogBytes = 1L << 30;
+    internal const long AutomaticCheckBytesPerSecond = 128L << 10;
 
     [Range(0, long.MaxValue)]
     public long MaxDatabaseBytes { get; init; }
@@ -52,5 +53,5 @@ public sealed record StorageOptions
     internal int BackupCopies { get; init; } = 1;
 
     [Range(1L << 16, 1L << 30)]
-    public long CheckBytesPerSecond { get; init; } = 128L << 10;
+    public long CheckBytesPerSecond { get; init; } = AutomaticCheckBytesPerSecond;
 }

@@ -1,3 +1,4 @@
+using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
@@ -37,11 +38,32 @@ internal sealed class StateCheckPass : IDisposable
 
     public bool IsDone { get; private set; }
 
+    public bool IsResumed { get; private set; }
+
     /// <summary>Checks every document against the indexes; null to skip this.</summary>
     public IndexChecker? Indexes { get; init; }
 
     /// <summary>Collects the documents' names; null to look up each in the index on names.</summary>
     public NameIndexSum? Names { get; init; }
+
+    /// <summary>The last row that was read.</summary>
+    public (DigestTable Table, long Row) Last => _last;
+
+    /// <summary>Returns about the sum of all results of <see cref="Advance"/>, or more.</summary>
+    public long EstimateBytes() =>
+        DatabaseSize.Of(_connection).Used
+        + (RowOverhead * _connection.QuerySingle<long>("SELECT ifnull(sum(documents), 0) FROM collections"));
+
+    /// <summary>Continues the pass of an earlier process. The sum of its rows is unknown, so this pass compares no digest.</summary>
+    public void ResumeAfter((DigestTable Table, long Row) last)
+    {
+        AddNewTables();
+        if ((int)last.Table < _tables.Count)
+        {
+            _last = last;
+            IsResumed = true;
+        }
+    }
 
     /// <summary>Reads about <paramref name="bytes"/> more, and returns how many. Throws <see cref="DamagedStateException"/>.</summary>
     /// <param name="differences">
@@ -78,7 +100,7 @@ internal sealed class StateCheckPass : IDisposable
         var digest = _applied.Sum(1);
         _applied.Reset();
         long read = 0;
-        if (differences(index) is not { } changes)
+        if ((IsResumed ? [] : differences(index)) is not { } changes)
         {
             Reset();
         }
@@ -104,7 +126,7 @@ internal sealed class StateCheckPass : IDisposable
 
     private void CheckThatNoRowIsMissing(long index, UInt128 digest)
     {
-        if (_sum != digest)
+        if (_sum != digest && !IsResumed)
         {
             throw new DamagedStateException($"The sum of all row hashes differs from the digest of the state at index {index}.");
         }

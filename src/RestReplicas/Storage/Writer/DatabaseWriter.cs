@@ -52,7 +52,10 @@ public sealed partial class DatabaseWriter : IDisposable
         _trimming = new(Connection, disk, _log, _state, time);
         var historyTrimming = new HistoryTrimming(Connection, _state.History, time);
         Maintenance = new(disk, Flow, _damage, Repairs, _trimming, historyTrimming, new IndexBuilding(Connection, _state.Indexes, time));
-        _checker = new(directory.Database, options.CheckBytesPerSecond, _damage.Report, Repairs.RebuildIndex, logger);
+        _checker = new(directory.Database, options.CheckBytesPerSecond, _damage.Report, Repairs.RebuildIndex, logger)
+        {
+            IsDiskLimit = () => Flow.Gauge.IsLimit,
+        };
         _state.Indexes.RoomForRuns = disk.MeasureSpareBytes;
         _state.Attach(_checker.Changes);
     }
