@@ -8,7 +8,8 @@ namespace RestReplicas.Clients.Tests;
 public sealed class SwaggerExampleTests : BrowserTest
 {
     /// <summary>The page announces these: a follower does not lead, and the last examples must not harm the cluster.</summary>
-    private static readonly string[] Refusals = ["checkLeader 503", "removeVoter 409", "revokeKeys 409", "raiseLevel 409"];
+    private static readonly string[] Refusals =
+        ["checkLeader 503", "compactNode 409", "removeVoter 409", "revokeKeys 409", "raiseLevel 409"];
 
     /// <summary>Parts of responses that would be missing if an example succeeded without finding anything.</summary>
     private static readonly Dictionary<string, string> Results = new()

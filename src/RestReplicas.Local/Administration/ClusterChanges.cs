@@ -130,7 +130,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
     private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";
 
-    private static UserErrorException UnknownNode(ClusterState state, string name) =>
+    internal static UserErrorException UnknownNode(ClusterState state, string name) =>
         new($"This cluster has no node {name}, only {string.Join(", ", state.Nodes.Select(node => node.Name))}. Nothing was changed.");
 
     /// <summary>Returns why the change was not made; null if it was.</summary>

@@ -19,6 +19,7 @@ internal static class ClusterCommand
           restreplicas cluster promote n4
           restreplicas cluster remove n4
           restreplicas cluster transfer n2
+          restreplicas cluster compact              after many documents were deleted
           restreplicas cluster renew                after a change of cluster.json, or before certificates expire
           restreplicas cluster renew n3=10.0.0.5    n3 has a new address
           restreplicas cluster renew --balancer db.example.org=10.0.0.6
@@ -50,6 +51,7 @@ internal static class ClusterCommand
         Change("promote", "Lets a node vote when it has caught up.", Node, (changes, parsed) => changes.Promote(parsed.GetValue(Node)!)),
         Change("remove", "Removes a node.", Node, (changes, parsed) => changes.Remove(parsed.GetValue(Node)!)),
         Change("transfer", "Makes another voter the leader.", Successor, (changes, parsed) => changes.Transfer(parsed.GetValue(Successor))),
+        CompactCommand.Create(Nodes),
         Renew(),
         ChangeSecret(),
         Change("finish-upgrade", "Turns the new release's features on, for good.", argument: null, (changes, _) => changes.FinishUpgrade()),

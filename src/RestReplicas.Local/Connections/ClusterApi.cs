@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using RestReplicas.Common;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 
@@ -82,6 +83,31 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
             throw new UserErrorException($"{ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
+        }
+    }
+
+    /// <summary>Asks one node to compact its database, and waits while it makes progress. Returns as <see cref="Send"/>.</summary>
+    public async Task<(ChangeRefusal? Refusal, string Body)> Compact(NodeState node, bool mayPause, CancellationToken stop)
+    {
+        var url = node.PublicUrl!;
+        var target = new Uri(url, $"cluster/compact/{node.Name}{(mayPause ? "?pause=true" : "")}");
+        using var http = connection.CreateClient(Timeout.InfiniteTimeSpan);
+        var watch = new CopyWatch(http, url, CopyPurposes.Compaction);
+        try
+        {
+            using var response = await watch.Run(limit => http.PostAsync(target, content: null, limit), stop);
+            return response.StatusCode switch
+            {
+                HttpStatusCode.OK => (null, await response.Content.ReadAsStringAsync(stop)),
+                HttpStatusCode.Conflict => (await ReadRefusal(response, stop), ""),
+                HttpStatusCode.NotFound => throw new UserErrorException($"The release of {node.Name} cannot compact. Upgrade it first."),
+                _ => throw new UserErrorException(await Explain(url, response, stop)),
+            };
+        }
+        catch (Exception e) when (IsNetworkFailure(e, stop))
+        {
+            var advice = "No data is lost. 'restreplicas cluster status' shows whether the node is still compacting.";
+            throw new UserErrorException($"{ClusterConnection.Explain(url, e, watch.StallLimit)} {advice}");
         }
     }
 

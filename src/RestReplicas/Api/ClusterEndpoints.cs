@@ -21,6 +21,7 @@ public static class ClusterEndpoints
         builder.Services.AddSingleton<ClusterEventsHandler>();
         builder.Services.AddSingleton<MembershipHandler>();
         builder.Services.AddSingleton<BackupHandler>();
+        builder.Services.AddSingleton<CompactionHandler>();
         builder.Services.AddSingleton<RevocationHandler>();
         builder.Services.AddSingleton<MetricsCollector>();
         return builder;
@@ -46,6 +47,8 @@ public static class ClusterEndpoints
             .WithMetadata(RevocationDocs.Post, KeyRequirement.Admin, new NoParameters());
         cluster.MapGet("/backup", (HttpContext context, BackupHandler backups) => backups.Answer(context))
             .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin, new NoParameters());
+        cluster.MapPost("/compact/{name}", (string name, HttpContext context, CompactionHandler handler) => handler.Post(name, context))
+            .WithMetadata(ClusterDocs.Compact, KeyRequirement.Admin);
         cluster.MapMethods("/rolled-back", Read, RolledBackHandler.Get).WithMetadata(ClusterDocs.RolledBack, KeyRequirement.Admin);
     }
 

@@ -75,6 +75,9 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
+    /// <summary>Whether it has closed its store to compact it, or is about to. It saves nothing meanwhile.</summary>
+    public bool IsCompacting() => Copies?.Any(copy => copy.Purpose == CopyPurposes.Compaction) == true;
+
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>
     /// <param name="At">When the backup was started.</param>
     public sealed record BackupStatus(string? Name, DateTime? At)

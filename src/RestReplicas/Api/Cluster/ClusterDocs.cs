@@ -149,6 +149,29 @@ public static class ClusterDocs
         Problems = [ResourceLimit.Example(Resource.Backups), Problems.NoData(), Problems.DamagedState(), Problems.StorageFull()],
     };
 
+    public static readonly RouteDocs Compact = new(
+        "compactNode",
+        "Return a node's unused disk space",
+        "The node replaces its database with a copy that has no unused pages, and saves nothing meanwhile. A leader hands over first. "
+        + "Send the request to that node. GET /cluster shows the progress. 'restreplicas cluster compact' does this for each node in turn.")
+    {
+        Parameters =
+        [
+            Node with { Example = "full-node" }, // tools send the example as it is, so it is no usual name
+            new(CompactionHandler.Pause, "query", "true: also if all writes must pause, as with one voter.", "false", ["true", "false"]),
+        ],
+        Responses =
+        [
+            new(200, "The node uses the copy.", """{"node":"n2","bytesBefore":912000000,"bytesAfter":148000000}""", typeof(CompactionBody)),
+        ],
+        Problems =
+        [
+            Problems.Refused("Without n2, no majority of the voters is ready, so all writes would pause for about 6 seconds."),
+            Problems.DamagedState(),
+            Problems.StorageFull(),
+        ],
+    };
+
     public static readonly RouteDocs RolledBack = new(
         "getRolledBack", "Writes that were rolled back here",
         "Writes that were in this node's log but not in a later leader's, newest first. None was acknowledged with acks=majority.")

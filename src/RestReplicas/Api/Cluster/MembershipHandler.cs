@@ -96,7 +96,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
     };
 
     /// <summary>Refuses requests with a body, because it would be ignored.</summary>
-    private static Problem? CheckBody(HttpContext context) =>
+    internal static Problem? CheckBody(HttpContext context) =>
         context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
             ? Problems.InvalidRequest(
                 StatusCodes.Status400BadRequest,

@@ -58,7 +58,7 @@ internal static class PageOutline
         new(
             "Use with care",
             "These weaken the cluster, or cannot be undone. A new cluster refuses the examples (409), but yours may execute them.",
-            ["removeVoter", "revokeKeys", "raiseLevel"]),
+            ["compactNode", "removeVoter", "revokeKeys", "raiseLevel"]),
     ];
 
     /// <param name="Operations">The operation ids.</param>

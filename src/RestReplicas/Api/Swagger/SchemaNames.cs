@@ -47,6 +47,7 @@ internal static class SchemaNames
         [typeof(FindQuery)] = "FindQuery",
         [typeof(FolderStatus)] = "FolderStatus",
         [typeof(CopyProgress)] = "CopyProgress",
+        [typeof(CompactionBody)] = "CompactionBody",
         [typeof(HealthBody)] = "Health",
         [typeof(IndexBody)] = "Index",
         [typeof(IndexPath)] = "IndexPath",

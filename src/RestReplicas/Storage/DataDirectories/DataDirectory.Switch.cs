@@ -55,29 +55,36 @@ public sealed partial class DataDirectory
     }
 
     /// <summary>
-    /// Copies the whole database to a new generation, checks and syncs it, and makes it current. This is necessary after a failed sync,
-    /// because it is not known what reached the disk (PROTOCOL.md, Disks that fail). Throws <see cref="StartupException"/> if the copy
-    /// fails. If only rows are damaged, the copy succeeds, and the new generation is marked as damaged.
+    /// Copies the whole database to a new generation, checks and syncs it, and makes it current. If only rows are damaged, the copy
+    /// succeeds, and the new generation is marked as damaged. Exceptions are as for <see cref="Install"/>.
+    /// </summary>
+    /// <param name="expectedBytes">See <see cref="DatabaseCopy.ExpectedBytes"/>.</param>
+    internal void Compact(CopyRun run, long? expectedBytes = null) => Replace(generation =>
+    {
+        var database = Path.Combine(generation, DatabaseName);
+        using (var connection = SqliteConnections.OpenReader(Database))
+        {
+            new DatabaseCopy(connection, database, run) { ExpectedBytes = expectedBytes }.WriteAll();
+        }
+
+        Passed?.Invoke("copied");
+        var reason = SnapshotInstaller.CheckRebuilt(database, _clusterName, run) ?? Damage;
+        if (reason is not null)
+        {
+            DurableFiles.Replace(Path.Combine(generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
+        }
+    });
+
+    /// <summary>
+    /// Like <see cref="Compact"/>, after a failed sync, because it is not known what reached the disk (PROTOCOL.md, Disks that fail).
+    /// Throws <see cref="StartupException"/> if the copy fails.
     /// </summary>
     public void Rebuild()
     {
         try
         {
-            Replace(generation =>
-            {
-                var database = Path.Combine(generation, DatabaseName);
-                using (var connection = SqliteConnections.OpenReader(Database))
-                {
-                    new DatabaseCopy(connection, database).WriteAll();
-                }
-
-                Passed?.Invoke("copied");
-                var reason = SnapshotInstaller.CheckRebuilt(database, _clusterName) ?? Damage;
-                if (reason is not null)
-                {
-                    DurableFiles.Replace(Path.Combine(generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
-                }
-            });
+            using var run = new CopyRun();
+            Compact(run);
         }
         catch (Exception e) when (e is SqliteException or IOException or InvalidDataException or UnauthorizedAccessException)
         {

@@ -54,19 +54,24 @@ internal static partial class SnapshotInstaller
     /// <summary>
     /// Checks and syncs a copied database before it becomes current. Returns why its state is damaged; null if it is intact.
     /// </summary>
-    public static string? CheckRebuilt(string database, string clusterName)
+    public static string? CheckRebuilt(string database, string clusterName, CopyRun run)
     {
-        Finish(database, SnapshotFile.CheckPages);
+        string? damage = null;
+        Finish(database, connection => SnapshotFile.WatchCheck(connection, run, () => Check(connection)));
         DatabaseFormat.Check(database, clusterName);
-        try
+        return damage;
+
+        void Check(SqliteConnection connection)
         {
-            using var connection = SqliteConnections.OpenReader(database);
-            SnapshotFile.CheckRows(connection);
-            return null;
-        }
-        catch (DamagedStateException e)
-        {
-            return e.Message;
+            SnapshotFile.CheckPages(connection);
+            try
+            {
+                SnapshotFile.CheckRows(connection);
+            }
+            catch (DamagedStateException e)
+            {
+                damage = e.Message;
+            }
         }
     }
 

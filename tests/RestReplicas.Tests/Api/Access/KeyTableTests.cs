@@ -37,6 +37,7 @@ public sealed class KeyTableTests : IDisposable
         ("POST /cluster/transfer", "admin", "/cluster/transfer?to=n9", null),
         ("GET /cluster/revocations", "monitor", "/cluster/revocations", null),
         ("POST /cluster/revocations", "all", "/cluster/revocations", """{"name":"nobody"}"""),
+        ("POST /cluster/compact/{name}", "admin", "/cluster/compact/n9", null),
         ("POST /cluster/level", "admin", "/cluster/level", null),
         ("PUT /cluster/voters/{name}", "admin", "/cluster/voters/n9", null),
         ("DELETE /cluster/voters/{name}", "admin", "/cluster/voters/n9", null),

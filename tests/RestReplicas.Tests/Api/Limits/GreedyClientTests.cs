@@ -62,6 +62,9 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
         "GET /metrics", "GET /cluster", "GET /cluster/history", "GET /cluster/rolled-back", "GET /v1/_positions/{position}",
         "GET /v1/{collection}/_indexes", "GET /v1/{collection}/_indexes/{name}",
 
+        // One runs at a time, and the others are refused.
+        "POST /cluster/compact/{name}",
+
         // They write one small entry, or none.
         "GET /cluster/revocations", "POST /cluster/revocations",
         "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}",

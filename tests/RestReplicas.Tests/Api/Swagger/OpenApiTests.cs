@@ -16,7 +16,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         "POST /v1/{collection}/_find", "POST /v1/{collection}/_summary", "POST /v1/{collection}/_delete", "POST /v1/{collection}/_patch",
         "POST /v1/{collection}/_validate", "POST /v1/{collection}/_update",
         "GET /v1/{collection}/_schema", "HEAD /v1/{collection}/_schema", "PUT /v1/{collection}/_schema", "DELETE /v1/{collection}/_schema",
-        "GET /cluster/revocations", "HEAD /cluster/revocations", "POST /cluster/revocations",
+        "GET /cluster/revocations", "HEAD /cluster/revocations", "POST /cluster/revocations", "POST /cluster/compact/{name}",
         "GET /cluster", "HEAD /cluster", "GET /cluster/events", "HEAD /cluster/events", "GET /cluster/history", "HEAD /cluster/history", "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}", "GET /cluster/backup", "GET /cluster/rolled-back", "HEAD /cluster/rolled-back",
         "GET /metrics", "HEAD /metrics",
         .. new[] { "live", "ready", "leader", "follower" }.SelectMany(check => new[] { $"GET /health/{check}", $"HEAD /health/{check}", $"OPTIONS /health/{check}" }),

@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;
@@ -257,6 +258,27 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         _source.Reopen();
         Assert.Equal(7, _source.State.Applied.Index);
         Assert.Equal([_source.Data.Generation], Generations(_source.Path));
+    }
+
+    [Fact]
+    public async Task A_crash_at_any_step_of_a_compaction_keeps_the_vote_the_log_and_the_documents()
+    {
+        await _source.WaitUntilSaved(_source.Enqueue(_hard, null, CommandEntry(4, 7, Put("late"))));
+        _source.Storage.Dispose();
+        var crashes = new Dictionary<string, string>();
+        _source.Data.Passed = step => crashes.Add(step, _source.CopyAsIfCrashed(step));
+
+        _source.Data.Compact(new CopyRun(Cancelled));
+
+        Assert.Equal(["begun", "copied", "filled", "switched", "removed"], crashes.Keys);
+        foreach (var root in crashes.Values)
+        {
+            using var crashed = new StoreWorld(root: root);
+            Assert.Equal((_source.State.Disk, _hard), (crashed.State.Disk, new HardState(crashed.State.Term, crashed.State.VotedFor)));
+            await crashed.ApplyThrough(7);
+            Assert.Equal(("A", "{}"), (crashed.Body("a"), crashed.Body("late")));
+            Assert.Equal([crashed.Data.Generation], Generations(crashed.Path));
+        }
     }
 
     [Fact]

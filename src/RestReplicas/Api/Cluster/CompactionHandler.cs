@@ -1,0 +1,131 @@
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http;
+using RestReplicas.Common;
+using RestReplicas.Replication;
+using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Snapshots;
+
+namespace RestReplicas.Api.Cluster;
+
+/// <param name="Node">The node whose database was compacted.</param>
+/// <param name="BytesBefore">The size of its database's files before.</param>
+/// <param name="BytesAfter">The same afterwards.</param>
+public sealed record CompactionBody(string Node, long BytesBefore, long BytesAfter);
+
+/// <summary>Handles POST <c>/cluster/compact/{name}</c>. Once the store is closed, the work goes on even if the client leaves.</summary>
+public sealed class CompactionHandler(
+    Node node, DataDirectory directory, ClusterStatusCollector statuses, IHostApplicationLifetime lifetime)
+{
+    /// <summary>The parameter that accepts a pause of all writes. A refusal names it if it would help.</summary>
+    public const string Pause = "pause";
+
+    private const string Unchanged = "Nothing was changed.";
+
+    /// <summary>A low estimate for copying and checking, on a cloud's standard disk.</summary>
+    private const double BytesPerSecond = 30e6;
+
+    /// <summary>A voter that is further behind would make writes wait.</summary>
+    private const double MaxLagMs = 2000;
+
+    private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(10);
+
+    private long FileBytes => LengthOf(directory.Database) + LengthOf($"{directory.Database}-wal");
+
+    public async Task<IResult> Post(string name, HttpContext context)
+    {
+        var query = new QueryStringReader(context.Request);
+        var mayPause = query.OneOf(Pause, "true", "false") == "true";
+        if ((query.Finish() ?? MembershipHandler.CheckBody(context) ?? CheckNode(name)) is { } fault)
+        {
+            return fault;
+        }
+
+        // Other nodes see the run before this one asks them, so two nodes never rely on each other.
+        using var run = directory.Copies.Begin(CopyPurposes.Compaction, reserve: 0, lifetime.ApplicationStopping);
+        if (directory.Copies.Count > 1)
+        {
+            return Problems.Refused($"{name} is busy with a snapshot, a backup or another compaction. {Unchanged} Try again after it.");
+        }
+
+        try
+        {
+            var bytes = await LowPriorityThread.Run("compaction", EstimateCopy);
+            var refusal = CheckRoom(name, bytes) ?? await Leave(name, bytes, mayPause, context.RequestAborted);
+            return refusal ?? await Compact(name, run, bytes);
+        }
+        catch (Exception e) when (e is SqliteException or IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            var detail = $"{name} could not copy its database, and goes on with the old one: {e.Message.TrimEnd('.')}.";
+            var problem = DiskErrors.IsRefusedCopy(e) ? Problems.StorageFull() : Problems.DamagedState();
+            return problem with { Detail = detail };
+        }
+        catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            return Problems.Refused($"{name} is stopping. {Unchanged}");
+        }
+    }
+
+    private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
+
+    private static bool IsDispensable(ClusterBody cluster, string name)
+    {
+        var voters = cluster.Nodes.Where(each => each.Voter).ToList();
+        var others = voters.Count(voter =>
+            voter.Name != name && voter is { LagMs: < MaxLagMs, Damage: null, Draining: false } && !voter.IsCompacting());
+        return others > cluster.Voters / 2 || voters.TrueForAll(voter => voter.Name != name);
+    }
+
+    /// <summary>The route names the node, because a load balancer would choose any.</summary>
+    private Problem? CheckNode(string name)
+    {
+        if (!NodeName.IsValid(name))
+        {
+            return Problems.InvalidRequest("name", $"'{name}' is not a node's name.");
+        }
+
+        var own = node.Status.Name.Value;
+        return name == own ? null : Problems.Refused($"This node is {own}. Send the request to the publicUrl of {name} in GET /cluster.");
+    }
+
+    private long EstimateCopy()
+    {
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        return CopySize.IfAmple(connection, directory.FreeBytes()) ?? CopySize.Whole(connection);
+    }
+
+    private Problem? CheckRoom(string name, long bytes)
+    {
+        var free = directory.FreeBytes();
+        var sizes = FormattableString.Invariant($"needs {bytes / 1e6:N1} MB for a copy of its data, and has {free / 1e6:N1}");
+        var advice = "Enlarge its disk, or delete documents. They count until they leave the history (History:Keep) and the log.";
+        return bytes <= free ? null : Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. {Unchanged} {advice}" };
+    }
+
+    /// <summary>Makes sure that the cluster can do without this node, unless it may pause. Returns why it cannot.</summary>
+    private async Task<Problem?> Leave(string name, long bytes, bool mayPause, CancellationToken cancellation)
+    {
+        if (!IsDispensable(await statuses.Take(cancellation), name))
+        {
+            var seconds = Math.Ceiling(1 + (bytes / BytesPerSecond));
+            var detail = $"Without {name}, no majority of the voters is ready, so all writes would pause for about {seconds} seconds.";
+            return mayPause ? null : Problems.Refused($"{detail} {Unchanged}") with { Parameter = Pause };
+        }
+
+        var hasLeft = node.Status.View.Role != Role.Leader || await node.Transfer(to: null, cancellation) is TransferResult.Done;
+        return hasLeft ? null : Problems.Refused($"{name} leads, and could not hand leadership over. {Unchanged} Try again.");
+    }
+
+    private async Task<IResult> Compact(string name, CopyRun run, long bytes)
+    {
+        var before = FileBytes;
+        if (!await node.Compact(run, bytes))
+        {
+            return Problems.Refused($"{name} is stopping, or restarting from its database. {Unchanged}");
+        }
+
+        var after = FileBytes;
+        await node.WaitForStatus(status => status.View.Freshness is not null, RestartLimit, CancellationToken.None);
+        return TypedResults.Ok(new CompactionBody(name, before, after));
+    }
+}

@@ -1,0 +1,63 @@
+namespace RestReplicas.Tests.Api.Cluster;
+
+public sealed class CompactionTests : FolderTest
+{
+    [Fact]
+    public async Task The_leader_hands_over_and_no_second_voter_compacts_meanwhile()
+    {
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
+        var leader = await cluster.Leader();
+        var other = await cluster.Follower();
+        var disk = leader.Status.Disk;
+        Task compacting;
+        using (var held = new HeldCopy(leader.Data))
+        {
+            compacting = Eventually.Holds(async () => (await Compact(leader)).Status == 200);
+            await held.Reached;
+
+            (await (await cluster.AnyLeader()).Put("/v1/things/a?timeout=60000", "{}")).Is(201);
+            Assert.Equal("pause", (await Compact(other)).Is(409).Field("parameter"));
+            (await Compact(leader)).Is(409).AssertDetailContains("busy");
+            Assert.Equal("0", (await other.Get("/cluster")).Field("tolerates"));
+        }
+
+        await compacting;
+        await Eventually.Holds(() => leader.Body("a") is not null);
+        Assert.Equal(disk, leader.Status.Disk);
+        Assert.EndsWith("gen-2", leader.Data.Generation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_single_node_compacts_only_with_a_pause_and_with_room_and_keeps_its_history()
+    {
+        await using var node = await WebNode.StartAlone(Folder);
+        (await node.Put("/v1/things/a", """{"n":1}""")).Is(201);
+        var deletedAt = (await node.Send("DELETE", "/v1/things?n=1")).Is(200)["Replica-At"];
+        var freeBytes = node.Data.FreeBytes;
+
+        (await Compact(node)).Is(409).AssertDetailContains("pause for about 2 seconds");
+        (await node.Send("POST", "/cluster/compact/n2?pause=true")).Is(409).AssertDetailContains("This node is n1");
+        node.Data.FreeBytes = () => 1000;
+        (await Compact(node, "?pause=true")).IsProblem(507, "storage-full").AssertDetailContains("Nothing was changed");
+        Assert.EndsWith("gen-1", node.Data.Generation, StringComparison.Ordinal);
+
+        node.Data.FreeBytes = freeBytes;
+        (await Compact(node, "?pause=true")).Is(200);
+        await node.Until(status => status.Leads);
+        Assert.Equal("""{"n":1}""", (await node.Get($"/v1/things/a?.at={deletedAt}")).Is(200).Text);
+    }
+
+    [Fact]
+    public async Task A_node_whose_disk_fills_during_the_copy_goes_on_with_its_old_database()
+    {
+        await using var node = await WebNode.StartAlone(Folder);
+        node.Data.Passed = step => Assert.True(step == "copied" ? throw new IOException("No space left", hresult: 28) : true);
+
+        (await Compact(node, "?pause=true")).IsProblem(507, "storage-full").AssertDetailContains("goes on with the old one");
+
+        (await node.Put("/v1/things/a?timeout=60000", "{}")).Is(201);
+        Assert.Equal([Path.Combine(node.Data.Root, "gen-1")], Directory.EnumerateDirectories(node.Data.Root, "gen-*"));
+    }
+
+    private static Task<TestResponse> Compact(WebNode node, string query = "") => node.Send("POST", $"/cluster/compact/{node.Name}{query}");
+}
