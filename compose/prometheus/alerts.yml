@@ -35,6 +35,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a lasting warning ({{ $labels.topic }}). 'restreplicas cluster status' or GET /cluster says what to do."
 
+      - alert: DiskFillingUp
+        expr: restreplicas_warning{topic="space"} == 1
+        for: 2m
+        annotations:
+          summary: "{{ $labels.instance }} will soon have no room for a backup or a snapshot. Enlarge its disk, or delete documents and run 'restreplicas cluster compact'."
+
       - alert: ReplicaInTrouble
         expr: restreplicas_trouble == 1
         annotations:

@@ -5,6 +5,10 @@ namespace RestReplicas.Replication.Status;
 internal sealed class ViewWarnings(
     NodeWarnings warnings, ClusterOptions cluster, StorageOptions storage, string directory, TimeSpan slowRoundTrip)
 {
+    public const string ScarceSpace =
+        "This node's disk is filling up: there is little or no room left for the copy that a backup or a new node needs. "
+        + "Enlarge the disk, or delete documents and then run 'restreplicas cluster compact'.";
+
     /// <summary>The warning about a slow machine. It contains no measured values, because every change of its text is logged.</summary>
     private const string SlowMachine =
         "This machine is slow: writes wait for its disk, or for a processor; the metric restreplicas_delay_seconds shows which. "

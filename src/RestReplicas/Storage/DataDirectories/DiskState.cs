@@ -27,6 +27,9 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 {
     private const int PauseMilliseconds = 1000;
 
+    /// <summary>Room for copies is scarce below this multiple of their size. Operators need time to enlarge a disk.</summary>
+    private const double CopyMargin = 1.5;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _checking = new();
@@ -39,6 +42,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     private Func<(DatabaseSize Database, long History)>? _readSizes;
     private Action<DiskReading>? _measured;
     private volatile DiskLevel _measuredLevel;
+    private volatile bool _isRoomForCopiesScarce;
     private long _measuredFreeBytes;
     private Timer? _timer;
 
@@ -52,6 +56,9 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 
     /// <summary>Whether a copy of a database is being made, received or checked.</summary>
     public bool HasCopies => directory.Copies.Count > 0;
+
+    /// <summary>Whether the next backup or snapshot will soon not fit, or does not.</summary>
+    public bool IsRoomForCopiesScarce => _isRoomForCopiesScarce;
 
     /// <summary>The current maximum size of the database in bytes; 0 for no limit. The setting includes a reserve, too.</summary>
     public long DatabaseLimit =>
@@ -161,9 +168,20 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
             LogLow(log, directory.Root, isLow ? "low" : "sufficient again");
         }
 
+        MeasureRoomForCopies(freeOnDisk, copyBytes: database.Used - history);
         var spare = Math.Min(freeOnDisk - directory.Copies.BytesToWrite + database.Unused, belowLimit) - (2 * options.Reserve);
         var historyRoom = _historyRoom.Measure(database, history, freeOnDisk);
         _measured!(new DiskReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
+    }
+
+    /// <summary>The last result stays while a copy is on the disk, because that copy takes the room which is meant for it.</summary>
+    private void MeasureRoomForCopies(long freeOnDisk, long copyBytes)
+    {
+        var isScarce = freeOnDisk - (2 * options.Reserve) < CopyMargin * options.BackupCopies * copyBytes;
+        if (!isScarce || !(HasCopies || Directory.EnumerateFiles(directory.Snapshots).Any()))
+        {
+            _isRoomForCopiesScarce = isScarce;
+        }
     }
 
     private DiskLevel LevelWith(long free, long history)

@@ -79,6 +79,9 @@ public sealed partial class DatabaseWriter : IDisposable
     /// <inheritdoc cref="DiskState.HasPausedWork"/>
     internal bool HasPausedWork => _disk.HasPausedWork;
 
+    /// <inheritdoc cref="DiskState.IsRoomForCopiesScarce"/>
+    internal bool IsRoomForCopiesScarce => _disk.IsRoomForCopiesScarce;
+
     internal bool IsDiskFull => _disk.Level == DiskLevel.Full;
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered.</summary>

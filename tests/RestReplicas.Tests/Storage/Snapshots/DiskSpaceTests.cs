@@ -1,0 +1,105 @@
+using Dapper;
+using RestReplicas.Common;
+using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Log;
+using static RestReplicas.Tests.Storage.StoreWorld;
+
+namespace RestReplicas.Tests.Storage.Snapshots;
+
+/// <summary>How copies, the WAL and the log share a disk.</summary>
+public sealed class DiskSpaceTests
+{
+    private const long MiB = 1 << 20;
+
+    private static readonly string Large = new('x', 500_000);
+
+    [Fact]
+    public async Task An_idle_store_gives_the_space_of_its_WAL_back()
+    {
+        using var world = new StoreWorld(new() { IdleTime = TimeSpan.FromMilliseconds(200) }, isChecked: false);
+        await world.Save(CommandEntry(1, 1, Put("a", new string('x', 9_000_000))));
+
+        await Eventually.Holds(() => WalBytes(world) < MiB);
+
+        Assert.Equal(1, world.ReopenAndGetState().Log.LastIndex);
+    }
+
+    [Fact]
+    public async Task A_WAL_that_a_long_copy_has_let_grow_prevents_no_snapshot_and_shrinks_again()
+    {
+        using var world = new StoreWorld(new() { CheckpointBytes = MiB, MaxWalBytes = 2 * MiB }, isChecked: false);
+        using var snapshots = world.NewSnapshotCreator();
+        using (var backup = SqliteConnections.OpenReader(world.Data.Database))
+        {
+            backup.Execute("BEGIN; SELECT count(*) FROM documents");
+            await world.RunAll([.. Enumerable.Range(0, 20).Select(i => Put($"d{i}", Large))]);
+            Assert.True(WalBytes(world) > 16 * MiB);
+            Assert.NotNull(await CreateSnapshot(snapshots));
+        }
+
+        await Eventually.Holds(async () =>
+        {
+            await world.Run(Put("small"));
+            return WalBytes(world) <= 2 * MiB;
+        });
+    }
+
+    [Fact]
+    public async Task A_second_snapshot_needs_no_room_beside_the_first()
+    {
+        using var world = new StoreWorld(new() { Reserve = 0 });
+        await world.Run(Put("a", Large));
+        using var snapshots = world.NewSnapshotCreator();
+        var room = (await CreateSnapshot(snapshots))!.Bytes * 3 / 2;
+        world.Data.FreeBytes = () => room - new DirectoryInfo(world.Data.Snapshots).EnumerateFiles().Sum(file => file.Length);
+
+        Assert.NotNull(await CreateSnapshot(snapshots));
+    }
+
+    [Fact]
+    public async Task Writes_are_overdrawn_while_a_copy_leaves_the_WAL_little_room()
+    {
+        using var world = new StoreWorld(isChecked: false);
+        using (var run = world.Data.Copies.Begin(CopyPurposes.Backup, reserve: 0, Cancelled))
+        {
+            run.Begin(CopySteps.Copying, totalBytes: world.Data.FreeBytes());
+            await world.Run(Put("a", new string('x', 9_000_000)));
+            Assert.Equal(DiskWork.LargeWrites, world.Disk.Load.Overdrawn);
+        }
+
+        await Eventually.Holds(() => world.Disk.Load.Overdrawn == DiskWork.None, limit: TimeSpan.FromSeconds(30));
+    }
+
+    [Fact]
+    public async Task Room_for_copies_counts_as_scarce_while_the_next_one_still_fits()
+    {
+        using var world = new StoreWorld(new() { Reserve = MiB });
+        await world.RunAll([.. Enumerable.Range(0, 10).Select(i => Put($"d{i}", Large))]); // 10 MB with the log
+        world.Storage.Dispose();
+        var free = 15 * MiB;
+        world.Data.FreeBytes = () => Volatile.Read(ref free);
+        world.OpenStore();
+
+        await Eventually.Holds(() => world.Store.IsRoomForCopiesScarce);
+        using var snapshots = world.NewSnapshotCreator();
+        Assert.NotNull(await CreateSnapshot(snapshots));
+
+        Volatile.Write(ref free, 20 * MiB);
+        await Eventually.Holds(() => !world.Store.IsRoomForCopiesScarce);
+    }
+
+    [Theory]
+    [InlineData(1024, 7000, 50_000, 7000, 7000, 25_000)] // as much as a snapshot
+    [InlineData(500, 7000, 50_000, 500, 500, 25_000)] // an explicit LogBytes holds
+    [InlineData(1024, 10, 50_000, 64, 1024, 25_000)] // a snapshot is smaller than the window
+    [InlineData(1024, 7000, 16_000, 1000, 1024, 8000)] // room for a copy stays
+    [InlineData(1024, 7000, -100, 64, 1024, 64)]
+    public void The_limits_of_the_log_follow_the_state_and_the_disk(long setting, long state, long spare, long away, long full, long hard)
+    {
+        var limits = LogLimits.For(new() { LogBytes = setting * MiB }, logBytes: 0, new LogSpace(state * MiB, spare * MiB));
+
+        Assert.Equal(new LogLimits(64 * MiB, away * MiB, full * MiB, hard * MiB), limits);
+    }
+
+    private static long WalBytes(StoreWorld world) => new FileInfo($"{world.Data.Database}-wal").Length;
+}
