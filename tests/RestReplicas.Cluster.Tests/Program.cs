@@ -2,6 +2,7 @@ using RestReplicas.Cluster.Tests;
 using RestReplicas.Cluster.Tests.Balancing;
 using RestReplicas.Cluster.Tests.Campaigns;
 using RestReplicas.Cluster.Tests.Costs;
+using RestReplicas.Cluster.Tests.Large;
 using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
@@ -10,6 +11,7 @@ return args switch
 {
     [CampaignCommand.Name, .. var rest] => await CampaignCommand.Run(rest),
     [CostCommand.Name, .. var rest] => await CostCommand.Run(rest),
+    [LargeCommand.Name, .. var rest] => await LargeCommand.Run(rest),
     [BalancerCommand.Name, .. var rest] => await BalancerCommand.Run(rest),
     _ when DotNetTest.HasStarted(args) => await DotNetTest.Run(QuickRun.Select(args), FileShare.None, RunOnTestPlatform),
     _ => await ConsoleRunner.Run(args),

@@ -1,4 +1,5 @@
 using RestReplicas.Benchmarks.Mongo;
+using RestReplicas.Harness.Disks;
 
 namespace RestReplicas.Benchmarks.Disks;
 
@@ -62,6 +63,11 @@ internal sealed class DiskBenchmark(DiskPlan plan)
 
     private async Task MeasureStores(CancellationToken cancelled)
     {
+        if (LimitedDisk.Obstacle is { } obstacle)
+        {
+            throw new Refusal(obstacle);
+        }
+
         var mongod = plan.HasMongo ? Needed.Mongo : null;
         foreach (var disk in _disks)
         {

@@ -1,3 +1,5 @@
+using RestReplicas.Harness.Disks;
+
 namespace RestReplicas.Benchmarks.Disks;
 
 /// <param name="Word">Its name in <c>--only</c> and in main.mjs.</param>

@@ -1,4 +1,4 @@
-namespace RestReplicas.Benchmarks.Disks;
+namespace RestReplicas.Harness.Disks;
 
 /// <summary>What a disk has written.</summary>
 internal readonly record struct DiskWrites(long Operations, long Bytes)
@@ -22,6 +22,11 @@ internal sealed class LimitedDisk : IAsyncDisposable
     private string? _device;
     private bool _isMounted;
 
+    /// <summary>Why this machine cannot make such a disk; null if it can.</summary>
+    public static string? Obstacle => File.Exists($"{Throttle}.write_iops_device") && Environment.IsPrivilegedProcess
+        ? null
+        : "This takes root, and control groups of version 1 in /sys/fs/cgroup/blkio.";
+
     public string Folder => Path.Combine(_home, "mounted");
 
     /// <summary>Since the disk was created (https://docs.kernel.org/block/stat.html).</summary>
@@ -36,11 +41,6 @@ internal sealed class LimitedDisk : IAsyncDisposable
 
     public async Task Create()
     {
-        if (!File.Exists($"{Throttle}.write_iops_device") || !Environment.IsPrivilegedProcess)
-        {
-            throw new Refusal("This takes root, and control groups of version 1 in /sys/fs/cgroup/blkio.");
-        }
-
         var image = Path.Combine(_home, "image");
         await Cli.Output(["truncate", "--size", "32G", image]);
         await Cli.Output(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0,lazy_journal_init=0", image]);
@@ -61,6 +61,9 @@ internal sealed class LimitedDisk : IAsyncDisposable
     }
 
     public Task Flush() => Cli.Output(["sync", "--file-system", Folder]);
+
+    /// <summary>Gives the space of deleted files back to the machine's own disk.</summary>
+    public Task Trim() => Cli.Output(["fstrim", Folder]);
 
     /// <summary>All processes that use the disk must have ended.</summary>
     public async ValueTask DisposeAsync()

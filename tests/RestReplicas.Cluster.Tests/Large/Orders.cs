@@ -1,0 +1,78 @@
+namespace RestReplicas.Cluster.Tests.Large;
+
+/// <summary>Orders with random ids and two indexes. Users replace only the first tenth, which is not deleted.</summary>
+internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
+{
+    private const int BatchSize = 1000;
+    private const int MaxRedirects = 5;
+    private const string Patient = "timeout=60000";
+
+    private static readonly DateTime FirstTime = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    private volatile ReplicaProcess _leader = nodes[0];
+
+    public int Count => count;
+
+    public int Kept => count / 10;
+
+    public async Task Load()
+    {
+        foreach (var path in (string[])["customer", "at"])
+        {
+            (await Send("PUT", $"/v1/orders/_indexes/{path}", new { path })).Succeeded();
+        }
+
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(BatchSize))
+        {
+            var operations = numbers.Select(number => new { op = "put", collection = "orders", id = IdOf(number), document = Of(number) });
+            (await Send("POST", $"/v1/_batch?{Patient}", new { operations })).Succeeded();
+        }
+    }
+
+    public Task<Reply> ReplaceAny()
+    {
+        var number = Random.Shared.Next(Kept);
+        return Send("PUT", $"/v1/orders/{IdOf(number)}", Of(number));
+    }
+
+    public async Task DeleteNineTenths()
+    {
+        var deleted = 0;
+        for (var cursor = ""; cursor is not null;)
+        {
+            var result = (await Send("DELETE", $"/v1/orders?kept=false&{Patient}{cursor}", body: null)).Json;
+            deleted += result.GetProperty("deleted").GetInt32();
+            cursor = result.GetProperty("next").GetString() is { } next ? $"&cursor={Uri.EscapeDataString(next)}" : null;
+        }
+
+        Assert.Equal(count - Kept, deleted);
+    }
+
+    private static string IdOf(int number) => Convert.ToHexStringLower(SHA256.HashData(BitConverter.GetBytes(number)), 0, 16);
+
+    private object Of(int number) => new
+    {
+        customer = $"c{number % (count / 20)}",
+        kept = number < Kept,
+        total = Random.Shared.Next(50_000) / 100.0,
+        at = FirstTime.AddSeconds(number),
+        note = "Please leave the parcel with the neighbours on the ground floor if nobody is home.",
+        lines = Enumerable.Range(1, 4).Select(line => new { sku = $"p{(number + line) % 5000}", count = line, cents = number % 10_000 }),
+    };
+
+    /// <summary>Follows redirects, and repeats nothing else.</summary>
+    private async Task<Reply> Send(string method, string path, object? body)
+    {
+        var json = body is null ? null : JsonSerializer.Serialize(body);
+        for (var redirects = 0; ; redirects++)
+        {
+            var reply = await _leader.Http.Ask(method, path, json);
+            if (reply.Status != HttpStatusCode.TemporaryRedirect || redirects == MaxRedirects)
+            {
+                return reply;
+            }
+
+            _leader = nodes.Single(node => new Uri(node.Url).Port == reply.Response.Headers.Location!.Port);
+        }
+    }
+}
