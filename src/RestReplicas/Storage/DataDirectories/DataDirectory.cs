@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.DataDirectories;
 /// The data directory of a node, locked while the process runs (PROTOCOL.md, What is on disk). It contains:
 /// <list type="bullet">
 /// <item><c>lock</c>;</item>
-/// <item><c>gen-N/</c>, generations with one database each;</item>
+/// <item><c>gen-N/</c>, generations with one database each, and the place of its background check;</item>
 /// <item><c>current</c>, which names the generation in use;</item>
 /// <item><c>damaged-…/</c>, quarantined data;</item>
 /// <item><c>reserve</c>, disk space to release when the disk is full;</item>
