@@ -6,6 +6,9 @@ namespace RestReplicas.Replication.Pending;
 /// <summary>A client's write, from the queue to its result.</summary>
 internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, TimeSpan deadline) : PendingRequest<WriteResult>(deadline)
 {
+    /// <summary>A held write needs this time to be committed. With less, its outcome would be unknown, and not a refusal.</summary>
+    private static readonly TimeSpan CommitTime = TimeSpan.FromMilliseconds(500);
+
     public ReadOnlyMemory<byte> Payload { get; private set; } = payload;
 
     /// <summary>Null unless the command was computed from an earlier write, and is not proposed yet.</summary>
@@ -19,8 +22,10 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     /// <summary>Whether it waits for the disks (<see cref="WriteQueue"/>).</summary>
     public bool IsHeld { get; set; }
 
-    /// <summary>Whether it has ever waited for the disks.</summary>
-    public bool WasHeld { get; set; }
+    /// <summary>The time when it began to wait for the disks; null if it never has.</summary>
+    public TimeSpan? HeldSince { get; set; }
+
+    public bool WasHeld => HeldSince is not null;
 
     /// <summary>Canceled when the API key of the write is revoked.</summary>
     public CancellationToken Revoked { get; init; }
@@ -41,7 +46,7 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
     public Outcome? Outcome { get; set; }
 
     /// <summary>Whether it must not be proposed any more. A revocation passes held writes, which must not follow it.</summary>
-    public bool HasExpired(TimeSpan now) => now >= Deadline || (IsHeld && Revoked.IsCancellationRequested);
+    public bool HasExpired(TimeSpan now) => now >= Deadline || (IsHeld && (Revoked.IsCancellationRequested || IsTooLate(now)));
 
     /// <summary>
     /// Encodes the writes of a batch that have a <see cref="Basis"/>. Returns whether there are any: the batch must then be appended at
@@ -62,4 +67,7 @@ internal sealed class PendingWrite(ReadOnlyMemory<byte> payload, Acks acks, Time
 
         return hasBases;
     }
+
+    /// <summary>A write with a short timeout may wait for half of it.</summary>
+    private bool IsTooLate(TimeSpan now) => Deadline - now < CommitTime && Deadline - now < now - HeldSince;
 }

@@ -70,7 +70,7 @@ internal sealed class WriteQueue
             }
             else
             {
-                Hold(write);
+                Hold(write, now);
             }
         }
     }
@@ -98,11 +98,11 @@ internal sealed class WriteQueue
         return expired;
     }
 
-    private void Hold(PendingWrite write)
+    private void Hold(PendingWrite write, TimeSpan now)
     {
         Release(write);
         write.IsHeld = true;
-        write.WasHeld = true;
+        write.HeldSince ??= now;
         _held.Enqueue(write);
         _heldKinds |= write.Weight.Kind;
     }

@@ -27,6 +27,20 @@ public sealed class WriteQueueTests : IDisposable
         Assert.Equal([write], _timedOut);
     }
 
+    [Theory]
+    [InlineData(600, true)]
+    [InlineData(400, false)]
+    public void A_held_write_is_refused_if_it_has_too_little_time_left_to_be_committed(int millisecondsLeft, bool isProposed)
+    {
+        var write = Add(documents: 1000);
+        Propose(held: DiskWork.LargeWrites);
+
+        _now += Timeout - TimeSpan.FromMilliseconds(millisecondsLeft);
+
+        Assert.Equal(isProposed, Propose().Contains(write));
+        Assert.Equal(!isProposed, _timedOut.Contains(write));
+    }
+
     [Fact]
     public void Small_writes_pass_large_ones_that_are_held()
     {
