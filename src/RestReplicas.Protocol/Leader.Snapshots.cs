@@ -14,7 +14,8 @@ internal sealed partial class Leader
         foreach (var follower in Followers.All)
         {
             var needsSnapshot = Followers.NeedsSnapshot(follower);
-            if (!Followers.IsRecent(follower) || (!needsSnapshot && Followers.HasNearlyAll(follower)))
+            var hasCaughtUp = !needsSnapshot && Followers.HasNearlyAll(follower) && follower.Match >= _local.Bounds.Idle;
+            if (!Followers.IsRecent(follower) || hasCaughtUp)
             {
                 follower.UseSnapshot(index: null, _local.Clock);
             }

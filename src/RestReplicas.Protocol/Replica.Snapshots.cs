@@ -14,7 +14,7 @@ public sealed partial class Replica
     private void TrimLog()
     {
         var bounds = _local.Bounds;
-        var keepAfter = _leader?.Retention.Update() ?? Math.Max(bounds.Hard, _local.KeptAfter ?? bounds.Full);
+        var keepAfter = _leader?.Retention.Update() ?? Math.Max(bounds.Spare, _local.KeptAfter ?? bounds.Full);
         _snapshot.DropIfUnused(leads: _leader is not null);
         var through = Math.Min(_local.Applied, Math.Min(bounds.Idle, keepAfter));
         if (through > Log.Base)

@@ -76,6 +76,9 @@ public sealed record LogBounds(long Idle, long Full, long Hard) : Input
 {
     /// <summary>No log is kept for an absent follower that lacks entries up to here, because a snapshot would be smaller.</summary>
     public long Away { get; init; } = Idle;
+
+    /// <summary>A follower keeps no entries up to here for others, because its history and its backups need the room.</summary>
+    public long Spare { get; init; } = Hard;
 }
 
 /// <summary><see cref="TakeSnapshot"/> succeeded. Peers can now fetch this snapshot.</summary>

@@ -52,6 +52,9 @@ public sealed record StorageOptions
     /// <summary>The number of files that a scheduled backup has on the disk at the same time: 2 if it is encrypted.</summary>
     internal int BackupCopies { get; init; } = 1;
 
+    /// <summary>The free space that a disk should have, as a multiple of a copy's size. Operators need time to enlarge a disk.</summary>
+    internal double RoomForCopies => 1.5 * BackupCopies;
+
     [Range(1L << 16, 1L << 30)]
     public long CheckBytesPerSecond { get; init; } = AutomaticCheckBytesPerSecond;
 }

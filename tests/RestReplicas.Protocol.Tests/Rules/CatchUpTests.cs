@@ -92,6 +92,22 @@ public sealed class CatchUpTests : ReplicaTestBase
     }
 
     [Fact]
+    public void The_log_is_kept_after_the_installation_even_if_it_has_only_a_few_large_entries()
+    {
+        LeadWithout2();
+        Driver.Step(new LogBounds(Idle: 40, Full: 40, Hard: 0));
+        Receive(progress: round => round);
+        Driver.Step(new LogBounds(Idle: 90, Full: 90, Hard: 0));
+
+        var heartbeat = Driver.LastHeartbeat(2);
+        Driver.Respond(heartbeat, Peers.Matched(2, heartbeat, Driver.Now) with { State = StateReport.Nothing with { Applied = 50 } });
+        Driver.RunFor(500);
+
+        Assert.False(Driver.Follower(2)!.NeedsSnapshot);
+        Assert.Equal(50, Driver.View.Base);
+    }
+
+    [Fact]
     public void A_leader_shows_that_it_cannot_take_a_snapshot_and_drops_one_that_nobody_needs()
     {
         LeadWithout2();

@@ -27,9 +27,6 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 {
     private const int PauseMilliseconds = 1000;
 
-    /// <summary>Room for copies is scarce below this multiple of their size. Operators need time to enlarge a disk.</summary>
-    private const double CopyMargin = 1.5;
-
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _checking = new();
@@ -177,7 +174,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     /// <summary>The last result stays while a copy is on the disk, because that copy takes the room which is meant for it.</summary>
     private void MeasureRoomForCopies(long freeOnDisk, long copyBytes)
     {
-        var isScarce = freeOnDisk - (2 * options.Reserve) < CopyMargin * options.BackupCopies * copyBytes;
+        var isScarce = freeOnDisk - (2 * options.Reserve) < options.RoomForCopies * copyBytes;
         if (!isScarce || !(HasCopies || Directory.EnumerateFiles(directory.Snapshots).Any()))
         {
             _isRoomForCopiesScarce = isScarce;

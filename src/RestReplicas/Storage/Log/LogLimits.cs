@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Log;
 internal sealed record LogSpace(long Used, long Spare);
 
 /// <summary>The bytes of log that are kept after each of the <see cref="LogBounds"/>.</summary>
-internal readonly record struct LogLimits(long Idle, long Away, long Full, long Hard)
+internal readonly record struct LogLimits(long Idle, long Away, long Full, long Hard, long Spare)
 {
     /// <param name="space">Null if it is not measured, as without a reserve.</param>
     public static LogLimits For(StorageOptions options, long logBytes, LogSpace? space)
@@ -14,16 +14,18 @@ internal readonly record struct LogLimits(long Idle, long Away, long Full, long 
         var window = options.LogWindowBytes;
         if (space is null)
         {
-            return new(Idle: window, Away: window, Full: options.LogBytes, Hard: 4 * options.LogBytes);
+            return new(Idle: window, Away: window, Full: options.LogBytes, Hard: 4 * options.LogBytes, Spare: window);
         }
 
         // The log leaves as much room as it takes, for the WAL and for new documents.
         var hard = Math.Max(window, (logBytes / 2) + (space.Spare / 2));
 
-        // An absent node may never return, so its log also leaves room for a copy, which would contain that log.
+        // The log that may never be needed also yields to the history, and leaves room for copies, which would contain it.
         var snapshot = space.Used - logBytes;
-        var worthKeeping = Math.Max(window, Math.Min(snapshot, hard - snapshot));
+        var largestFile = ((double)space.Used + space.Spare) / (1 + options.RoomForCopies);
+        var spare = Math.Max(window, (long)largestFile - snapshot);
+        var worthKeeping = Math.Clamp(snapshot, window, spare);
         var full = options.LogBytes == StorageOptions.AutomaticLogBytes ? Math.Max(options.LogBytes, worthKeeping) : options.LogBytes;
-        return new(Idle: window, Away: Math.Min(worthKeeping, full), full, hard);
+        return new(Idle: window, Away: Math.Min(worthKeeping, full), full, hard, spare);
     }
 }

@@ -4,7 +4,7 @@ namespace RestReplicas.Storage.Log;
 
 /// <summary>
 /// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) whenever the size has
-/// grown by a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Used only by the writer thread.
+/// grown by a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Only the writer adds and trims.
 /// </summary>
 internal sealed class LogSizeTracker(StorageOptions options, long start)
 {
@@ -17,17 +17,24 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// <summary>Distance between marks, in bytes: fine enough for the window, with a thousand marks in <c>LogBytes</c>.</summary>
     private readonly long _step = Math.Max(options.LogWindowBytes / 16, options.LogBytes / 1024);
     private readonly List<(long Index, long Bytes)> _marks = [(start, 0)];
+    private readonly Lock _marking = new();
     private long _bytes;
 
     /// <summary>The latest measurement. Can be set from any thread.</summary>
     public LogSpace? Space { get; set; }
 
+    /// <summary>Can be read from any thread.</summary>
     public LogBounds Bounds
     {
         get
         {
+            using var locked = _marking.EnterScope();
             var limits = LogLimits.For(options, logBytes: _bytes - _marks[0].Bytes, Space);
-            return new(IndexBefore(limits.Idle), IndexBefore(limits.Full), IndexBefore(limits.Hard)) { Away = IndexBefore(limits.Away) };
+            return new(IndexBefore(limits.Idle), IndexBefore(limits.Full), IndexBefore(limits.Hard))
+            {
+                Away = IndexBefore(limits.Away),
+                Spare = IndexBefore(limits.Spare),
+            };
         }
     }
 
@@ -75,6 +82,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// <summary>Removes marks below the new base, except for the last one, which approximates the base.</summary>
     public void Trim(long through)
     {
+        using var locked = _marking.EnterScope();
         var after = _marks.FindIndex(mark => mark.Index > through);
         var gone = (after < 0 ? _marks.Count : after) - 1;
         if (gone > 0)
@@ -93,6 +101,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
             return false;
         }
 
+        using var locked = _marking.EnterScope();
         _marks.Add((index, _bytes));
         return true;
     }

@@ -25,6 +25,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly LogTrimming _trimming;
     private readonly StateChecker _checker;
     private StoreCallbacks _callbacks = null!; // until Begin
+    private LogBounds? _measuredBounds;
 
     /// <summary>The parts that can refuse the file come first, and those with threads or handles last.</summary>
     private DatabaseWriter(StoreSetup setup, SqliteConnection connection, DiskState disk, Action wake)
@@ -108,8 +109,8 @@ public sealed partial class DatabaseWriter : IDisposable
     internal Committer Begin(StoreCallbacks callbacks)
     {
         _callbacks = callbacks;
-        callbacks.Report(_log.Bounds);
         _disk.Watch(ReadSizes, OnDiskMeasured);
+        callbacks.Report(_log.Bounds);
         Repairs.CheckKeys();
         if (StartState.Damaged is null)
         {
@@ -147,6 +148,12 @@ public sealed partial class DatabaseWriter : IDisposable
         _state.History.IsShort = reading.Level >= DiskLevel.Short;
         _state.History.Room = reading.HistoryRoom;
         _log.SetSpace(reading.LogSpace);
+        if (_log.Bounds is var bounds && bounds != _measuredBounds)
+        {
+            _measuredBounds = bounds;
+            _callbacks.Report(bounds);
+        }
+
         if (reading.HasLowChanged)
         {
             _callbacks.Report(new DiskSpace(reading.Level == DiskLevel.Low));

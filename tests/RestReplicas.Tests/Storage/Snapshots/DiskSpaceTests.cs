@@ -88,17 +88,33 @@ public sealed class DiskSpaceTests
         await Eventually.Holds(() => !world.Store.IsRoomForCopiesScarce);
     }
 
+    [Fact]
+    public async Task The_log_for_others_yields_when_the_disk_fills_although_nothing_is_written()
+    {
+        using var world = new StoreWorld(new() { Reserve = MiB, LogWindowBytes = MiB, LogBytes = 64 * MiB });
+        await world.RunAll([.. Enumerable.Range(0, 10).Select(i => Put($"d{i}", Large))]);
+        world.Storage.Dispose();
+        var free = 1000 * MiB;
+        world.Data.FreeBytes = () => Volatile.Read(ref free);
+        world.OpenStore();
+        await Eventually.Holds(() => world.Bounds is [.., { Spare: 0, Idle: 7 }]);
+
+        Volatile.Write(ref free, 3 * MiB);
+
+        await Eventually.Holds(() => world.Bounds[^1] is { Spare: 7, Away: 7 });
+    }
+
     [Theory]
     [InlineData(1024, 7000, 50_000, 7000, 7000, 25_000)] // as much as a snapshot
     [InlineData(500, 7000, 50_000, 500, 500, 25_000)] // an explicit LogBytes holds
     [InlineData(1024, 10, 50_000, 64, 1024, 25_000)] // a snapshot is smaller than the window
-    [InlineData(1024, 7000, 16_000, 1000, 1024, 8000)] // room for a copy stays
+    [InlineData(1024, 7000, 13_000, 1000, 1024, 6500)] // room for a copy stays
     [InlineData(1024, 7000, -100, 64, 1024, 64)]
     public void The_limits_of_the_log_follow_the_state_and_the_disk(long setting, long state, long spare, long away, long full, long hard)
     {
         var limits = LogLimits.For(new() { LogBytes = setting * MiB }, logBytes: 0, new LogSpace(state * MiB, spare * MiB));
 
-        Assert.Equal(new LogLimits(64 * MiB, away * MiB, full * MiB, hard * MiB), limits);
+        Assert.Equal((away * MiB, full * MiB, hard * MiB), (limits.Away, limits.Full, limits.Hard));
     }
 
     private static long WalBytes(StoreWorld world) => new FileInfo($"{world.Data.Database}-wal").Length;
