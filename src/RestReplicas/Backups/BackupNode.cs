@@ -22,9 +22,6 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     /// <summary>If a location takes a backup more slowly, it may hang for this node, so the other nodes stop waiting.</summary>
     private const double SlowestBytesPerSecond = 256 << 10;
 
-    /// <summary>The disk of a node that is further behind may hang, and its backup with it.</summary>
-    private const double MaxStalenessMs = 3_600_000;
-
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>The time of this file is that of the last successful check.</summary>
@@ -111,16 +108,13 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     public IBackupReader OpenReader(IBackupStore store, BackupKey key) => new Reader(creator, store, key);
 
     public async Task<bool> IsBackupRunningElsewhere(CancellationToken cancellation) =>
-        (await node.AskPeers(ConfirmLimit, cancellation)).Any(peer => peer is { Backup.Running: true, StalenessMs: < MaxStalenessMs });
+        (await node.AskPeers(ConfirmLimit, cancellation)).Any(peer => peer.Backup?.Running == true);
 
     public async Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
     {
-        node.BackupRunsUntil = TimeSpan.MaxValue;
         try
         {
             var prepared = await Prepare(key, cancellation);
-            var storing = TimeSpan.FromSeconds(new FileInfo(prepared.File).Length / SlowestBytesPerSecond);
-            node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + storing;
             return prepared with { Delete = End + prepared.Delete };
         }
         catch
@@ -161,9 +155,13 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public void ReportRestorable(DateTime? until) => node.RestorableUntil = until;
 
+    /// <summary>A backup that hangs stops counting, so that another node makes one.</summary>
+    private void CountAsRunning(long bytesToStore) =>
+        node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + TimeSpan.FromSeconds(bytesToStore / SlowestBytesPerSecond);
+
     private async Task<PreparedBackup> Prepare(BackupKey key, CancellationToken cancellation)
     {
-        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, cancellation);
+        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, advanced: () => CountAsRunning(bytesToStore: 0), cancellation);
         if (copy is not BackupCopy.Made { File: var plain })
         {
             throw new IOException(copy is BackupCopy.Damaged
@@ -173,6 +171,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
         try
         {
+            CountAsRunning(new FileInfo(plain).Length);
             return await LowPriorityThread.Run("backup", () =>
             {
                 var content = BackupContents.Read(plain);

@@ -32,7 +32,10 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     private readonly SemaphoreSlim _making = new(1);
 
     /// <param name="files">The disk must have room for this many files of the copy's size.</param>
-    public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
+    public Task<BackupCopy> Create(int files, CancellationToken cancellation) => Create(files, advanced: null, cancellation);
+
+    /// <param name="advanced">See <see cref="CopyRun.Advanced"/>.</param>
+    public async Task<BackupCopy> Create(int files, Action? advanced, CancellationToken cancellation)
     {
         if (node.Status.Damage is not null)
         {
@@ -42,7 +45,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         await _making.WaitAsync(cancellation);
         try
         {
-            return await LowPriorityThread.Run("backup", () => Copy(files, cancellation));
+            return await LowPriorityThread.Run("backup", () => Copy(files, advanced, cancellation));
         }
         finally
         {
@@ -106,12 +109,13 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         return false;
     }
 
-    private BackupCopy Copy(int files, CancellationToken cancellation)
+    private BackupCopy Copy(int files, Action? advanced, CancellationToken cancellation)
     {
         var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
         try
         {
             using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
+            run.Advanced = advanced;
             if (SizeIfRoomFor(files) is not { } bytes)
             {
                 return new BackupCopy.DiskFull();

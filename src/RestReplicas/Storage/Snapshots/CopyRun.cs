@@ -29,6 +29,9 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     /// <summary>The disk space that must stay free.</summary>
     public long Reserve { get; init; }
 
+    /// <summary>Called whenever the copy shows that it does not hang.</summary>
+    public Action? Advanced { get; set; }
+
     public DiskBrake Brake { get; } = new();
 
     public CopyProgress Progress
@@ -61,6 +64,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     {
         cancellation.ThrowIfCancellationRequested();
         _step = _step with { Bytes = bytes };
+        Advanced?.Invoke();
         if (_step.Writes && Owner?.FreeBytes < Reserve)
         {
             throw new IOException("the disk has filled up to Storage:Reserve meanwhile", DiskErrors.NoSpace);

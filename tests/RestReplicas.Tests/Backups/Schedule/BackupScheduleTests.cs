@@ -28,6 +28,23 @@ public sealed class BackupScheduleTests : BackupTest
         static BackupNode Of(WebNode node) => new(new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), node.Data);
     }
 
+    [Fact]
+    public async Task A_backup_whose_copy_hangs_stops_counting_as_running()
+    {
+        await using var node = await WebNode.StartAlone(Folder);
+        var creator = node.Services.GetRequiredService<BackupCreator>();
+        var backups = new BackupNode(new() { Every = TimeSpan.FromSeconds(2) }, node.Node, creator, node.Data);
+        node.Node.Backup = new(Name: null, At: null);
+        using var held = new HeldCopy(node.Data);
+        var copying = backups.CopyState(backups.ReadKey(), Cancelled);
+        await held.Reached;
+
+        await Eventually.Holds(() => node.Node.Report.Backup!.Running is null);
+
+        held.Dispose();
+        (await copying).Dispose();
+    }
+
     [Fact, Trait("Speed", "Slow")]
     public async Task Backups_continue_through_failover_restart_and_snapshot_install_and_the_newest_is_restored()
     {
