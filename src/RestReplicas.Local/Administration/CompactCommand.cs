@@ -43,12 +43,12 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
             throw ClusterChanges.UnknownNode(state, unknown);
         }
 
-        // A node that is behind comes first, because its disk may be full, and the others cannot leave without it.
+        // A node that is behind or low on space comes first, because the others cannot leave without it.
         var chosen = state.Nodes.Where(node => names.Length == 0 || names.Contains(node.Name));
-        var left = new Queue<NodeState>(chosen.OrderBy(node => node.Name == state.Leader).ThenBy(node => node.IsReady));
+        var left = new Queue<NodeState>(chosen.OrderBy(node => (node.Name == state.Leader, node.IsReady, node.StorageLow != true)));
         if (left.FirstOrDefault(node => !node.Reachable) is { } absent)
         {
-            throw new UserErrorException($"{absent.Name} does not answer. Nothing was changed. Start it, or name the other nodes.");
+            throw new UserErrorException($"{absent.Name} does not answer. Nothing was changed. Start it first.");
         }
 
         try
@@ -65,7 +65,13 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
         }
         catch (UserErrorException error)
         {
-            throw new UserErrorException($"{error.Message}\nNot compacted: {string.Join(", ", left.Select(node => node.Name))}.");
+            var advice = left.Count > 1 ? " To go on with some of them, add their names to the command." : "";
+            throw new UserErrorException($"{error.Message}\nNot compacted: {string.Join(", ", left.Select(node => node.Name))}.{advice}");
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && left.Count > 0)
+        {
+            var rest = string.Join(", ", left.Select(node => node.Name));
+            throw new UserErrorException($"Interrupted. A node that has begun still finishes. Not known to be compacted: {rest}.");
         }
     }
 

@@ -46,6 +46,8 @@ internal sealed record NodeState(string Name)
 
     public bool Voter { get; init; }
 
+    public bool? StorageLow { get; init; }
+
     public bool? Draining { get; init; }
 
     public Uri? PublicUrl { get; init; }

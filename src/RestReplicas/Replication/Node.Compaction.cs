@@ -28,6 +28,7 @@ public sealed partial class Node
         {
             try
             {
+                _directory.MakeRoomFor(expectedBytes);
                 _directory.Compact(run, expectedBytes);
                 done.SetResult(true);
             }

@@ -20,8 +20,6 @@ public sealed class CompactionHandler(
     /// <summary>The parameter that accepts a pause of all writes. A refusal names it if it would help.</summary>
     public const string Pause = "pause";
 
-    private const string Unchanged = "Nothing was changed.";
-
     /// <summary>A low estimate for copying and checking, on a cloud's standard disk.</summary>
     private const double BytesPerSecond = 30e6;
 
@@ -30,7 +28,9 @@ public sealed class CompactionHandler(
 
     private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(10);
 
-    private long FileBytes => LengthOf(directory.Database) + LengthOf($"{directory.Database}-wal");
+    private long WalBytes => LengthOf($"{directory.Database}-wal");
+
+    private long FileBytes => LengthOf(directory.Database) + WalBytes;
 
     public async Task<IResult> Post(string name, HttpContext context)
     {
@@ -45,7 +45,7 @@ public sealed class CompactionHandler(
         using var run = directory.Copies.Begin(CopyPurposes.Compaction, reserve: 0, lifetime.ApplicationStopping);
         if (directory.Copies.Count > 1)
         {
-            return Problems.Refused($"{name} is busy with a snapshot, a backup or another compaction. {Unchanged} Try again after it.");
+            return Problems.Refused($"{name} is busy with a snapshot, a backup or another compaction. Try again after it.");
         }
 
         try
@@ -62,18 +62,23 @@ public sealed class CompactionHandler(
         }
         catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)
         {
-            return Problems.Refused($"{name} is stopping. {Unchanged}");
+            return Problems.Refused($"{name} is stopping.");
         }
     }
 
     private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
-    private static bool IsDispensable(ClusterBody cluster, string name)
+    /// <summary>A voter that is low on space takes only deletes, so it stands in only for another such voter.</summary>
+    internal static bool IsDispensable(ClusterBody cluster, string name)
     {
-        var voters = cluster.Nodes.Where(each => each.Voter).ToList();
-        var others = voters.Count(voter =>
-            voter.Name != name && voter is { LagMs: < MaxLagMs, Damage: null, Draining: false } && !voter.IsCompacting());
-        return others > cluster.Voters / 2 || voters.TrueForAll(voter => voter.Name != name);
+        var own = cluster.Nodes.First(each => each.Name == name);
+        return !own.Voter || cluster.Nodes.Count(StandsIn) > cluster.Voters / 2;
+
+        bool StandsIn(ClusterNode other) =>
+            other is { Voter: true, LagMs: < MaxLagMs, Damage: null, Draining: false }
+            && other.Name != name
+            && !other.IsCompacting()
+            && (other.StorageLow == false || own.StorageLow == true);
     }
 
     /// <summary>The route names the node, because a load balancer would choose any.</summary>
@@ -96,10 +101,10 @@ public sealed class CompactionHandler(
 
     private Problem? CheckRoom(string name, long bytes)
     {
-        var free = directory.FreeBytes();
+        var free = directory.FreeBytes() + WalBytes;
         var sizes = FormattableString.Invariant($"needs {bytes / 1e6:N1} MB for a copy of its data, and has {free / 1e6:N1}");
-        var advice = "Enlarge its disk, or delete documents. They count until they leave the history (History:Keep) and the log.";
-        return bytes <= free ? null : Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. {Unchanged} {advice}" };
+        var advice = "Enlarge its disk, or make the copy smaller: delete documents, or lower History:Keep or Storage:LogWindowBytes.";
+        return bytes <= free ? null : Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. Nothing was changed. {advice}" };
     }
 
     /// <summary>Makes sure that the cluster can do without this node, unless it may pause. Returns why it cannot.</summary>
@@ -109,11 +114,11 @@ public sealed class CompactionHandler(
         {
             var seconds = Math.Ceiling(1 + (bytes / BytesPerSecond));
             var detail = $"Without {name}, no majority of the voters is ready, so all writes would pause for about {seconds} seconds.";
-            return mayPause ? null : Problems.Refused($"{detail} {Unchanged}") with { Parameter = Pause };
+            return mayPause ? null : Problems.Refused(detail) with { Parameter = Pause };
         }
 
         var hasLeft = node.Status.View.Role != Role.Leader || await node.Transfer(to: null, cancellation) is TransferResult.Done;
-        return hasLeft ? null : Problems.Refused($"{name} leads, and could not hand leadership over. {Unchanged} Try again.");
+        return hasLeft ? null : Problems.Refused($"{name} leads, and could not hand leadership over. Try again.");
     }
 
     private async Task<IResult> Compact(string name, CopyRun run, long bytes)
@@ -121,7 +126,12 @@ public sealed class CompactionHandler(
         var before = FileBytes;
         if (!await node.Compact(run, bytes))
         {
-            return Problems.Refused($"{name} is stopping, or restarting from its database. {Unchanged}");
+            return Problems.Refused($"{name} is stopping, or restarting from its database.");
+        }
+
+        if (directory.Damage is { } damage)
+        {
+            return Problems.DamagedState() with { Detail = $"{name} has compacted, but its state is damaged: {damage.TrimEnd('.')}." };
         }
 
         var after = FileBytes;

@@ -54,6 +54,17 @@ public sealed partial class DataDirectory
         return rolledBack;
     }
 
+    /// <summary>Empties the WAL, unless a copy of about this size easily fits beside it. On a slow disk, that takes a while.</summary>
+    internal void MakeRoomFor(long copyBytes)
+    {
+        if (FreeBytes() / 2 < copyBytes)
+        {
+            Readers.EndLongQueries();
+            using var connection = SqliteConnections.OpenWriter(Database, create: false);
+            _ = WalCheckpointer.Checkpoint(connection, SQLitePCL.raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
+        }
+    }
+
     /// <summary>
     /// Copies the whole database to a new generation, checks and syncs it, and makes it current. If only rows are damaged, the copy
     /// succeeds, and the new generation is marked as damaged. Exceptions are as for <see cref="Install"/>.

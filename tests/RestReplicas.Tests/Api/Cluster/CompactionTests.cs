@@ -1,3 +1,5 @@
+using RestReplicas.Api.Cluster;
+
 namespace RestReplicas.Tests.Api.Cluster;
 
 public sealed class CompactionTests : FolderTest
@@ -33,18 +35,36 @@ public sealed class CompactionTests : FolderTest
         await using var node = await WebNode.StartAlone(Folder);
         (await node.Put("/v1/things/a", """{"n":1}""")).Is(201);
         var deletedAt = (await node.Send("DELETE", "/v1/things?n=1")).Is(200)["Replica-At"];
-        var freeBytes = node.Data.FreeBytes;
+        for (var i = 0; i < 200; i++)
+        {
+            await node.Write("b"); // the WAL grows, and the data hardly does
+        }
 
         (await Compact(node)).Is(409).AssertDetailContains("pause for about 2 seconds");
         (await node.Send("POST", "/cluster/compact/n2?pause=true")).Is(409).AssertDetailContains("This node is n1");
-        node.Data.FreeBytes = () => 1000;
+        node.Data.FreeBytes = () => 1000 - WalBytes();
         (await Compact(node, "?pause=true")).IsProblem(507, "storage-full").AssertDetailContains("Nothing was changed");
         Assert.EndsWith("gen-1", node.Data.Generation, StringComparison.Ordinal);
 
-        node.Data.FreeBytes = freeBytes;
+        var disk = WalBytes() + 100_000;
+        node.Data.FreeBytes = () => node.Data.Generation.EndsWith('1') ? disk - WalBytes() : 1L << 40;
         (await Compact(node, "?pause=true")).Is(200);
         await node.Until(status => status.Leads);
         Assert.Equal("""{"n":1}""", (await node.Get($"/v1/things/a?.at={deletedAt}")).Is(200).Text);
+
+        long WalBytes() => new FileInfo($"{node.Data.Database}-wal") is { Exists: true } wal ? wal.Length : 0;
+    }
+
+    [Theory]
+    [InlineData("n1", true)]
+    [InlineData("n2", false)]
+    public void A_voter_with_space_does_not_rely_on_one_without(string name, bool isDispensable)
+    {
+        var nodes = Enumerable.Range(1, 3)
+            .Select(number => new ClusterNode($"n{number}") { Voter = true, LagMs = 0, Draining = false, StorageLow = number == 1 });
+        var cluster = new ClusterBody("id", name, "n3", LeaderUrl: null, Term: 1, Voters: 3, Quorum: true, Tolerates: 0, [.. nodes]);
+
+        Assert.Equal(isDispensable, CompactionHandler.IsDispensable(cluster, name));
     }
 
     [Fact]
