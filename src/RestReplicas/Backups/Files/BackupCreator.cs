@@ -92,7 +92,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
         var room = (directory.Copies.UnclaimedBytes - storage.Reserve) / files;
-        var bytes = CopySize.IfAmple(connection, room) ?? CopySize.WithoutHistory(connection);
+        var bytes = CopySize.IfAmple(connection, room) ?? CopySize.OfBackup(connection);
         return bytes <= room ? bytes : null;
     }
 
@@ -121,14 +121,9 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 return new BackupCopy.DiskFull();
             }
 
+            // The copy then needs hardly any of the log, which may be long, or have a damaged entry whose key is still in memory.
+            node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
             var hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
-            if (!hasAllKeys)
-            {
-                // The running node still has the key of the damaged entry in memory.
-                node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
-                hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
-            }
-
             return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied) : new BackupCopy.Damaged();
         }
         catch (Exception e)

@@ -26,6 +26,11 @@ internal static class CopySize
     /// <inheritdoc cref="WithoutHistory"/>
     public static long Whole(SqliteConnection connection) => Without(connection, tables: []);
 
+    /// <summary>Like <see cref="WithoutHistory"/>, for a backup right after the idempotency keys were saved.</summary>
+    public static long OfBackup(SqliteConnection connection) => FileFormat.Of(connection).HasErasure
+        ? Without(connection, [.. DatabaseFormat.History, "log", "outcomes"])
+        : WithoutHistory(connection);
+
     /// <summary>Returns an upper bound, without reading rows, if that takes at most half of the room. Otherwise returns null.</summary>
     public static long? IfAmple(SqliteConnection connection, long room)
     {

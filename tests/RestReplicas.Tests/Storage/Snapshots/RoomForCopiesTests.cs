@@ -65,6 +65,20 @@ public sealed class RoomForCopiesTests : FolderTest
     }
 
     [Fact]
+    public async Task A_long_log_neither_enlarges_a_backup_nor_needs_room_for_it()
+    {
+        await using var node = await WebNode.StartAlone(Folder, ("Storage:Reserve", $"{Reserve}"));
+        for (var i = 0; i < 50; i++)
+        {
+            await node.Write("a", $$"""{"text":"{{new string('x', 100_000)}}"}""");
+        }
+
+        node.Data.FreeBytes = () => Reserve + RoomForOne;
+
+        Assert.InRange((await node.Get("/cluster/backup")).Is(200).Bytes.Length, 100_000, 500_000);
+    }
+
+    [Fact]
     public async Task A_snapshot_includes_the_history_only_if_disk_space_for_a_backup_remains()
     {
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
