@@ -43,17 +43,27 @@ public sealed partial class Replica
 
         if (_fetch?.IsValidUnder(append.Header) == false)
         {
-            _fetch = null;
+            DropFetch();
         }
 
         if (append.Offer is { } offer)
         {
             OnOffer(append.Header, offer);
         }
-        else if (append.Entries.Count > 0 && Log.Contains(append.Previous) && !_local.Integrity.IsDamaged)
+        else if (_fetch is null && _fetchTrouble != SnapshotTrouble.None && CatchesUpWith(append))
         {
-            _fetchTrouble = SnapshotTrouble.None;
+            DropFetch();
         }
+    }
+
+    private bool CatchesUpWith(AppendRequest append) =>
+        append.Entries.Count > 0 && Log.Contains(append.Previous) && !_local.Integrity.IsDamaged;
+
+    private void DropFetch()
+    {
+        _fetch = null;
+        _fetchTrouble = SnapshotTrouble.None;
+        Emit(new DropFetch());
     }
 
     private void RecordFetchProgress(long progress)
@@ -116,7 +126,7 @@ public sealed partial class Replica
 
         if (_leader is not null || !IsUseful(fetch.Snapshot))
         {
-            _fetch = null;
+            DropFetch();
         }
         else if (KnownLeader is not null && _local.Saves.OldestSince is null)
         {

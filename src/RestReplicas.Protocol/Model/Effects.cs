@@ -63,6 +63,9 @@ public sealed record DropSnapshot : Effect;
 /// </summary>
 public sealed record FetchSnapshot(NodeName From, Snapshot Snapshot) : Effect;
 
+/// <summary>Cancel the fetch, and delete what has arrived, because it will not be installed.</summary>
+public sealed record DropFetch : Effect;
+
 /// <summary>
 /// Replace log and state by the fetched snapshot, in a new database file with the same disk id, and start a new replica from it.
 /// This replica ends here. No save is in progress.

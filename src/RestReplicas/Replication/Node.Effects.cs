@@ -40,6 +40,9 @@ public sealed partial class Node
             case FetchSnapshot fetch:
                 _fetcher.Fetch(fetch, PostForIncarnation(_incarnation));
                 break;
+            case DropFetch:
+                _fetcher.Drop();
+                break;
             case InstallSnapshot install:
                 Install(install);
                 break;

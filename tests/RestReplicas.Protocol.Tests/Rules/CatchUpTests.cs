@@ -31,7 +31,9 @@ public sealed class CatchUpTests : ReplicaTestBase
     {
         Driver = new();
         Driver.ReceiveAndSave(Peers.Heartbeat(2, term: 1) with { Offer = new(Offered, Repairs: false, MajorityAgrees: true) });
-        Driver.ReceiveAndSave(Peers.Heartbeat(3, term: 2) with { Header = Peers.Header(3, 2) with { Cluster = new(Guid.NewGuid()) } });
+        Driver.Receive(Peers.Heartbeat(3, term: 2) with { Header = Peers.Header(3, 2) with { Cluster = new(Guid.NewGuid()) } });
+        Assert.Single(Driver.Effects.OfType<DropFetch>());
+        Driver.Save();
 
         Assert.Empty(Driver.Step(new SnapshotFetched(Offered)).OfType<InstallSnapshot>());
     }

@@ -26,6 +26,7 @@ internal sealed partial class SimNode
             case Protocol.TakeSnapshot: TakeSnapshot(); break;
             case DropSnapshot: _snapshot = null; break;
             case FetchSnapshot fetch: Fetch(fetch); break;
+            case DropFetch: _fetch = null; break;
             case InstallSnapshot install: Install(install); break;
             case MarkDamaged: Disk.IsMarkedDamaged = true; cluster.Observer.Count("damages noticed"); break;
             case QuarantineDisk: Stop(); Wipe(replacement: true); StartSoon(); cluster.Observer.Count("disks set aside"); break;

@@ -97,6 +97,19 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_dropped_download_ends_and_leaves_no_file()
+    {
+        _line.Hang = read => read >= 300_000;
+        var fetching = Fetch();
+        await Eventually.Holds(() => _line.Read >= 300_000);
+
+        _fetcher.Drop();
+
+        Assert.Equal(new SnapshotNotFetched(_snapshot.Id), await fetching);
+        await Eventually.Holds(() => !Directory.EnumerateFiles(_directory.Incoming).Any());
+    }
+
+    [Fact]
     public async Task A_partial_download_resumes_after_a_restart()
     {
         _line.Hang = read => read >= 300_000;

@@ -31,7 +31,35 @@ public sealed class SnapshotFetcher(
     /// Starts a download without waiting, and cancels one that is in progress. Reports <see cref="SnapshotFetched"/> or
     /// <see cref="SnapshotNotFetched"/> on another thread.
     /// </summary>
-    public void Fetch(FetchSnapshot order, Action<Input> answer)
+    public void Fetch(FetchSnapshot order, Action<Input> answer) => CancelAndThen(async cancellation =>
+    {
+        var isFetched = await Fetch(order, cancellation);
+        answer(isFetched ? new SnapshotFetched(order.Snapshot) : new SnapshotNotFetched(order.Snapshot.Id));
+    });
+
+    /// <summary>Cancels the download, and deletes its file, without waiting.</summary>
+    public void Drop() => CancelAndThen(_ =>
+    {
+        try
+        {
+            DeleteDownloads(except: null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            ErrorReported?.Invoke($"An unused snapshot could not be deleted: {e.Message}");
+        }
+
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Cancels the download and waits for its end. Called when the node has stopped.</summary>
+    public void Dispose()
+    {
+        _cancel.Cancel();
+        _fetching.GetAwaiter().GetResult();
+    }
+
+    private void CancelAndThen(Func<CancellationToken, Task> work)
     {
         _cancel.Cancel();
         _cancel = new CancellationTokenSource();
@@ -41,17 +69,17 @@ public sealed class SnapshotFetcher(
             async () =>
             {
                 await previous;
-                var isFetched = await Fetch(order, cancellation);
-                answer(isFetched ? new SnapshotFetched(order.Snapshot) : new SnapshotNotFetched(order.Snapshot.Id));
+                await work(cancellation);
             },
             CancellationToken.None);
     }
 
-    /// <summary>Cancels the download and waits for its end. Called when the node has stopped.</summary>
-    public void Dispose()
+    private void DeleteDownloads(string? except)
     {
-        _cancel.Cancel();
-        _fetching.GetAwaiter().GetResult();
+        foreach (var file in Directory.EnumerateFiles(directory.Incoming).Where(file => file != except))
+        {
+            File.Delete(file);
+        }
     }
 
     /// <summary>Returns false if the download failed. The reason is logged, and a partial download that can be continued is kept.</summary>
@@ -62,11 +90,7 @@ public sealed class SnapshotFetcher(
         try
         {
             var started = time.GetTimestamp();
-            foreach (var other in Directory.EnumerateFiles(directory.Incoming).Where(other => other != file))
-            {
-                File.Delete(other);
-            }
-
+            DeleteDownloads(except: file);
             if (!HasSpaceFor(order, file))
             {
                 return false;
