@@ -104,7 +104,9 @@ internal sealed partial class HistoryWriter
     /// <summary>Removes some of the versions that are marked as forgotten. Returns false if there are none.</summary>
     private bool RemoveForgotten()
     {
-        var (marked, kept) = connection.QueryFirstOrDefault<(long, long)>($"SELECT number, {(RecordsLives ? "kept" : "0")} FROM forgotten");
+        // Without the limit, Dapper would read all rows.
+        var (marked, kept) = connection.QueryFirstOrDefault<(long, long)>(
+            $"SELECT number, {(RecordsLives ? "kept" : "0")} FROM forgotten LIMIT 1");
         var next = marked;
         var bytesBefore = Bytes;
         for (var left = StepRows; next > kept && left > 0 && bytesBefore - Bytes < RemovalStep.MaxBytes; left--)

@@ -29,7 +29,8 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
             return new([], Emptied: null, Next: null);
         }
 
-        var (collection, index) = connection.QueryFirstOrDefault<(string?, long)>("SELECT collection, idx FROM removals WHERE at = 0");
+        var (collection, index) = connection.QueryFirstOrDefault<(string?, long)>(
+            "SELECT collection, idx FROM removals WHERE at = 0 LIMIT 1");
         return collection is null
             ? ReadExpired(connection, now, most, constraints)
             : ReadEmptied(connection, collection, index, before, most, constraints);
