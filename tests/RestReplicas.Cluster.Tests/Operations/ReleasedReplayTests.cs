@@ -17,6 +17,9 @@ public sealed class ReleasedReplayTests : ClusterTest
     /// <summary>These tables have the ids and the term that <c>recover</c> chooses at random.</summary>
     private static readonly string[] TablesOfNewCluster = ["node", "base", "log", "terms"];
 
+    /// <summary>Each node builds its own indexes. This build stores one that is not built yet as cleared, and without a shape.</summary>
+    private static readonly string[] TablesOfIndexBuilds = ["index_contents", "index_shapes"];
+
     private string Location => Path.Combine(Folder, "backups");
 
     [Theory(Explicit = true)]
@@ -37,7 +40,8 @@ public sealed class ReleasedReplayTests : ClusterTest
         AssertSameRows("SELECT term, idx, digest FROM applied");
         AssertSameRows("SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY name");
         var tables = expected.Query<string>("SELECT name FROM sqlite_schema WHERE type = 'table'");
-        Assert.All(tables.Except(TablesOfNewCluster), table => AssertSameRows($"SELECT * FROM {table}"));
+        Assert.All(tables.Except([.. TablesOfNewCluster, .. TablesOfIndexBuilds]), table => AssertSameRows($"SELECT * FROM {table}"));
+        AssertSameRows("SELECT number, state = 2 AS complete FROM index_contents");
 
         void AssertSameRows(string query) => Assert.Equal(ReadRows(expected, query), ReadRows(actual, query));
     }
