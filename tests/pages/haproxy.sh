@@ -33,6 +33,7 @@ createServer((request, response) => {
 }).listen(8081, '127.0.0.1');
 END
 node "$folder/node.js" >"$folder/sent" &
+until_true 30 curl -sfo /dev/null http://127.0.0.1:8081/v1 # or the first checks fail, and the backends come up one by one
 export PATH=$PATH:/usr/sbin RESTREPLICAS_BIND=127.0.0.1:8080 RESTREPLICAS_{N1,N2,N3}=127.0.0.1:8081
 patient_checks compose/haproxy.cfg >"$folder/haproxy.cfg"
 haproxy -db -f "$folder/haproxy.cfg" &
