@@ -5,6 +5,9 @@ namespace RestReplicas.Storage.Pacing;
 /// <param name="Pages">About the number of pages with documents that it changes.</param>
 internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
 {
+    /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
+    public const int LargeBytes = 32 * 1024;
+
     /// <summary>The weight of an entry without a command.</summary>
     public static readonly WriteWeight Least = new(DiskWork.SmallWrites, 1);
 
@@ -22,7 +25,7 @@ internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
         {
             [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveClaims, ..] => new(DiskWork.BackgroundWrites, PagesOfStep),
             [Change.RevokeKey, ..] => Least,
-            _ when pages <= MaxSmallPages => new(DiskWork.SmallWrites, pages),
+            _ when pages <= MaxSmallPages && payloadBytes < LargeBytes => new(DiskWork.SmallWrites, pages),
             [Change.RemoveHidden, ..] => new(DiskWork.BackgroundWrites, pages),
             _ => new(DiskWork.LargeWrites, pages),
         };

@@ -8,9 +8,6 @@ namespace RestReplicas.Storage.Writer;
 internal sealed class EntryApplier(
     LogStore log, StateMachine state, PublishedStates published, DamageLatch damage, StoreCallbacks callbacks, TimeProvider time)
 {
-    /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
-    private const int LargeEntryBytes = 32 * 1024;
-
     public long LastApplied => state.LastIndex;
 
     public bool IsNextEntryLarge => log.PeekUnapplied(state.LastIndex + 1) is { } next && IsLarge(next);
@@ -70,7 +67,7 @@ internal sealed class EntryApplier(
         }
     }
 
-    private static bool IsLarge(Entry entry) => entry.Payload.Length >= LargeEntryBytes;
+    private static bool IsLarge(Entry entry) => entry.Payload.Length >= WriteWeight.LargeBytes;
 
     private void Apply(Entry entry, AppliedRun run)
     {
