@@ -17,12 +17,12 @@ internal sealed partial class Leader
             var hasCaughtUp = !needsSnapshot && Followers.HasNearlyAll(follower) && follower.Match >= _local.Bounds.Idle;
             if (!Followers.IsRecent(follower) || hasCaughtUp)
             {
-                follower.UseSnapshot(index: null, _local.Clock);
+                follower.Snapshot.Use(index: null, _local.Clock);
             }
-            else if (needsSnapshot && follower.AwaitsSnapshot)
+            else if (needsSnapshot && follower.Snapshot.IsAwaited)
             {
                 _snapshot.RecordNeed();
-                follower.UseSnapshot(SnapshotIndexFor(follower), _local.Clock);
+                follower.Snapshot.Use(SnapshotIndexFor(follower), _local.Clock);
             }
         }
     }
@@ -31,7 +31,7 @@ internal sealed partial class Leader
     private void CheckSnapshots()
     {
         KeepLogForSnapshots();
-        if (Followers.All.Any(f => f.AwaitsSnapshot && Followers.NeedsSnapshot(f) && Followers.IsRecent(f) && f.SnapshotIndex is null))
+        if (Followers.All.Any(f => f.Snapshot is { IsAwaited: true, Index: null } && Followers.NeedsSnapshot(f) && Followers.IsRecent(f)))
         {
             _snapshot.Request();
         }
@@ -39,9 +39,9 @@ internal sealed partial class Leader
 
     /// <summary>The index of the snapshot that the follower fetches, or else can be offered; null if it needs a new one.</summary>
     private long? SnapshotIndexFor(Progress follower) =>
-        IsReceiving(follower) ? follower.Receiving?.Index : SnapshotFor(follower)?.At.Index;
+        IsReceiving(follower) ? follower.Snapshot.Receiving?.Index : SnapshotFor(follower)?.At.Index;
 
-    private bool IsReceiving(Progress follower) => follower.Receiving is { } receipt && CanUse(follower, receipt.Index);
+    private bool IsReceiving(Progress follower) => follower.Snapshot.Receiving is { } receipt && CanUse(follower, receipt.Index);
 
     private Snapshot? SnapshotFor(Progress follower) => _snapshot.Last is { } last && CanUse(follower, last.At.Index) ? last : null;
 

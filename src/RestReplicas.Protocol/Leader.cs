@@ -102,7 +102,7 @@ internal sealed partial class Leader
     {
         if (Followers.Find(received.From) is { } follower && follower.HandleResponse(received.Sequence, response, _local.Now))
         {
-            follower.AwaitsSnapshot = Followers.NeedsSnapshot(follower);
+            follower.Snapshot.IsAwaited = Followers.NeedsSnapshot(follower);
             CompareDigests(follower);
         }
     }

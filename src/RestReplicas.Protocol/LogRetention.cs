@@ -55,12 +55,12 @@ internal sealed class LogRetention(LocalState local, Followers followers, OwnSna
             return KeepForAbsent(follower.AnsweredAt is null ? _baseAtElection : follower.Match);
         }
 
-        if (follower.SnapshotIndex is not { } index)
+        if (follower.Snapshot.Index is not { } index)
         {
             return follower.State == ProgressState.Snapshot ? Nothing : Math.Max(local.Bounds.Full, follower.Match);
         }
 
-        var isAdvancing = local.Clock - follower.AdvancedAt < local.Options.SnapshotPin;
+        var isAdvancing = local.Clock - follower.Snapshot.AdvancedAt < local.Options.SnapshotPin;
         var needed = followers.NeedsSnapshot(follower) ? index : follower.ContinuesAfter;
         return Math.Max(isAdvancing ? BoundForReceivers : local.Bounds.Full, needed);
     }

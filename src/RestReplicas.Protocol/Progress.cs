@@ -103,20 +103,10 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The follower's wall clock, from its last reply.</summary>
     public ReportedWall? Wall { get; set; }
 
-    /// <summary>The index of the follower's snapshot, or null. The leader keeps later entries until the follower has caught up.</summary>
-    public long? SnapshotIndex { get; private set; }
-
-    /// <summary>Whether it needed a snapshot when it last replied. None is taken for a node that has left earlier.</summary>
-    public bool AwaitsSnapshot { get; set; }
+    public SnapshotProgress Snapshot { get; } = new();
 
     /// <summary>The last index that it has, or will have with its snapshot.</summary>
-    public long ContinuesAfter => Math.Max(Match, SnapshotIndex ?? 0);
-
-    /// <summary>The snapshot that it is fetching, from its last reply to a heartbeat.</summary>
-    public SnapshotReceipt? Receiving { get; private set; }
-
-    /// <summary>The last time when it got a new snapshot, more of a snapshot, or the entries after one.</summary>
-    public TimeSpan AdvancedAt { get; private set; }
+    public long ContinuesAfter => Math.Max(Match, Snapshot.Index ?? 0);
 
     /// <summary>The newest level that the follower can read, from its reply to the newest answered message.</summary>
     public int MaxLevel { get; set; } = ClusterLevel.First;
@@ -183,13 +173,6 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         }
     }
 
-    /// <summary>Sets <see cref="SnapshotIndex"/>.</summary>
-    public void UseSnapshot(long? index, TimeSpan now)
-    {
-        AdvancedAt = index == SnapshotIndex ? AdvancedAt : now;
-        SnapshotIndex = index;
-    }
-
     public void EndProbe() => State = ProgressState.Replicate;
 
     /// <summary>Handles a reply in the leader's term, whether or not the logs match. False if the message is from another term.</summary>
@@ -207,7 +190,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         else
         {
             RoundTrip = now.Clock - sent.At.Clock;
-            RecordReceipt(response.Receiving, now.Clock);
+            Snapshot.RecordReceipt(response.Receiving, now.Clock);
         }
 
         if (sent.Kind == MessageKind.RegularHeartbeat && sent.At.Clock > AnsweredRegularAt)
@@ -289,14 +272,6 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         }
     }
 
-    /// <summary>A new attempt is no progress, because it may fail like the one before.</summary>
-    private void RecordReceipt(SnapshotReceipt? receipt, TimeSpan now)
-    {
-        var hasAdvanced = Receiving is not null && receipt is not null && receipt != Receiving;
-        AdvancedAt = hasAdvanced ? now : AdvancedAt;
-        Receiving = receipt;
-    }
-
     private void RecordState(StateReport report)
     {
         Report = report;
@@ -322,7 +297,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             {
                 Match = response.Acknowledged.Index;
                 MatchedAt = now;
-                AdvancedAt = Report.Damaged ? AdvancedAt : now;
+                Snapshot.AdvancedAt = Report.Damaged ? Snapshot.AdvancedAt : now;
                 HasLogOf = Match >= sent.LastIndex ? sent.At.Clock : HasLogOf;
             }
 
