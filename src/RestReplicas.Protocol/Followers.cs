@@ -65,6 +65,9 @@ internal sealed class Followers(LocalState local)
     public bool HasNearlyAll(Progress follower) =>
         local.Log.LastIndex - follower.Match <= MaxCatchUpGap || local.Clock - follower.HasLogOf < local.Options.Heartbeat * 2;
 
+    /// <summary>Whether the follower would serve soon if it led. A new leader first applies its whole log.</summary>
+    public bool IsNearlyCurrent(Progress follower) => HasNearlyAll(follower) && follower.Unapplied <= MaxCatchUpGap;
+
     public bool NeedsSnapshot(Progress follower) => follower.State == ProgressState.Snapshot || follower == ToRepair;
 
     /// <summary>Whether the follower can read this log, as far as this leader knows.</summary>

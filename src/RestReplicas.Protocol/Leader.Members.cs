@@ -132,7 +132,7 @@ internal sealed partial class Leader
         follower.MaxLevel >= level && _local.Clock - follower.AnsweredSentAt?.Clock < Options.QuorumTimeout;
 
     /// <summary>
-    /// Whether a node may become a voter: it can read this log, has all entries from before this leader's term, and lacks few others. A
+    /// Whether a node may become a voter: it can read this log, has all entries from before this leader's term, and is nearly current. A
     /// node with a copy of another voter's data directory has that voter's disk id, so it is never accepted.
     /// </summary>
     private bool IsCaughtUp(Progress follower) =>
@@ -140,7 +140,7 @@ internal sealed partial class Leader
         && !Configuration.Voters.Any(v => v.Disk == disk && v.Name != follower.Name)
         && HasConfirmedLevel(follower, Configuration.Level)
         && follower.Match >= NoopIndex
-        && Followers.HasNearlyAll(follower);
+        && Followers.IsNearlyCurrent(follower);
 
     private bool HasLiveMajority(ClusterConfiguration configuration) =>
         Followers.HasMajority(configuration, follower => !follower.LostEntries && Followers.IsAlive(follower));

@@ -79,6 +79,9 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The highest commit index that the follower can know from the messages sent to it.</summary>
     public long SentCommit { get; private set; }
 
+    /// <summary>The number of entries that the last answered heartbeat called committed, and that the follower had not applied.</summary>
+    public long Unapplied { get; private set; }
+
     /// <summary>The time when the newest answered message was sent.</summary>
     public ClockReading? AnsweredSentAt { get; private set; }
 
@@ -146,7 +149,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <param name="commit">The commit index that the follower can learn from it.</param>
     public void Sent(long sequence, MessageKind kind, ClockReading now, long commit)
     {
-        _outstanding.Add(sequence, new Outstanding(kind, now, log.LastIndex, Disk));
+        _outstanding.Add(sequence, new Outstanding(kind, now, log.LastIndex, commit, Disk));
         SentCommit = Math.Max(SentCommit, commit);
         if (kind == MessageKind.Batch)
         {
@@ -190,6 +193,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         else
         {
             RoundTrip = now.Clock - sent.At.Clock;
+            Unapplied = Math.Max(0, sent.Commit - response.State.Applied);
             Snapshot.RecordReceipt(response.Receiving, now.Clock);
         }
 
@@ -335,7 +339,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     private void RecordEnd(Outstanding batch, long end) => CaughtUpAt = end >= batch.LastIndex ? batch.At.Clock : null;
 
     /// <param name="LastIndex">The end of the leader's log when the message was sent.</param>
-    private readonly record struct Outstanding(MessageKind Kind, ClockReading At, long LastIndex, DiskId? Disk)
+    private readonly record struct Outstanding(MessageKind Kind, ClockReading At, long LastIndex, long Commit, DiskId? Disk)
     {
         public bool IsBatch => Kind == MessageKind.Batch;
     }

@@ -148,7 +148,7 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
         && !follower.Report.Low
         && !follower.Load.IsBehind
         && !followers.NeedsSnapshot(follower)
-        && followers.HasNearlyAll(follower);
+        && followers.IsNearlyCurrent(follower);
 
     private TimeSpan DelayOf(Voter voter) =>
         local.IsSelf(voter) ? OwnDelay
