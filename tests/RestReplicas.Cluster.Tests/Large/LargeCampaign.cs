@@ -17,16 +17,18 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
         Console.WriteLine(
             "| step | seconds | largest folder, MB | peak memory, MB | unordered elections | failed writes | p99 ms | longest ms |");
         Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
-        await WithoutUsers("loading, without limits", orders.Load);
-        await BesideUsers("a wiped voter returns", () => Rejoin(meanwhile: _ => Task.CompletedTask));
-        await Eventually.Holds(() => !cluster.HasSnapshot);
-        var returning = await cluster.Follower();
-        await BesideUsers("the same, with a change of leader", () => Rejoin(TransferDuringDownload), orderedElections: 1);
-        await BesideUsers("the returned voter takes over", () => Transfer($"?to={returning.Name}"), orderedElections: 1);
+        var term = await Term();
+        await WithoutUsers("loading the only voter, without limits", orders.Load);
+        Assert.Equal(term, await Term());
+        await WithoutUsers("two new voters, without limits", cluster.AddOtherVoters);
+        await LargeCluster.WaitUntil(() => Task.FromResult(!cluster.HasSnapshot));
+        await BesideUsers("a wiped voter returns, and takes over", RejoinAndLead, orderedElections: 1);
+        await LargeCluster.WaitUntil(() => Task.FromResult(!cluster.HasSnapshot));
+        await BesideUsers("a wiped voter returns through a change of leader", () => Rejoin(TransferDuringDownload), orderedElections: 1);
         await BesideUsers("a backup, from the leader", async () => await Tool("backup", "--from", await LeaderUrl(), "--output", Backup));
         await BesideUsers("export", Export);
         var before = cluster.LargestFolderBytes;
-        await BesideUsers("deleting nine tenths", orders.DeleteNineTenths);
+        await DeleteNineTenths();
         await BesideUsers("compacting", async () => await Tool("cluster", "compact", "--nodes", await LeaderUrl()), orderedElections: 1);
         var share = (double)cluster.LargestFolderBytes / before;
         await CompareDigests();
@@ -61,6 +63,11 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
     private async Task BesideUsers(string name, Func<Task> step, int orderedElections = 0)
     {
         await cluster.LimitDisks();
+        await Measure(name, step, orderedElections);
+    }
+
+    private async Task Measure(string name, Func<Task> step, int orderedElections = 0)
+    {
         var users = new Users(orders);
         var term = await Term();
         var watch = Stopwatch.StartNew();
@@ -79,7 +86,22 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
     private void Print(string name, TimeSpan took, string ofUsers) => Console.WriteLine(
         $"| {name} | {took.TotalSeconds:N0} | {cluster.LargestFolderBytes / 1e6:N0} | {cluster.PeakMemoryBytes / 1e6:N0} | {ofUsers} |");
 
-    private async Task Rejoin(Func<ReplicaProcess, Task> meanwhile)
+    /// <summary>Nine million deletions by random ids would take hours on limited disks.</summary>
+    private async Task DeleteNineTenths()
+    {
+        await BesideUsers("deleting a hundredth", () => orders.DeleteUntil(orders.Count / 100));
+        cluster.RemoveLimits();
+        await Measure("deleting the rest of nine tenths, without limits", () => orders.DeleteUntil(orders.Count));
+        Assert.Equal(orders.Count - orders.Kept, orders.Deleted);
+    }
+
+    private async Task RejoinAndLead()
+    {
+        var node = await Rejoin(meanwhile: _ => Task.CompletedTask);
+        await Transfer($"?to={node.Name}");
+    }
+
+    private async Task<ReplicaProcess> Rejoin(Func<ReplicaProcess, Task> meanwhile)
     {
         var node = await cluster.Follower();
         await Wipe(node);
@@ -88,6 +110,7 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
         await meanwhile(node);
         await LargeCluster.WaitUntil(async () =>
             await node.IsHealthy("/health/ready") && (await cluster.StatusOf(node)).GetProperty("voter").GetBoolean());
+        return node;
     }
 
     /// <summary>The leader is not killed, because the two others would be no majority.</summary>

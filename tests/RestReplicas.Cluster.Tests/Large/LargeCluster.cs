@@ -37,6 +37,7 @@ internal sealed class LargeCluster : IAsyncDisposable
         },
         limit: StepLimit);
 
+    /// <summary>Starts the first node, as the only voter.</summary>
     public async Task Start()
     {
         foreach (var (node, disk) in Nodes.Zip(_disks))
@@ -45,13 +46,27 @@ internal sealed class LargeCluster : IAsyncDisposable
             node.Settings["Node__DataDirectory"] = Path.Combine(disk.Folder, "data");
         }
 
-        await _cluster.Start();
+        await _cluster.Redis[0].Start();
+        var first = Nodes[0];
+        var otherVoters = first.Settings.Where(setting => setting.Key is "Cluster__Voters__n2" or "Cluster__Voters__n3").ToList();
+        otherVoters.ForEach(voter => first.Settings.Remove(voter.Key));
+        first.Start();
+        otherVoters.ForEach(voter => first.Settings.Add(voter.Key, voter.Value)); // or it would bootstrap again when it is wiped
+        await Leader();
     }
+
+    public Task AddOtherVoters() => Task.WhenAll(Nodes.Skip(1).Select(node =>
+    {
+        node.Start();
+        return WaitUntil(async () => (await (await Leader()).Http.Ask("PUT", $"/cluster/voters/{node.Name}")).IsSuccess);
+    }));
+
+    public void RemoveLimits() => Array.ForEach(_disks, disk => disk.Limit(0));
 
     /// <summary>Frees the space of deleted files, which is quick only without limits, and then sets the limits.</summary>
     public async Task LimitDisks()
     {
-        Array.ForEach(_disks, disk => disk.Limit(0));
+        RemoveLimits();
         await Task.WhenAll(_disks.Select(disk => disk.Flush()));
         await Task.WhenAll(_disks.Select(disk => disk.Trim()));
         Array.ForEach(_disks, disk => disk.Limit(1));

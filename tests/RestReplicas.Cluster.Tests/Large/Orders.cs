@@ -11,9 +11,14 @@ internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
 
     private volatile ReplicaProcess _leader = nodes[0];
 
+    /// <summary>The parameter that continues the deletion; null after its end.</summary>
+    private string? _cursor = "";
+
     public int Count => count;
 
     public int Kept => count / 10;
+
+    public int Deleted { get; private set; }
 
     public async Task Load()
     {
@@ -22,11 +27,12 @@ internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
             (await Send("PUT", $"/v1/orders/_indexes/{path}", new { path })).Succeeded();
         }
 
-        foreach (var numbers in Enumerable.Range(0, count).Chunk(BatchSize))
+        var clients = new ParallelOptions { MaxDegreeOfParallelism = 2 };
+        await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(BatchSize), clients, async (numbers, _) =>
         {
             var operations = numbers.Select(number => new { op = "put", collection = "orders", id = IdOf(number), document = Of(number) });
             (await Send("POST", $"/v1/_batch?{Patient}", new { operations })).Succeeded();
-        }
+        });
     }
 
     public Task<Reply> ReplaceAny()
@@ -35,17 +41,15 @@ internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
         return Send("PUT", $"/v1/orders/{IdOf(number)}", Of(number));
     }
 
-    public async Task DeleteNineTenths()
+    /// <summary>Goes on until at least so many orders are deleted, or only the kept ones are left.</summary>
+    public async Task DeleteUntil(int deleted)
     {
-        var deleted = 0;
-        for (var cursor = ""; cursor is not null;)
+        while (_cursor is not null && Deleted < deleted)
         {
-            var result = (await Send("DELETE", $"/v1/orders?kept=false&{Patient}{cursor}", body: null)).Json;
-            deleted += result.GetProperty("deleted").GetInt32();
-            cursor = result.GetProperty("next").GetString() is { } next ? $"&cursor={Uri.EscapeDataString(next)}" : null;
+            var result = (await Send("DELETE", $"/v1/orders?kept=false&{Patient}{_cursor}", body: null)).Json;
+            Deleted += result.GetProperty("deleted").GetInt32();
+            _cursor = result.GetProperty("next").GetString() is { } next ? $"&cursor={Uri.EscapeDataString(next)}" : null;
         }
-
-        Assert.Equal(count - Kept, deleted);
     }
 
     private static string IdOf(int number) => Convert.ToHexStringLower(SHA256.HashData(BitConverter.GetBytes(number)), 0, 16);
