@@ -11,8 +11,9 @@ internal sealed record Feature(string Word, string Name)
         Defaults,
         new("tls", "TLS between the nodes") { HasPeerTls = true },
         new("no-history", "without history") { Settings = new Dictionary<string, string?> { ["History__Keep"] = "00:00:00" } },
-        new("schema", "a schema") { Definition = ("_schema", Schema) },
-        new("unique", "a unique index, whose values stay") { Definition = ("_indexes/code", """{"paths":["code"],"unique":true}""") },
+        new("schema", "a schema") { Definitions = [("_schema", Schema)] },
+        new("unique", "a unique index, whose values stay") { Definitions = [("_indexes/code", """{"paths":["code"],"unique":true}""")] },
+        new("indexes", "three indexes, whose values stay") { Definitions = [Index("code"), Index("name"), Index("text")] },
     ];
 
     private const string Schema = """
@@ -32,6 +33,8 @@ internal sealed record Feature(string Word, string Name)
 
     public IReadOnlyDictionary<string, string?>? Settings { get; init; }
 
-    /// <summary>A constraint, with its path below the collection; null if there is none.</summary>
-    public (string Path, string Json)? Definition { get; init; }
+    /// <summary>Indexes and constraints, with their paths below the collection.</summary>
+    public IReadOnlyList<(string Path, string Json)> Definitions { get; init; } = [];
+
+    private static (string Path, string Json) Index(string path) => ($"_indexes/{path}", $$"""{"path":"{{path}}"}""");
 }

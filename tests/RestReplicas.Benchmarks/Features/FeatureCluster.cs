@@ -14,7 +14,7 @@ internal sealed class FeatureCluster(Feature feature, string logs) : Ours(new Lo
     public override async Task Begin(CancellationToken cancelled)
     {
         await base.Begin(cancelled);
-        if (feature.Definition is var (path, json))
+        foreach (var (path, json) in feature.Definitions)
         {
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
             using var body = new StringContent(json, Encoding.UTF8, "application/json");

@@ -6,6 +6,9 @@ internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IR
 {
     /// <summary>The RestReplicas.dll of a build that runs beside this one in the everyday rows; null for none.</summary>
     public string? OtherBuild { get; init; }
+
+    /// <summary>The number of nodes of each store.</summary>
+    public required int Nodes { get; init; }
 }
 
 /// <summary>Starts the clusters, and runs main.mjs, which measures them in turn.</summary>
@@ -25,8 +28,8 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         var machine = Machine.InWords;
         var node = Needed.NodeWithMongoDriver;
         var versions = $"Node.js {await FirstLine(node)}, MongoDB {(await FirstLine(Needed.Mongo)).Split(' ')[^1]}";
-        await using var ours = new Ours(new Loopback(), LogFolder("restreplicas"));
-        await using var mongo = new MongoMembers(LogFolder("mongodb"));
+        await using var ours = new Ours(new Loopback(), LogFolder("restreplicas")) { Members = plan.Nodes };
+        await using var mongo = new MongoMembers(LogFolder("mongodb"), members: plan.Nodes);
         await ours.Begin(cancelled);
         await mongo.Begin(cancelled);
         await using var other = CreateOtherBuild();
@@ -53,7 +56,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
             CultureInfo.InvariantCulture,
             $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
             + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
-        var text = $"{method} {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
+        var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
         var file = Path.Combine(plan.Folder, "mongodb.md");
         await File.WriteAllTextAsync(file, text, cancelled);
         Console.WriteLine($"\n{text}\nWritten to {file}.");
@@ -65,7 +68,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
     /// <summary>Returns null if no row needs another build.</summary>
     private Ours? CreateOtherBuild() => plan.OtherBuild is { } program && plan.Rows.Any(row => row.IsEveryday)
-        ? new Ours(new Loopback(), LogFolder("other-build")) { Program = program }
+        ? new Ours(new Loopback(), LogFolder("other-build")) { Program = program, Members = plan.Nodes }
         : null;
 
     private string LogFolder(string store) => Directory.CreateDirectory(Path.Combine(plan.Folder, "mongodb-logs", store)).FullName;

@@ -8,6 +8,7 @@ internal static class MongoCommand
         mongodb                                                  all rows, with 200,000 orders
         mongodb --only get-1,get-64 --thousands 20 --rounds 5    two rows, with 20,000 orders
         mongodb --only whole --thousands 1000                    counts, scans, totals and bulk changes of a million orders
+        mongodb --only whole,indexes --thousands 1000 --nodes 1  the same and new indexes, with one node for each store
         mongodb --only everyday --beside old/RestReplicas.dll    the other rows, also beside another build
         """;
 
@@ -18,6 +19,7 @@ internal static class MongoCommand
         var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
         var milliseconds = command.Number("--milliseconds", "How long each side is measured in each round", 50, 60_000, 1400);
         var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word, row => row.Group);
+        var nodes = command.Number("--nodes", "Nodes of each store", 1, Testbed.Members, Testbed.Members);
         var beside = command.Beside();
         return command.Runs((parsed, folder, cancelled) =>
         {
@@ -26,8 +28,12 @@ internal static class MongoCommand
                 parsed.GetValue(rounds),
                 parsed.GetValue(milliseconds),
                 parsed.GetValue(only) ?? MongoRow.All,
-                folder);
-            return new MongoBenchmark(plan with { OtherBuild = parsed.GetValue(beside)?.FullName }).Run(cancelled);
+                folder)
+            {
+                Nodes = parsed.GetValue(nodes),
+                OtherBuild = parsed.GetValue(beside)?.FullName,
+            };
+            return new MongoBenchmark(plan).Run(cancelled);
         });
     }
 }

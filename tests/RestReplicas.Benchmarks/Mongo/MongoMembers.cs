@@ -1,12 +1,12 @@
 namespace RestReplicas.Benchmarks.Mongo;
 
-/// <summary>Three processes of MongoDB on 127.0.0.1, with default settings. contestants.mjs makes them a replica set.</summary>
+/// <summary>Processes of MongoDB on 127.0.0.1, with default settings. contestants.mjs makes them a replica set.</summary>
 /// <param name="folders">The data directory of each member; null for temporary ones.</param>
-internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders = null) : IAsyncDisposable
+internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders = null, int members = Testbed.Members) : IAsyncDisposable
 {
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(60);
     private readonly string _data = Directory.CreateTempSubdirectory("restreplicas-bench-").FullName;
-    private readonly string[] _ports = [.. Ports.Free(Testbed.Members).Select(port => port.ToString(CultureInfo.InvariantCulture))];
+    private readonly string[] _ports = [.. Ports.Free(members).Select(port => port.ToString(CultureInfo.InvariantCulture))];
     private readonly List<ChildProcess> _processes = [];
 
     public IEnumerable<string> Hosts => _ports.Select(port => $"127.0.0.1:{port}");

@@ -27,6 +27,7 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         new("upsert", "upsert 100 counters by a unique name", "upsert", Callers: 64) { Group = "workers" },
         Whole("count-paid", "count two thirds of the orders by an index"),
         Whole("count-open", "count 2 % of the orders by an index"),
+        Whole("count-scan", "count a tenth of the orders without an index"),
         Whole("largest", "the ten largest, without an index"),
         Whole("scan", "one order by a field without an index"),
         Whole("by-customer", "totals by customer"),
@@ -34,6 +35,8 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         Whole("top-customers", "the top ten customers"),
         Whole("bulk-patch", "patch 2 % by an index"),
         Whole("bulk-delete", "delete the newest 10 % by an index"),
+        Whole("index", "build an index") with { Group = "indexes" },
+        Whole("unique-index", "build a unique index") with { Group = "indexes" },
     ];
 
     /// <summary>The name for <c>--only</c> that selects all rows of this kind.</summary>

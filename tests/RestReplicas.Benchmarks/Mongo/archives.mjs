@@ -1,4 +1,5 @@
 // The same large collection of orders on RestReplicas and on MongoDB, with the queries that need much of it.
+import { setTimeout as pause } from 'node:timers/promises';
 import { gte } from 'restreplicas';
 
 /** @import { Db } from 'mongodb' */
@@ -11,6 +12,8 @@ import { gte } from 'restreplicas';
  * @property {() => Promise<unknown>} createIndexes
  * @property {(orders: [id: string, order: OrderWithLines][]) => Promise<unknown>} load
  * @property {(status: string) => Promise<number>} count
+ * @property {(total: number) => Promise<number>} countFromTotal
+ * @property {(path: string, unique: boolean) => Promise<void>} buildIndex Ends when it is ready.
  * @property {(limit: number) => Promise<string[]>} largest Returns the ids.
  * @property {(name: string) => Promise<string[]>} withName Returns the ids.
  * @property {() => Promise<Group[]>} totalsByCustomer
@@ -21,6 +24,8 @@ import { gte } from 'restreplicas';
  */
 
 const COLLECTION = 'archive';
+const INDEX_TIMEOUT = 600_000;
+const POLL_INTERVAL = 50;
 
 /**
  * @param {ReplicaStore} store
@@ -42,7 +47,15 @@ export function ourArchive(store) {
     async createIndexes() {
       await orders.putIndex('status', 'status');
       await orders.putIndex('at', 'at');
+      await orders.putIndex('customer', 'customer');
     },
+    async buildIndex(path, unique) {
+      await orders.putIndex(path, { path, unique }, { timeout: INDEX_TIMEOUT });
+      while ((await orders.indexes()).some(index => index.state !== 'ready')) {
+        await pause(POLL_INTERVAL);
+      }
+    },
+    countFromTotal: total => orders.where({ total: gte(total) }).count(),
     load: some => some.reduce((batch, [id, order]) => batch.add(orders, id, order), store.batch()).execute(),
     count: async status => (await orders.where({ status }).page({ offset: 0, limit: 1, count: true })).count,
     largest: async limit => (await orders.where({}).page({ sort: '-total', limit })).items.map(({ id }) => id),
@@ -75,7 +88,11 @@ export function mongoArchive(database) {
   }
 
   return {
-    createIndexes: () => orders.createIndexes([{ key: { status: 1 } }, { key: { at: 1 } }]),
+    createIndexes: () => orders.createIndexes([{ key: { status: 1 } }, { key: { at: 1 } }, { key: { customer: 1 } }]),
+    async buildIndex(path, unique) {
+      await orders.createIndex({ [path]: 1 }, { unique });
+    },
+    countFromTotal: total => orders.countDocuments({ total: { $gte: total } }),
     load: some => orders.insertMany(some.map(([id, order]) => ({ _id: id, ...order }))),
     count: status => orders.countDocuments({ status }),
     largest: limit => orders.find().sort({ total: -1 }).limit(limit).map(order => order._id).toArray(),

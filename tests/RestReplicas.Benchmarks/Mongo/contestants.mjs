@@ -161,14 +161,14 @@ export async function initiateReplicaSet(hosts) {
     while (performance.now() < deadline) {
       /** @type {{ stateStr: string }[]} */
       const members = (await admin.command({ replSetGetStatus: 1 })).members;
-      if (members.map(member => member.stateStr).sort().join() === 'PRIMARY,SECONDARY,SECONDARY') {
+      if (/^PRIMARY(,SECONDARY)*$/.test(members.map(member => member.stateStr).sort().join())) {
         return `mongodb://${hosts.join(',')}/?replicaSet=bench`;
       }
 
       await new Promise(resolve => setTimeout(resolve, 200));
     }
 
-    throw new Error('MongoDB has no primary and two secondaries after a minute.');
+    throw new Error('MongoDB has no primary, or a member is no secondary, after a minute.');
   } finally {
     await client.close();
   }

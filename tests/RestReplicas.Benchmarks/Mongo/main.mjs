@@ -38,7 +38,7 @@ const stores = [ours, mongo, ...otherBuilds];
 try {
   await measureEverydayRows(plan.rows.filter(row => row.group === 'everyday'));
   await measureWorkers(plan.rows.filter(row => row.group === 'workers'));
-  await measureWholeAnswers(plan.rows.filter(row => row.group === 'whole'));
+  await measureWholeAnswers(plan.rows.filter(row => ['whole', 'indexes'].includes(row.group)));
 } finally {
   await mongo.close();
 }

@@ -10,6 +10,7 @@ import { orderOf } from './orders.mjs';
  * @property {(archive: Archive, round: number) => Promise<any>} ask
  * @property {unknown} expected A Map has groups by their keys, which a store may return in any order.
  * @property {number} [deletesFrom] The number of the first order that the call deletes.
+ * @property {boolean} [isAskedOnce] Whether the call cannot be repeated.
  */
 
 const BATCH_SIZE = 1_000;
@@ -57,13 +58,14 @@ export async function prepareArchives(archives, { documents, rounds }) {
   await load(archives, 0, documents);
   return async call => {
     const question = questions[call];
+    if (question.isAskedOnce) {
+      return [await measureRound(archives, question, 0)];
+    }
+
     const rates = [];
     for (let round = 0; round <= rounds; round++) {
-      if (round > 0 && question.deletesFrom !== undefined) {
-        await load(archives, question.deletesFrom, documents);
-      }
-
       rates.push(await measureRound(archives, question, round));
+      await load(archives, question.deletesFrom ?? documents, documents);
     }
 
     return rates.slice(1);
@@ -131,6 +133,7 @@ function questionsFor(documents) {
   return {
     'count-paid': { ask: archive => archive.count('paid'), expected: counts.paid },
     'count-open': { ask: archive => archive.count('open'), expected: counts.open },
+    'count-scan': { ask: archive => archive.countFromTotal(documents - documents / 10), expected: documents / 10 },
     largest: { ask: archive => archive.largest(TOP), expected: largest },
     scan: { ask: archive => archive.withName(lastName), expected: [idOf(documents - 1)] },
     'by-customer': { ask: archive => archive.totalsByCustomer(), expected: customers },
@@ -138,6 +141,8 @@ function questionsFor(documents) {
     'top-customers': { ask: archive => archive.topCustomers(TOP), expected: topCustomers },
     'bulk-patch': { ask: (archive, round) => archive.setReminders('open', round), expected: counts.open },
     'bulk-delete': { ask: archive => archive.deleteSince(since), expected: documents - deletesFrom, deletesFrom },
+    index: { ask: archive => archive.buildIndex('total', false), expected: undefined, isAskedOnce: true },
+    'unique-index': { ask: archive => archive.buildIndex('name', true), expected: undefined, isAskedOnce: true },
   };
 }
 

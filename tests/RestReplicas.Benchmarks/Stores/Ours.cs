@@ -132,7 +132,7 @@ internal class Ours(
             environment["Tls__PeerKey"] = key;
         }
 
-        for (var voter = 0; voter < Testbed.Members; voter++)
+        for (var voter = 0; voter < Members; voter++)
         {
             environment[$"Cluster__Voters__{Name(voter)}"] = PeerUrl(voter);
         }

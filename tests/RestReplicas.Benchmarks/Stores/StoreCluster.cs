@@ -2,7 +2,7 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Benchmarks.Stores;
 
-/// <summary>A cluster of three of some store, with default settings, in a data directory that goes with it.</summary>
+/// <summary>A cluster of some store, with default settings, in a data directory that goes with it.</summary>
 internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
@@ -11,7 +11,9 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     private readonly ChildProcess?[] _processes = new ChildProcess?[Testbed.Members];
     private readonly int[] _processIds = new int[Testbed.Members];
 
-    public IReadOnlyList<Uri> Urls { get; } = [.. Enumerable.Range(0, Testbed.Members).Select(testbed.ForClients)];
+    public int Members { get; init; } = Testbed.Members;
+
+    public IReadOnlyList<Uri> Urls => field ??= [.. Enumerable.Range(0, Members).Select(testbed.ForClients)];
 
     public Testbed Testbed => testbed;
 
@@ -55,7 +57,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
             PeerTls = new(authority.File, authority.Certificate("node"), authority.Key("node"));
         }
 
-        for (var member = 0; member < Testbed.Members; member++)
+        for (var member = 0; member < Members; member++)
         {
             Start(member);
         }
@@ -87,7 +89,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
         await Eventually.Holds(
             async () =>
             {
-                for (var member = 0; member < Testbed.Members && leader is null; member++)
+                for (var member = 0; member < Members && leader is null; member++)
                 {
                     leader = await Answers(() => Leads(member)) ? member : null;
                 }
@@ -103,8 +105,8 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     public async Task WaitUntilWhole(CancellationToken cancelled)
     {
         await Eventually.Holds(
-            async () => (await Task.WhenAll(Enumerable.Range(0, Testbed.Members).Select(m => Answers(() => Serves(m))))).All(s => s),
-            () => $"all three members serve; their logs are in {logs}",
+            async () => (await Task.WhenAll(Enumerable.Range(0, Members).Select(m => Answers(() => Serves(m))))).All(s => s),
+            () => $"all members serve; their logs are in {logs}",
             ReadyLimit).WaitAsync(cancelled);
         await Leader(cancelled);
     }
