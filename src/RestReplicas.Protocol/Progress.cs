@@ -79,7 +79,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The highest commit index that the follower can know from the messages sent to it.</summary>
     public long SentCommit { get; private set; }
 
-    /// <summary>The number of entries that the last answered heartbeat called committed, and that the follower had not applied.</summary>
+    /// <summary>The number of entries that the follower could have applied when it last replied, and had not.</summary>
     public long Unapplied { get; private set; }
 
     /// <summary>The time when the newest answered message was sent.</summary>
@@ -193,7 +193,6 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         else
         {
             RoundTrip = now.Clock - sent.At.Clock;
-            Unapplied = Math.Max(0, sent.Commit - response.State.Applied);
             Snapshot.RecordReceipt(response.Receiving, now.Clock);
         }
 
@@ -211,6 +210,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         RecordAnswer(sent, response, now);
         RecordState(response.State);
         RecordPosition(sent, response, now.Clock);
+        Unapplied = Math.Max(0, Math.Min(sent.Commit, Match) - Report.Applied);
         return true;
     }
 

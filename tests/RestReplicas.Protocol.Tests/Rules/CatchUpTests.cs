@@ -1,6 +1,6 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
-/// <summary>PROTOCOL.md, Trimming and snapshots: a node that is far behind catches up, whoever leads.</summary>
+/// <summary>PROTOCOL.md, Trimming and snapshots: a node that is far behind catches up, under any leader.</summary>
 public sealed class CatchUpTests : ReplicaTestBase
 {
     private const int PinMilliseconds = 2000;

@@ -159,7 +159,21 @@ public sealed class ChangingVotersTests : ReplicaTestBase
         Acknowledge(Peers.At(1, 3001 - 1));
         AssertRefused(4, votes: true, "not caught up");
         Acknowledge(Driver.View.Last);
+
+        // It has saved everything, but would serve only after it has applied that.
+        AssertRefused(4, votes: true, "not caught up");
+        ReportApplied(3001 - 1025);
+        AssertRefused(4, votes: true, "not caught up");
+        ReportApplied(3001 - 1024);
         Assert.Single(Change(4, votes: true).OfType<ConfigurationChanged>());
+
+        void ReportApplied(long index)
+        {
+            Driver.TickFor(100);
+            var heartbeat = Driver.LastHeartbeat(4);
+            var state = StateReport.Nothing with { Applied = index };
+            Driver.Respond(heartbeat, Peers.Matched(4, heartbeat, Driver.Now) with { State = state });
+        }
 
         void Acknowledge(Position last) => Driver.Respond(Driver.LastBatch(4), Peers.Matched(4, Driver.LastBatch(4), Driver.Now) with { Acknowledged = last });
     }
