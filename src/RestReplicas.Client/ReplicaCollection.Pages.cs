@@ -42,7 +42,9 @@ public sealed partial class ReplicaCollection<T>
             var page = answer.Read(WireFormat.Default.SummaryPage);
             LogHint(request, page.Hint);
             groups = DocumentGroup.Merge(groups, page.Items);
-            next = request.After(page.Next);
+
+            // Each page may repeat all groups, so few long pages are much quicker than many short ones.
+            next = (request with { BeginsLong = true }).After(page.Next);
         }
 
         return groups;

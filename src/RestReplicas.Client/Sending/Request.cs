@@ -54,6 +54,9 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>Whether the attempt has the rest of the call's time, of which the node then gets nearly all.</summary>
     public bool IsLong { get; init; }
 
+    /// <summary>Whether the request continues a query that has just needed more time, so that its first attempt is long.</summary>
+    public bool BeginsLong { get; init; }
+
     /// <summary>Whether the response to a list must have the number of all matches.</summary>
     public bool WantsCount { get; init; }
 

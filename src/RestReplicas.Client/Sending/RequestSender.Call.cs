@@ -12,6 +12,7 @@ internal sealed partial class RequestSender
         private Node _node = sender.Choose(request);
         private TimeSpan _timeout = request.TimeoutOf(sender.NodeTimeout == Timeout.InfiniteTimeSpan ? NoTimeout : sender.NodeTimeout);
         private int _redirects;
+        private bool _beginsLong = request.BeginsLong && !request.HasOwnTimeout;
 
         /// <summary>The position that a read must include; null for none.</summary>
         private Position? _needed = request.ReadsOwnWrites ? sender._session.Seen : null;
@@ -24,14 +25,7 @@ internal sealed partial class RequestSender
             {
                 // The position is sent only if the node is not known to have it: checking it costs the node as much as the read.
                 var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
-                var limit = deadline.AtMost(_timeout);
-                var attempt = await sender.Ask(_node, request, minPosition, limit, cancelled).ConfigureAwait(false);
-                if (NeedsMoreTime(request, attempt.Response))
-                {
-                    attempt = await sender.AskLong(_node, request, minPosition, limit, deadline, cancelled).ConfigureAwait(false)
-                        ?? attempt;
-                }
-
+                var attempt = await Ask(minPosition).ConfigureAwait(false);
                 if (attempt.Response is { IsTemporary: false } answer)
                 {
                     if (TryAccept(answer, hasSentPosition: minPosition is not null))
@@ -45,6 +39,29 @@ internal sealed partial class RequestSender
                     await MoveToNextNode().ConfigureAwait(false);
                 }
             }
+        }
+
+        private async ValueTask<Attempt> Ask(string? minPosition)
+        {
+            var limit = deadline.AtMost(_timeout);
+            if (_beginsLong)
+            {
+                _beginsLong = false;
+                var half = deadline.AtMost(2 * Request.LongestTimeout) / 2; // the rest is for another node
+                if (await sender.AskLong(_node, request, minPosition, limit, half, cancelled).ConfigureAwait(false) is { } continued)
+                {
+                    return continued;
+                }
+            }
+
+            var attempt = await sender.Ask(_node, request, minPosition, limit, cancelled).ConfigureAwait(false);
+            if (!NeedsMoreTime(request, attempt.Response))
+            {
+                return attempt;
+            }
+
+            var longest = deadline.AtMost(Request.LongestTimeout);
+            return await sender.AskLong(_node, request, minPosition, limit, longest, cancelled).ConfigureAwait(false) ?? attempt;
         }
 
         /// <summary>Returns false if the same node must be asked again, and throws if it has refused the request.</summary>

@@ -20,13 +20,13 @@ internal sealed partial class RequestSender
     /// <summary>Returns null if the call or the node allows no more than the usual time.</summary>
     /// <param name="usual">The time of the short attempt.</param>
     private async Task<Attempt?> AskLong(
-        Node node, Request request, string? minPosition, TimeSpan usual, Deadline deadline, CancellationToken cancelled)
+        Node node, Request request, string? minPosition, TimeSpan usual, TimeSpan longest, CancellationToken cancelled)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
         var watch = CancelWhenSilent(node, usual, end);
         try
         {
-            for (var limit = deadline.AtMost(Request.LongestTimeout); limit > usual; limit = deadline.AtMost(limit / 2))
+            for (var limit = longest; limit > usual; limit /= 2)
             {
                 var attempt = await Ask(node, request with { IsLong = true }, minPosition, limit, end.Token).ConfigureAwait(false);
                 if (!RefusesTimeout(attempt.Response))

@@ -75,6 +75,8 @@ export interface StoreRequest {
   wait?: number;
   /** Whether the request is a list or an aggregation, on which a node works until its timeout. */
   isQuery?: boolean;
+  /** Whether the request continues a query that has just needed more time, so that its first attempt is long. */
+  beginsLong?: boolean;
   /** Whether the request is a read that the leader should answer, whatever its method. */
   readsFromLeader?: boolean;
   /** Whether later reads go to another node if this one answers with a state that may be old. */

@@ -96,6 +96,21 @@ public sealed class LongQueryTests
         Assert.Equal([5], nodes.Timeouts);
     }
 
+    [Fact]
+    public async Task An_aggregation_continues_with_a_long_attempt_and_after_a_failure_with_a_short_one()
+    {
+        using var nodes = new Nodes((all, _) => Task.FromResult(all.Queries.Count switch
+        {
+            1 => Answer(HttpStatusCode.OK, """{"items":[{"by":{},"count":2}],"next":"c"}"""),
+            2 => Refusal(HttpStatusCode.GatewayTimeout, "timeout"),
+            _ => Answer(HttpStatusCode.OK, """{"items":[{"by":{},"count":3}],"next":null}"""),
+        }));
+
+        Assert.Equal(5, Assert.Single(await nodes.Counters().SummarizeAsync("", cancellationToken: Cancelled)).Count);
+
+        Assert.Equal([ShortTime, LongTime, ShortTime], nodes.Timeouts);
+    }
+
     private static Task<HttpResponseMessage> TooShort() => Task.FromResult(Refusal(HttpStatusCode.UnprocessableEntity, "needs-index"));
 
     private static Task<HttpResponseMessage> Page(string isExact = "true") =>
@@ -136,7 +151,7 @@ public sealed class LongQueryTests
         {
             var response = request.RequestUri!.AbsolutePath switch
             {
-                "/v1/counters" => Query(request.RequestUri),
+                "/v1/counters" or "/v1/counters/_summary" => Query(request.RequestUri),
                 "/health/live" => Probe(),
                 _ => Task.FromResult(Answer(HttpStatusCode.NotFound)),
             };

@@ -1,7 +1,7 @@
 import { ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
 import { attempt } from './attempt.js';
-import { needsMoreTime, sendWhileAlive, sendWithLongestTimeout } from './long-attempts.js';
+import { choosesTimeout, needsMoreTime, sendWhileAlive, sendWithLongestTimeout } from './long-attempts.js';
 import { isSessionRead, isWriteRequest, NODE_SHARE, pathOfAttempt } from './parameters.js';
 import { Reply } from './reply.js';
 import { clusterOf } from './session.js';
@@ -95,22 +95,37 @@ export class Call {
   }
 
   /**
-   * Makes a short attempt, and then a long one if the node needs more time.
+   * Makes a short attempt, and then a long one if the node needs more time. A request that begins long leaves half of
+   * the time to the other nodes.
    * @param {KnownNode} node
    */
   async #ask(node) {
     const { signal } = this.#request.options;
     const shortLimit = Math.max(1, Math.min(this.#limit, this.#deadline.left));
+    const beginsLong = this.#request.beginsLong && this.#failures === 0 && choosesTimeout(this.#request);
+    const continued = beginsLong && await this.#askLong(node.address, this.#deadline.left / 2, shortLimit);
+    if (continued) {
+      return continued;
+    }
+
     const short = await this.#send(node.address, shortLimit, NODE_SHARE * shortLimit, signal);
     if ('error' in short || !needsMoreTime(this.#request, short) || this.#missedPosition(short)) {
       return short;
     }
 
-    const { address } = this.#responder(node, short);
+    return await this.#askLong(this.#responder(node, short).address, this.#deadline.left, shortLimit) ?? short;
+  }
+
+  /**
+   * Returns undefined if a long attempt would gain no time.
+   * @param {string} address
+   * @param {number} longest
+   * @param {number} shortLimit
+   */
+  #askLong(address, longest, shortLimit) {
     const probes = { transport: this.#connection.transport, address, interval: this.#probeInterval };
-    const long = await sendWithLongestTimeout(this.#deadline.left, shortLimit, (limit, timeout) => (
-      sendWhileAlive(probes, signal, alive => this.#send(address, limit, timeout, alive))));
-    return long ?? short;
+    return sendWithLongestTimeout(longest, shortLimit, (limit, timeout) => (
+      sendWhileAlive(probes, this.#request.options.signal, alive => this.#send(address, limit, timeout, alive))));
   }
 
   /**

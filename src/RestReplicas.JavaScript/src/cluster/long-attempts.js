@@ -27,7 +27,7 @@ export function needsMoreTime(request, reply) {
 }
 
 /** @param {StoreRequest} request */
-function choosesTimeout(request) {
+export function choosesTimeout(request) {
   return (request.isQuery || isWriteRequest(request)) && !hasParameter(request.path, 'timeout');
 }
 

@@ -31,12 +31,14 @@ export function pageRequest(route, parameters, options) {
  * @param {QueryRoute} route
  * @param {Parameter[]} parameters
  * @param {Options} options
+ * @param {{ continuesLong?: boolean }} [pages] whether the pages after the first get a long time
  * @returns {AsyncGenerator<{ page: any, text: string }, void>}
  */
-export async function* readPages(connection, route, parameters, options) {
+export async function* readPages(connection, route, parameters, options, { continuesLong = false } = {}) {
   let query = parameters;
   for (;;) {
-    const reply = await connection.send(pageRequest(route, query, options));
+    const beginsLong = continuesLong && query !== parameters;
+    const reply = await connection.send({ ...pageRequest(route, query, options), beginsLong });
     const page = reply.json();
     connection.reportHint(page);
     yield { page, text: reply.text };

@@ -17,7 +17,7 @@ export function summaryParameters({ group, sum, min, max, avg, zone, sort, limit
 
 /**
  * Reads all pages of sums, and adds up their groups. The averages of pages cannot be added, so they are computed from
- * the sums.
+ * the sums. Each page may repeat all groups, so few long pages are much quicker than many short ones.
  * @param {Connection} connection
  * @param {QueryRoute} route
  * @param {Parameter[]} parameters
@@ -34,7 +34,7 @@ export async function readSummary(connection, route, parameters, options) {
   const groups = new Map();
   let pages = 0;
   let hint;
-  for await (const { page, text } of readPages(connection, route, query, options)) {
+  for await (const { page, text } of readPages(connection, route, query, options, { continuesLong: true })) {
     pages++;
     hint = page.hint;
     const exactItems = parseKeepingDigits(text).items;

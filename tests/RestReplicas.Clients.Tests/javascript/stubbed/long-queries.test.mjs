@@ -45,6 +45,13 @@ test('A signal ends a long query', async () => {
 /** With this nodeTimeout, no probe comes between the answers. */
 const UNPROBED = { nodeTimeout: 19_000 };
 
+test('An aggregation continues with a long attempt, and after a failure with a short one', async () => {
+  const items = [{ by: {}, count: 2 }];
+  const { books, sent } = stubbed(inTurn(page({ items, next: 'c' }), json(504, {}), page({ items })), UNPROBED);
+  same((await books.summarize({}, { timeout: 300_000 })).items[0].count, 4);
+  same(timeoutsOf(sent), [16_000, 57_000, 16_000]);
+});
+
 test('The refusal of a long attempt is final, and a claim keeps its key', async () => {
   const { books, sent } = stubbed(() => tooShort(), UNPROBED);
   same((await refused(books.where({}).modifyFirst({ n: 1 }))).problem, 'needs-index');
