@@ -42,6 +42,11 @@ public sealed partial class FieldPath
         return scanner.Position;
     }
 
+    /// <summary>Returns the value as it is written; empty if there is no such value.</summary>
+    /// <inheritdoc cref="Locate"/>
+    public ReadOnlySpan<byte> TextIn(ReadOnlySpan<byte> json) =>
+        Locate(json) is { } start ? json[new JsonScanner(json, start).SkipValue()] : [];
+
     private static bool MoveToMember(ref JsonScanner scanner, ReadOnlySpan<byte> json, ReadOnlySpan<byte> wanted)
     {
         while (scanner.MoveToMember(out var name, out var isEscaped))

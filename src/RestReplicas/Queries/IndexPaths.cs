@@ -94,6 +94,28 @@ public sealed class IndexPaths
         return keys is [_] ? keys : [.. keys.Distinct(ValueKey.Comparer)];
     }
 
+    /// <summary>Whether two bodies have the same text at all paths, and so the same keys. False if that cannot be told quickly.</summary>
+    public bool AreWrittenAlike(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
+    {
+        try
+        {
+            for (var part = 0; part < Count; part++)
+            {
+                var path = Paths[part].IsEach ? Paths[part].Array : Paths[part];
+                if (path.IsMetadata || !path.TextIn(one).SequenceEqual(path.TextIn(other)))
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Returns each prefix with each value appended.</summary>
     public List<byte[]> Append(IReadOnlyList<byte[]> prefixes, int part, IReadOnlyList<byte[]> values)
     {

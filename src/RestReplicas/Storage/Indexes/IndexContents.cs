@@ -62,31 +62,43 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     /// <summary>Must be called before the old body is replaced.</summary>
     public void Replace(string collection, long number, in ListedDocument document)
     {
-        foreach (var content in Covering(collection, document.Id))
+        var contents = Covering(collection, document.Id);
+        if (contents is [])
         {
-            var keys = content.Paths!.KeysOf(document, _instants);
-            var oldKeys = OldKeys(number, content);
-            if (content.State == IndexState.Converting || !keys.SequenceEqual(oldKeys, ValueKey.Comparer))
+            return;
+        }
+
+        var old = _rows.Read(RowAddress.OfPresent(number)).ToListed(document.Id);
+        foreach (var content in contents)
+        {
+            if (content.State == IndexState.Converting || !content.Paths!.AreWrittenAlike(old.Body, document.Body))
             {
-                // Until an index is complete, it is unknown which of the old keys it has.
-                var kept = content.State == IndexState.Complete ? oldKeys.Intersect(keys, ValueKey.Comparer).ToList() : [];
-                content.Build?.RecordChange(number);
-                Remove(content, oldKeys.Except(kept, ValueKey.Comparer), document.Id);
-                Add(content, keys.Except(kept, ValueKey.Comparer), document.Id, number);
+                ReplaceKeys(content, OldKeys(old, content), number, document);
             }
 
             NoteShape(content, document);
         }
+
+        _rows.Reset();
     }
 
     /// <summary>Must be called before the body is deleted.</summary>
     public void Delete(string collection, string id, long number)
     {
-        foreach (var content in Covering(collection, id))
+        var contents = Covering(collection, id);
+        if (contents is [])
+        {
+            return;
+        }
+
+        var old = _rows.Read(RowAddress.OfPresent(number)).ToListed(id);
+        foreach (var content in contents)
         {
             content.Build?.RecordChange(number);
-            Remove(content, OldKeys(number, content), id);
+            Remove(content, OldKeys(old, content), id);
         }
+
+        _rows.Reset();
     }
 
     /// <summary>Clears and rebuilds a damaged index. It is not used until it is complete.</summary>
@@ -101,10 +113,23 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     }
 
     /// <summary>The indexes of the collection that have entries for the document, or must get them.</summary>
-    private IEnumerable<Content> Covering(string collection, string id)
+    private List<Content> Covering(string collection, string id)
     {
         Load();
-        return _contents.TryGetValue(collection, out var contents) ? contents.Where(content => content.Covers(id)) : [];
+        return _contents.TryGetValue(collection, out var contents) ? contents.FindAll(content => content.Covers(id)) : [];
+    }
+
+    private void ReplaceKeys(Content content, IReadOnlyList<byte[]> oldKeys, long number, in ListedDocument document)
+    {
+        var keys = content.Paths!.KeysOf(document, _instants);
+        if (content.State == IndexState.Converting || !keys.SequenceEqual(oldKeys, ValueKey.Comparer))
+        {
+            // Until an index is complete, it is unknown which of the old keys it has.
+            var mayKeep = content.State == IndexState.Complete && content.Paths.HasEach;
+            content.Build?.RecordChange(number);
+            Remove(content, mayKeep ? oldKeys.Except(keys, ValueKey.Comparer) : oldKeys, document.Id);
+            Add(content, mayKeep ? keys.Except(oldKeys, ValueKey.Comparer) : keys, document.Id, number);
+        }
     }
 
     private void Load()
@@ -188,17 +213,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     }
 
     /// <summary>Returns the keys of the stored document. While the index is converted, a time has two: its instant and its text.</summary>
-    private IReadOnlyList<byte[]> OldKeys(long number, Content content)
+    private IReadOnlyList<byte[]> OldKeys(in ListedDocument document, Content content)
     {
-        var document = _rows.Read(RowAddress.OfPresent(number)).ToListed();
         var keys = content.Paths!.KeysOf(document, _instants);
-        if (content.State == IndexState.Converting)
-        {
-            keys = [.. keys, .. content.Paths.KeysOf(document, InstantForms.None)];
-        }
-
-        _rows.Reset();
-        return keys;
+        return content.State == IndexState.Converting ? [.. keys, .. content.Paths.KeysOf(document, InstantForms.None)] : keys;
     }
 
     private sealed class Content(long number)
