@@ -68,13 +68,18 @@ internal sealed partial class JsonTree
         return budget.IsSpent ? null : field.Value;
     }
 
-    /// <summary>Most values that filters test are plain strings, which take less time than setting up a reader.</summary>
+    /// <summary>Most values that filters test are plain strings or numbers, which take less time than setting up a reader.</summary>
     private void ParseValue(Range value, WorkBudget budget)
     {
         if (_text.AsSpan(value) is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
         {
             Pooled.Reserve(ref _tokens, Size + 1);
             _tokens[Size++] = new(JsonTypes.String, value.Start.Value + 1, text.Length);
+        }
+        else if (_text.AsSpan(value) is [>= (byte)'0' and <= (byte)'9', ..] number)
+        {
+            Pooled.Reserve(ref _tokens, Size + 1);
+            _tokens[Size++] = new(JsonTypes.Number, value.Start.Value, number.Length);
         }
         else
         {

@@ -60,9 +60,9 @@ public static class ValueKey
                 return [(byte)Kind.Missing];
             }
 
-            var reader = new Utf8JsonReader(body[start..]);
-            reader.Read();
-            return Of(ref reader);
+            var scanner = new JsonScanner(body, start);
+            var text = scanner.Current is (byte)'{' or (byte)'[' ? [] : body[scanner.SkipValue()];
+            return OfPlain(text) ?? Parse(body[start..]);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -177,6 +177,21 @@ public static class ValueKey
 
     /// <summary>The smallest key that is greater than this one.</summary>
     public static byte[] Next(ReadOnlySpan<byte> key) => [.. key, 0];
+
+    /// <summary>Most values take less time than setting up a reader. Returns null for the others.</summary>
+    private static byte[]? OfPlain(ReadOnlySpan<byte> text) => text switch
+    {
+        [(byte)'"', .. var letters, (byte)'"'] when !letters.Contains((byte)'\\') && Ascii.IsValid(letters) => OfString(letters),
+        [>= (byte)'0' and <= (byte)'9', ..] => OfNumber(text),
+        _ => null,
+    };
+
+    private static byte[] Parse(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        return Of(ref reader);
+    }
 
     private static List<byte[]> InEach(ReadOnlySpan<byte> body, FieldPath path, int most)
     {

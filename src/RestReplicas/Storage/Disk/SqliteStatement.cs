@@ -28,7 +28,7 @@ internal sealed class SqliteStatement : IDisposable
 
     public SqliteStatement Bind(int at, long value)
     {
-        Check(sqlite3_bind_int64(_statement, at, value));
+        Check(BindInt64(Handle, at, value));
         return this;
     }
 
@@ -48,7 +48,7 @@ internal sealed class SqliteStatement : IDisposable
     /// <summary>Returns true if there is a row. The caller must call <see cref="Reset"/>.</summary>
     public bool Step()
     {
-        var result = sqlite3_step(_statement);
+        var result = NativeStep(Handle);
         _steps?.Add();
         if (result is SQLITE_ROW or SQLITE_DONE)
         {
@@ -87,7 +87,7 @@ internal sealed class SqliteStatement : IDisposable
     public int Changed => sqlite3_changes(_database);
 
     /// <summary>Ends the execution, so that the statement can run again. Errors were already reported by <see cref="Step"/>.</summary>
-    public void Reset() => _ = sqlite3_reset(_statement);
+    public void Reset() => _ = NativeReset(Handle);
 
     public void Dispose()
     {
@@ -103,20 +103,29 @@ internal sealed class SqliteStatement : IDisposable
     }
 
     /// <summary>
-    /// For reading columns, where counting the references to the safe handle takes a tenth of an aggregation. The connection keeps the
+    /// For frequent calls, where counting the references to the safe handle takes a tenth of an aggregation. The connection keeps the
     /// statement alive, and only one thread uses both.
     /// </summary>
     private nint Handle =>
         _statement.IsClosed ? throw new ObjectDisposedException(nameof(SqliteStatement)) : _statement.DangerousGetHandle();
 
-    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_int64")]
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_int64"), SuppressGCTransition]
     private static extern long ColumnInt64(nint statement, int column);
 
-    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_blob")]
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_blob"), SuppressGCTransition]
     private static extern unsafe void* ColumnBlob(nint statement, int column);
 
-    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_bytes")]
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_column_bytes"), SuppressGCTransition]
     private static extern int ColumnBytes(nint statement, int column);
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_bind_int64"), SuppressGCTransition]
+    private static extern int BindInt64(nint statement, int at, long value);
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_step")]
+    private static extern int NativeStep(nint statement);
+
+    [DllImport("e_sqlite3", EntryPoint = "sqlite3_reset")]
+    private static extern int NativeReset(nint statement);
 
     private void Check(int result)
     {
