@@ -87,12 +87,13 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             SkipWrittenAfter = progress.FirstStep,
             Search = progress.Search,
         };
+        await using var steps = new StepPrefetcher(reader, bulkChange);
         while (progress.Changed < bulkChange.MaxDocuments && progress.Next is { } next)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();
             var isFirst = progress.Steps == 0 && bulkChange.Query.After is null;
             bounds = bounds with { After = next, MaxDocuments = bulkChange.MaxDocuments - progress.Changed, IsFirst = isFirst };
-            var write = new StepWrite(node, reader, progress, bounds);
+            var write = new StepWrite(node, steps, progress, bounds);
             var stepAttempt = attempt with { Caller = caller, Key = progress.StepKey, Kind = CommandKind.BulkChange };
             var result = await writer.ComputeAndWrite(stepAttempt, write, reserve);
             if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
@@ -104,6 +105,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             if (result is WriteResult.Applied { Outcome: Outcome.Done } applied)
             {
                 progress.Add(write.Step!, applied);
+                steps.Written.Record(applied.Position);
             }
             else if (!progress.TryContinueAfter(result))
             {
@@ -172,7 +174,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
     /// One step. If one of its documents changes meanwhile, it locks them all and is computed again, because a document that is written
     /// often would make every try stale.
     /// </summary>
-    private sealed class StepWrite(Node node, BulkChangeReader reader, BulkChangeProgress progress, StepBounds bounds) : ComputedWrite
+    private sealed class StepWrite(Node node, StepPrefetcher steps, BulkChangeProgress progress, StepBounds bounds) : ComputedWrite
     {
         private readonly BulkChange _bulkChange = progress.BulkChange;
 
@@ -205,7 +207,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
                 return Computation.Of([Probe(_bulkChange)]);
             }
 
-            var (step, refusal) = await reader.Read(client, _bulkChange, bounds);
+            var (step, refusal) = await steps.Read(client, bounds);
             if (step is null)
             {
                 return Computation.Of(refusal!);
