@@ -31,6 +31,9 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 
+    /// <summary>Whether a part of an aggregation is useless, so that it needs no cursor and no order.</summary>
+    public bool MustBeWhole { get; init; }
+
     /// <summary>The number of matches to skip.</summary>
     public int Offset { get; init; }
 
@@ -102,6 +105,19 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
     public bool Includes(QueryPosition position) =>
         position.Keys.Zip(Paths)
             .All(by => by.Second.Path.IsMetadata || by.Second.Path.IsFolded || IsKeyOfThisOrder(by.First, position.HasShortOffsets));
+
+    /// <summary>Whether the first value of the sort alone puts a document after a position. False if there is no position.</summary>
+    public bool IsClearlyAfter(in ListedDocument document, QueryPosition? position)
+    {
+        if (position is not { Keys: [var key, ..] })
+        {
+            return false;
+        }
+
+        var (path, isDescending) = Paths[0];
+        var comparison = document.SortKeyAt(path, Instants).AsSpan().SequenceCompareTo(key);
+        return isDescending ? comparison < 0 : comparison > 0;
+    }
 
     public int Compare(QueryPosition? x, QueryPosition? y)
     {

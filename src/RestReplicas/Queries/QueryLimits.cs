@@ -20,6 +20,9 @@ public sealed record QueryLimits(int Documents, long? Rows, long? Bytes, long Pa
 
     /// <summary>Null if the query takes no turns.</summary>
     public QueryPause? Pause { get; init; }
+
+    /// <summary>Null if the query has only its own thread.</summary>
+    public IScanHelpers? Helpers { get; init; }
 }
 
 /// <summary>Lets other work pass. A query calls it about every millisecond. Returns null if the query may go on.</summary>

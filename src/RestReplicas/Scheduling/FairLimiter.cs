@@ -35,9 +35,9 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         LinkedListNode<Request> request;
         lock (_lock)
         {
-            if (_waitingClients == 0 && _taken + wanted <= seats && !HasItsShare(client))
+            if (TakeIfFree(client, wanted) is { } turn)
             {
-                return new(Begin(client, wanted));
+                return new(turn);
             }
 
             request = Enqueue(client, wanted);
@@ -46,6 +46,15 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
 
         // A timer throws for more than 49 days, and the queued request would then get a turn that nobody ends.
         return Wait(request, timeout > TimeSpan.FromDays(49) ? Timeout.InfiniteTimeSpan : timeout, cancelled);
+    }
+
+    /// <summary>Returns null unless the seats are free, and nobody waits.</summary>
+    public IDisposable? TakeIfFree(ClientId client, int wanted)
+    {
+        lock (_lock)
+        {
+            return _waitingClients == 0 && _taken + wanted <= seats && !HasItsShare(client) ? Begin(client, wanted) : null;
+        }
     }
 
     /// <summary>Returns the number of a client's requests that wait.</summary>

@@ -9,6 +9,9 @@ namespace RestReplicas.Scheduling;
 /// </summary>
 public sealed class QueryRunner(Scheduler scheduler, DataDirectory directory)
 {
+    /// <summary>Returns the helpers for one query.</summary>
+    internal Func<ClientId, IScanHelpers> HelpersOf { get; set; } = client => new IdleProcessors(scheduler.Reads, client);
+
     /// <param name="query">It may be called again, after its pause has thrown an exception.</param>
     /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
     public async ValueTask<T> Run<T>(ClientId client, Deadline deadline, Func<QueryPause, T> query, CancellationToken cancelled)

@@ -43,7 +43,7 @@ public sealed class AggregationHandler(
     private (Position Applied, IResult Response) Read(AggregationRequest request, QueryLimits timed, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
-        var query = request.List.Query with { Limits = request.MustBeWhole ? timed with { Time = timed.WholeTime } : timed };
+        var query = request.List.Query with { Limits = timed, MustBeWhole = request.MustBeWhole };
         var time = work.BeginDeadline(context);
 
         // Without a timeout, the client must have read the response within a second, so the page stays small.

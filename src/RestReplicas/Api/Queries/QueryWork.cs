@@ -22,10 +22,11 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
         }
 
         var time = BeginDeadline(context);
+        var client = admission.ClientOf(context);
         var closed = context.Features.Get<ClientInput>()?.Closed ?? CancellationToken.None;
         try
         {
-            return await runner.Run(admission.ClientOf(context), time.Deadline, Attempt, context.RequestAborted);
+            return await runner.Run(client, time.Deadline, Attempt, context.RequestAborted);
         }
         finally
         {
@@ -36,7 +37,13 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
         {
             try
             {
-                return read(limits with { Time = time.TimeForPart, WholeTime = time.TimeForWhole, Pause = PauseUnlessLeft });
+                return read(limits with
+                {
+                    Time = time.TimeForPart,
+                    WholeTime = time.TimeForWhole,
+                    Pause = PauseUnlessLeft,
+                    Helpers = runner.HelpersOf(client),
+                });
             }
             catch (QueryMustWaitException)
             {

@@ -20,7 +20,7 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
     public void Offer(DocumentRow row, in ListedDocument document)
     {
         Offered++;
-        if (Last is { Keys: [var lastKey, ..] } && IsAfter(lastKey, document))
+        if (order.IsClearlyAfter(document, Last))
         {
             return;
         }
@@ -39,12 +39,5 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
         {
             _lastFirst.EnqueueDequeue(row.Address, position);
         }
-    }
-
-    private bool IsAfter(byte[] key, in ListedDocument document)
-    {
-        var (path, isDescending) = order.Paths[0];
-        var comparison = document.SortKeyAt(path, order.Instants).AsSpan().SequenceCompareTo(key);
-        return isDescending ? comparison < 0 : comparison > 0;
     }
 }

@@ -90,6 +90,29 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
         CountWork(bytes + _rowOverhead);
     }
 
+    /// <summary>Counts the documents that a helper has dropped. Returns false instead if a limit ends among those that it read.</summary>
+    public bool TryCount(Prefiltered piece)
+    {
+        var rows = piece.Dropped + piece.Kept.Count;
+        if (rows >= Math.Min(_rowsLeft, _rowsLeftOfPlan) || piece.DroppedBytes + piece.KeptBytes >= _bytesLeft)
+        {
+            return false;
+        }
+
+        Rows += piece.Dropped;
+        _rowsLeft -= piece.Dropped;
+        _rowsLeftOfPlan -= piece.Dropped;
+        _bytesLeft -= piece.DroppedBytes;
+        return true;
+    }
+
+    /// <summary>Counts a row of another collection. Returns false if the query must stop.</summary>
+    public bool TryCountSkippedRow()
+    {
+        CountWork(RowOverhead);
+        return _interruption is null;
+    }
+
     /// <summary>Returns false if the query must stop.</summary>
     public bool TryCountKey(int bytes)
     {

@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Queries;
 // Adds up the documents of a list.
 internal sealed partial class QueryExecutor
 {
-    /// <summary>Adds up the documents that match, in the order of ids, until the query must stop.</summary>
+    /// <summary>Adds up the documents that match, until the query must stop.</summary>
     /// <param name="aggregation">An empty aggregation.</param>
     public AggregationPage<T> Aggregate<T>(T aggregation)
         where T : IAggregation
@@ -18,9 +18,11 @@ internal sealed partial class QueryExecutor
             return new(aggregation, Next: null, Cost);
         }
 
-        return TryInTurn(_planner.PlanAggregation(), _deadline, () => ReadInOrder(rows => AddUp(rows, aggregation)))
+        return TryInTurn(_planner.PlanAggregation(), _deadline, () => _plan is QueryPlan.WholeTable ? ReadAll(Add) : ReadInOrder(Add))
             ? new(aggregation, Next: null, Cost)
             : new(aggregation, _after, Cost) { Stop = _budget.Stop };
+
+        bool Add(IEnumerable<DocumentRow> rows) => AddUp(rows, aggregation);
     }
 
     /// <summary>Returns false if the budget is spent, or the aggregation has no room for a document.</summary>

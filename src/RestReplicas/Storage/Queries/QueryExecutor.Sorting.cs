@@ -11,6 +11,7 @@ internal sealed partial class QueryExecutor
     private bool SortAll()
     {
         var first = new FirstRows(_query.Order, _after, _page.Missing + 1);
+        _scanner.Best = _query.IsCounted ? null : first;
         if (!ReadAll(rows => Collect(rows, first, isBeyond: null)))
         {
             return false;

@@ -14,6 +14,7 @@ internal sealed partial class QueryExecutor : IDisposable
     private readonly DocumentQuery _query;
     private readonly HistoryView? _view;
     private readonly HiddenDocuments _hidden;
+    private readonly RangeScanner _scanner;
     private readonly QueryRows _rows;
     private readonly QueryBudget _budget;
     private readonly EntryCounter _counter;
@@ -37,8 +38,10 @@ internal sealed partial class QueryExecutor : IDisposable
 
     /// <param name="view">Null if only present documents are read.</param>
     /// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
+    /// <param name="siblings">See <see cref="RangeScanner"/>.</param>
     public QueryExecutor(
         SqliteConnection connection,
+        Func<int, IReadOnlyList<SqliteConnection>>? siblings,
         DocumentQuery query,
         HistoryView? view,
         HiddenDocuments hidden,
@@ -52,10 +55,11 @@ internal sealed partial class QueryExecutor : IDisposable
         _view = view;
         _hidden = hidden;
         _after = query.After;
-        _deadline = Deadline.After(query.Limits.Time);
+        _deadline = Deadline.After(query.MustBeWhole ? query.Limits.WholeTime : query.Limits.Time);
         _deadlineOfWhole = Deadline.After(query.Limits.WholeTime);
-        _rows = new(connection, query.Collection, view);
         _budget = new(query, cancelled);
+        _scanner = new(connection, query, _budget, siblings);
+        _rows = new(connection, query.Collection, view, _scanner);
         _counter = new(connection, query.Collection, _budget);
         _planner = new(connection, query, _counter, distrusted);
         _examiner = new(query, view, hidden, _budget);
@@ -145,6 +149,7 @@ internal sealed partial class QueryExecutor : IDisposable
     {
         _plan = plan;
         _candidates = [];
+        _scanner.Best = null;
         _examiner.Slice = plan.Scanned;
         _budget.Begin(plan.MaxRows);
     }
@@ -207,6 +212,8 @@ internal sealed partial class QueryExecutor : IDisposable
         {
             case QueryPlan.ByIds(var ranges):
                 return take(_rows.InRanges(ranges, isDescending: false, afterId: null));
+            case QueryPlan.WholeTable(var table):
+                return take(_scanner.Read(table)) && !_scanner.WasStopped;
             case QueryPlan.Unordered(var slice):
                 return take(IndexRows.All(_connection, slice, slice.Ranges));
             default:

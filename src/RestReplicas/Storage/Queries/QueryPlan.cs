@@ -24,6 +24,9 @@ internal abstract record QueryPlan
     /// <summary>Reads ranges of the collection, in the order of ids.</summary>
     public sealed record ByIds(IReadOnlyList<KeyRange> Ranges) : QueryPlan;
 
+    /// <summary>Reads the whole table in its own order, and skips the rows of other collections.</summary>
+    public sealed record WholeTable(ScanRange Rows) : QueryPlan;
+
     /// <summary>Reads a slice of an index whose free paths are those of the sort.</summary>
     public sealed record InOrder(IndexSlice Slice) : QueryPlan;
 

@@ -61,20 +61,23 @@ internal sealed partial class QueryPlanner(
             : new([PlanAll()], Resumable: null);
     }
 
-    /// <summary>All these plans read in the order of ids, so that a cursor can continue with any of them.</summary>
-    public QueryPlans PlanAggregation() => new(NeedsNoIndex ? [PlanIds()] : PlansOfAggregation(), PlanIds());
+    /// <summary>If a cursor may be needed, all plans read in the order of ids, so that it can continue with any of them.</summary>
+    public QueryPlans PlanAggregation() =>
+        query is { MustBeWhole: true, After: null } && PlanAll() is QueryPlan.WholeTable table
+            ? new([table], Resumable: null)
+            : new(NeedsNoIndex ? [PlanIds()] : PlansOfAggregation(), PlanIds());
 
     /// <summary>Returns the plan that finds all documents that match, in any order.</summary>
     public QueryPlan PlanAll()
     {
         if (NeedsNoIndex || (_ids is not null && Narrowest is []))
         {
-            return PlanIds();
+            return PlanScan();
         }
 
         // With a limit on the documents that are read, the plan that reads fewer is better than the faster one.
         var most = Math.Max(MaxLookups, Math.Min(query.Limits.Rows ?? 0, Documents));
-        return FindSmallest(Sources, most) is var (source, _) ? PlanAll(source) : PlanSearch() ?? (QueryPlan)PlanIds();
+        return FindSmallest(Sources, most) is var (source, _) ? PlanAll(source) : PlanSearch() ?? PlanScan();
     }
 
     /// <summary>Returns a slice that has all matches, and those of its keys that decide the filter; null if no keys do.</summary>
@@ -99,6 +102,18 @@ internal sealed partial class QueryPlanner(
     private List<IndexSlice> SlicesOf(LocalIndex index) => _slicer.SlicesOf(index, _filter);
 
     private QueryPlan.ByIds PlanIds() => new(_ids ?? [KeyRange.All]);
+
+    /// <summary>Returns the plan that reads without an index, in any order. The table's order pays if half its rows are wanted.</summary>
+    private QueryPlan PlanScan()
+    {
+        if (query.At is not null || _ids is not null)
+        {
+            return PlanIds();
+        }
+
+        var table = ScanRange.OfNumbers.OfTable(connection, query.Collection);
+        return 2 * Documents > table.Last - table.First ? new QueryPlan.WholeTable(table) : PlanIds();
+    }
 
     /// <summary>Returns the plan that reads all documents of a source, in any order.</summary>
     private QueryPlan PlanAll(SearchSource source) =>

@@ -6,15 +6,8 @@ namespace RestReplicas.Storage.Queries;
 
 /// <summary>Reads the rows of a collection without an index. Each row is valid until the next one is read.</summary>
 /// <param name="view">Null if only present documents are read.</param>
-internal sealed class QueryRows(SqliteConnection connection, string collection, HistoryView? view)
+internal sealed class QueryRows(SqliteConnection connection, string collection, HistoryView? view, RangeScanner scanner)
 {
-    internal const string ById = $"""
-        SELECT {DocumentRow.Present} FROM documents d
-        WHERE d.collection = ?1 AND d.id >= CAST(?2 AS TEXT) AND d.id < CAST(?3 AS TEXT) ORDER BY d.id
-        """;
-
-    internal const string ByIdDownwards = $"{ById} DESC";
-
     private const string Expired = $"""
         SELECT {DocumentRow.Present} FROM removals r LEFT JOIN documents d ON r.collection = ?1 AND d.collection = ?1 AND d.id = r.id
         WHERE r.at BETWEEN 1 AND ?2
@@ -50,15 +43,14 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
             ranges = KeyRange.Intersect(ranges, [rest]);
         }
 
-        using var history = view is null ? null : new HistoryReader(connection, collection);
-        foreach (var range in isDescending ? ranges.Reverse() : ranges)
+        var bounds = (isDescending ? ranges.Reverse() : ranges).Select(BoundsOf);
+        if (view is not null)
         {
-            var (from, to) = BoundsOf(range);
-            foreach (var row in history?.At(view!, from, to, isDescending) ?? InIdRange(from, to, isDescending))
-            {
-                yield return row;
-            }
+            return InHistory(bounds, isDescending);
         }
+
+        var scans = bounds.Select(ids => scanner.Read(new ScanRange.OfIds(collection, ids.From, ids.To, isDescending)));
+        return ranges is [_] ? scans.Single() : scans.SelectMany(rows => rows);
     }
 
     /// <summary>
@@ -80,13 +72,12 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
         }
     }
 
-    private IEnumerable<DocumentRow> InIdRange(byte[] from, byte[] to, bool isDescending)
+    private IEnumerable<DocumentRow> InHistory(IEnumerable<KeyRange> bounds, bool isDescending)
     {
-        using var rows = connection.Rent(isDescending ? ByIdDownwards : ById);
-        rows.Bind(1, collection).Bind(2, from).Bind(3, to);
-        while (rows.Step())
+        using var history = new HistoryReader(connection, collection);
+        foreach (var row in bounds.SelectMany(ids => history.At(view!, ids.From, ids.To, isDescending)))
         {
-            yield return new(rows);
+            yield return row;
         }
     }
 }

@@ -12,17 +12,19 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
 {
     private readonly FilterEvaluator _evaluator = new() { FitsSchema = query.FitsSchema };
     private readonly bool _mayBeEmptied = hidden.Emptied.ContainsKey(query.Collection);
-
-    private readonly bool _needsMetadata =
-        query.Order.Paths is [{ Path.IsMetadata: true }, ..] || query.Leaves.Any(leaf => leaf is Filter.Field { Path.IsMetadata: true });
+    private readonly bool _needsMetadata = NeedsMetadata(query);
 
     /// <summary>The slice whose entries lead to the rows, and are checked against them; null if there is none.</summary>
     public IndexSlice? Slice { get; set; }
 
+    /// <summary>Whether the filters or the first path of the sort need more of a document than its body.</summary>
+    public static bool NeedsMetadata(DocumentQuery query) =>
+        query.Order.Paths is [{ Path.IsMetadata: true }, ..] || query.Leaves.Any(leaf => leaf is Filter.Field { Path.IsMetadata: true });
+
     /// <summary>Returns the document as the filters and the first path of the sort need it.</summary>
     public ListedDocument Read(DocumentRow row)
     {
-        var document = _needsMetadata || Slice is not null ? row.ToListed() : new ListedDocument(id: "", default, updatedAt: 0, row.Body);
+        var document = _needsMetadata || Slice is not null ? row.ToListed() : row.ToBodyOnly();
         budget.CountDocument(document.Body.Length);
         return document;
     }

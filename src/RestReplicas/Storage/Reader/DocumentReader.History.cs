@@ -72,7 +72,7 @@ public sealed partial class DocumentReader
             var query = ListAt(name, at, left) with { IsCounted = true };
             var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
             using var executor = new QueryExecutor(
-                reader.Connection, query, view, state.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
+                reader.Connection, siblings: null, query, view, state.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
             var page = (QueryResult.Page)executor.Read();
             var mustStop = page.Stop is not null || limits.Pause?.Invoke(deadline.Remaining) is not null;
             rowsLeft = mustStop ? 0 : rowsLeft - page.Cost.Rows - (page.Cost.OfCount?.Rows ?? 0);

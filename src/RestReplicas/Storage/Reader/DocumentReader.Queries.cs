@@ -47,13 +47,15 @@ public sealed partial class DocumentReader
             var atLevel = comparesValues ? query.WithInstants(state.Format.Instants) : query;
             var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
-            var result = AvoidDamage(reader.Connection, withSchema, view, state.Hidden, execute, cancelled);
+            using var siblings = new SiblingConnections(_pool, reader, state.Position);
+            var result = AvoidDamage(reader.Connection, siblings, withSchema, view, state.Hidden, execute, cancelled);
             return (state.Position, view?.RestorePoint, result);
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
     private T AvoidDamage<T>(
         SqliteConnection connection,
+        SiblingConnections siblings,
         DocumentQuery query,
         HistoryView? view,
         HiddenDocuments hidden,
@@ -66,7 +68,7 @@ public sealed partial class DocumentReader
         {
             try
             {
-                using var executor = new QueryExecutor(connection, query, view, hidden, distrusted, pageBytes, cancelled);
+                using var executor = new QueryExecutor(connection, siblings.Open, query, view, hidden, distrusted, pageBytes, cancelled);
                 return execute(executor);
             }
             catch (DamagedVersionException e)

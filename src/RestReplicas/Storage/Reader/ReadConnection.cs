@@ -17,6 +17,7 @@ internal sealed class ReadConnection(string file, PublishedStates states) : IDis
     private const int AppliedTerm = DocumentRow.FirstAppended;
     private const int AppliedIndex = AppliedTerm + 1;
 
+    private ReadAhead? _readAhead;
     private SqliteStatement? _document;
     private EntryReader? _entries;
     private ChangeLogReader? _changes;
@@ -32,10 +33,33 @@ internal sealed class ReadConnection(string file, PublishedStates states) : IDis
     /// <summary>Reads in a transaction, whose queries all see the state at the position that <paramref name="read"/> gets.</summary>
     public T InTransaction<T>(Func<ReadConnection, Position, T> read)
     {
-        Run("BEGIN");
-        var result = read(this, PositionReader.ReadApplied(Connection));
-        Run("COMMIT");
+        var result = read(this, Begin());
+        End();
         return result;
+    }
+
+    /// <summary>Begins a transaction, and returns the applied position of its state.</summary>
+    public Position Begin()
+    {
+        Run("BEGIN");
+        var applied = PositionReader.ReadApplied(Connection);
+        _readAhead ??= new(Connection);
+        _readAhead.Begin();
+        return applied;
+    }
+
+    /// <summary>Ends the transaction. Returns false if that fails, as after a failed read.</summary>
+    public bool TryEnd()
+    {
+        try
+        {
+            End();
+            return true;
+        }
+        catch (SqliteException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Returns the state of the snapshot that this connection is reading. Throws <see cref="DamagedStateException"/>.</summary>
@@ -66,7 +90,17 @@ internal sealed class ReadConnection(string file, PublishedStates states) : IDis
         }
     }
 
-    public void Dispose() => Connection.Dispose();
+    public void Dispose()
+    {
+        _readAhead?.Dispose();
+        Connection.Dispose();
+    }
+
+    private void End()
+    {
+        _readAhead?.End();
+        Run("COMMIT");
+    }
 
     private void Run(string sql)
     {

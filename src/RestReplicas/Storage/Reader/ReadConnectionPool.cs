@@ -4,7 +4,7 @@ using RestReplicas.Storage.Disk;
 namespace RestReplicas.Storage.Reader;
 
 /// <summary>
-/// A pool of read-only connections. Each reading thread uses one, so there are never more connections in use than threads. The number of
+/// A pool of read-only connections. Each reading thread uses one, and a long scan a few more for its helpers. The number of
 /// idle connections is limited. When another generation becomes current, running reads finish on the old one.
 /// </summary>
 internal sealed class ReadConnectionPool : IDisposable
@@ -23,9 +23,7 @@ internal sealed class ReadConnectionPool : IDisposable
 
     public T Use<T>(Func<ReadConnection, T> read)
     {
-        ObjectDisposedException.ThrowIf(_disposed, this);
-        var connection = TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, _directory.States));
-
+        var connection = Take();
         var usable = false;
         try
         {
@@ -39,20 +37,32 @@ internal sealed class ReadConnectionPool : IDisposable
         }
         finally
         {
-            // A failed connection may still be inside a transaction, so it is not used again.
-            if (usable && !_disposed && _idle.Count < _maxIdle && connection.File == _directory.Database)
-            {
-                _idle.Push(connection);
-            }
-            else
-            {
-                connection.Dispose();
-            }
+            Return(connection, usable);
+        }
+    }
 
-            if (_disposed)
-            {
-                CloseIdle();
-            }
+    /// <summary>The caller must <see cref="Return"/> the connection.</summary>
+    public ReadConnection Take()
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, _directory.States));
+    }
+
+    /// <param name="isUsable">False if the connection has failed, and so may still be inside a transaction.</param>
+    public void Return(ReadConnection connection, bool isUsable)
+    {
+        if (isUsable && !_disposed && _idle.Count < _maxIdle && connection.File == _directory.Database)
+        {
+            _idle.Push(connection);
+        }
+        else
+        {
+            connection.Dispose();
+        }
+
+        if (_disposed)
+        {
+            CloseIdle();
         }
     }
 

@@ -133,6 +133,9 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <param name="id">The id by which the row was found.</param>
     public ListedDocument ToListed(string id) => new(id, Version, UpdatedAt, Body) { Author = Meta.Author };
 
+    /// <summary>Like <see cref="ToListed()"/>, but quicker, for a caller that looks at nothing but the body.</summary>
+    public ListedDocument ToBodyOnly() => new(id: "", default, updatedAt: 0, Body);
+
     /// <summary>Copies the document out of the row.</summary>
     /// <param name="document">The result of <see cref="ToListed()"/>.</param>
     public StoredDocument ToDocument(in ListedDocument document)

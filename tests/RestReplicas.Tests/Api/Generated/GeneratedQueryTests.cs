@@ -22,7 +22,10 @@ public sealed class GeneratedQueryTests : FolderTest
             await node.KeepHiddenRows();
             using var collection = new SampleCollection(node.Url, "things") { Stops = seed % 2 == 0 ? new RandomStops(node, seed) : null };
             var checker = new QueryChecker(seed, collection, indexes, differences);
+            var helpers = new RandomHelpers(node, seed);
+            await WriteOtherCollection(node, seed, "before");
             await checker.Fill(isEmptiedFirst: seed % 4 == 0);
+            await WriteOtherCollection(node, seed, "after");
             if (seed % 4 >= 2 || seed % 8 == 0)
             {
                 await checker.ExpireSome();
@@ -39,8 +42,16 @@ public sealed class GeneratedQueryTests : FolderTest
             }
 
             Assert.True(indexes == IndexSet.None || collection.IndexedPages > 0, $"SEED={seed}: no query has used an index.");
+            Assert.True(helpers.Begun > 0, $"SEED={seed}: no scan was split.");
         }
 
         differences.AssertNone();
+    }
+
+    /// <summary>A scan in the table's order meets these documents, which are like the sample's.</summary>
+    private static async Task WriteOtherCollection(WebNode node, int seed, string name)
+    {
+        using var other = new SampleCollection(node.Url, name);
+        await other.Write(new DocumentGenerator(new Dice(seed), isPortable: false).Documents(20));
     }
 }

@@ -47,8 +47,9 @@ public sealed partial class IndexTests
     [InlineData(KeySearch.Keys, "SEARCH index_entries USING PRIMARY KEY (number=? AND key>? AND key<?)")]
     [InlineData(EntryCounter.CountEntries, "SEARCH index_entries USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
     [InlineData(EntryCounter.SkipEntries, "SEARCH index_entries USING PRIMARY KEY (number=? AND (key,id)>(?,?) AND key<?)")]
-    [InlineData(QueryRows.ById, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
-    [InlineData(QueryRows.ByIdDownwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
+    [InlineData(ScanRange.OfNumbers.Upwards, "SEARCH d USING INTEGER PRIMARY KEY (rowid>? AND rowid<?)")]
+    [InlineData(ScanRange.OfIds.Upwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
+    [InlineData(ScanRange.OfIds.Downwards, "SEARCH d USING INDEX sqlite_autoindex_documents_1 (collection=? AND id>? AND id<?)")]
     public async Task List_queries_use_SQLite_index_searches_without_table_scans_or_temporary_sorts(string sql, string search)
     {
         await World.Run(Put("a"));

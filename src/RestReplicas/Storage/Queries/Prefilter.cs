@@ -1,0 +1,86 @@
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>What a helper has found in a range.</summary>
+internal sealed class Prefiltered
+{
+    /// <summary>The numbers of the rows that the query must examine itself, in the order of the range.</summary>
+    public List<long> Kept { get; } = [];
+
+    public long KeptBytes { get; private set; }
+
+    public long Dropped { get; private set; }
+
+    public long DroppedBytes { get; private set; }
+
+    /// <summary>Null if the whole range was read.</summary>
+    public ScanRange? Unread { get; set; }
+
+    public void Add(DocumentRow row, int bytes, bool isKept)
+    {
+        if (isKept)
+        {
+            Kept.Add(row.Number);
+            KeptBytes += bytes;
+        }
+        else
+        {
+            Dropped++;
+            DroppedBytes += bytes;
+        }
+    }
+}
+
+/// <summary>Reads a range on a helper's thread, and drops the documents that cannot change the result of a query.</summary>
+/// <param name="bound">The position that a document must precede in the query's order; null if all matches are needed.</param>
+internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound)
+{
+    /// <summary>About a millisecond. A more costly document is left to the query, which counts its work.</summary>
+    private const long MaxDocumentWork = 1 << 20;
+
+    /// <summary>Returns null after any failure. The query then reads the range itself, and reports what is wrong.</summary>
+    public Prefiltered? TryRead(SqliteConnection connection, ScanRange range, int maxKept, Func<bool> mustEnd)
+    {
+        try
+        {
+            return Read(connection, range, maxKept, mustEnd);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    private Prefiltered Read(SqliteConnection connection, ScanRange range, int maxKept, Func<bool> mustEnd)
+    {
+        using var evaluator = new FilterEvaluator();
+        using var rows = range.Open(connection);
+        var needsMetadata = RowExaminer.NeedsMetadata(query);
+        var result = new Prefiltered();
+        while (rows.Step())
+        {
+            var row = new DocumentRow(rows);
+            if (range.Has(row))
+            {
+                var document = needsMetadata ? row.ToListed() : row.ToBodyOnly();
+                result.Add(row, document.Body.Length, IsNeeded(document, evaluator));
+            }
+
+            if (result.Kept.Count >= maxKept || mustEnd())
+            {
+                result.Unread = range.After(row);
+                break;
+            }
+        }
+
+        return result;
+    }
+
+    private bool IsNeeded(in ListedDocument document, FilterEvaluator evaluator)
+    {
+        evaluator.Budget.Refill(Math.Min(query.DocumentWork, MaxDocumentWork));
+        var matches = evaluator.MeetsAll(query.Filters, document);
+        return evaluator.Budget.IsSpent || (matches && !query.Order.IsClearlyAfter(document, bound));
+    }
+}

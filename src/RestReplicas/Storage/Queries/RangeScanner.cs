@@ -1,0 +1,148 @@
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Storage.Queries;
+
+/// <summary>
+/// Reads ranges of present documents, in pieces. While the query examines one piece, helpers drop the documents of the next pieces that it
+/// does not need. It then examines the others itself, in order, so its result and its cursor do not depend on the helpers.
+/// </summary>
+/// <param name="siblings">Returns up to so many further connections that see the same state; null if there can be none.</param>
+internal sealed class RangeScanner(
+    SqliteConnection connection, DocumentQuery query, QueryBudget budget, Func<int, IReadOnlyList<SqliteConnection>>? siblings)
+{
+    /// <summary>A row that a helper keeps is read twice, so helpers pay only if they drop so many for each.</summary>
+    private const int MinDroppedPerKept = 3;
+
+    /// <summary>The number of pieces that the query reads alone after helpers have not paid.</summary>
+    private const int PiecesAfterWaste = 32;
+
+    /// <summary>The first piece is smaller by this factor, because after the next write, no other connection sees this state.</summary>
+    private const int FirstPieceDivisor = 4;
+
+    /// <summary>The part of the range that has not been read; null at its end.</summary>
+    private ScanRange? _unread;
+    private int _piecesAlone;
+
+    /// <summary>The best rows of a sort so far; null if the query needs all matches.</summary>
+    public FirstRows? Best { get; set; }
+
+    /// <summary>Whether a scan has ended among the rows of other collections, because the query must stop.</summary>
+    public bool WasStopped { get; private set; }
+
+    private IScanHelpers? Helpers => siblings is null || (query.Filters is [] && Best is null) ? null : query.Limits.Helpers;
+
+    /// <summary>Returns the rows that the query needs, and any others. Each row is valid until the next one is read.</summary>
+    public IEnumerable<DocumentRow> Read(ScanRange range)
+    {
+        WasStopped = false;
+        return Helpers is { } helpers ? Pieces(range, helpers).SelectMany(piece => piece) : ReadAlone(range, long.MaxValue);
+    }
+
+    /// <summary>Each piece must be read to its end before the next one is asked for.</summary>
+    private IEnumerable<IEnumerable<DocumentRow>> Pieces(ScanRange range, IScanHelpers helpers)
+    {
+        yield return ReadAlone(range, helpers.PieceRows / FirstPieceDivisor);
+        var connections = _unread is null || query.UsesSchema ? [] : siblings!(helpers.MaxCount);
+        while (_unread is { } unread && !WasStopped)
+        {
+            var count = Math.Min(helpers.CountAvailable(), connections.Count);
+            if (_piecesAlone-- > 0 || count == 0)
+            {
+                yield return ReadAlone(unread, helpers.PieceRows);
+                continue;
+            }
+
+            foreach (var piece in ReadTogether(unread, helpers, [.. connections.Take(count)]).TakeWhile(_ => !WasStopped))
+            {
+                yield return piece;
+            }
+        }
+    }
+
+    /// <summary>The helpers read for as long as the query needs for its own piece. The last one has no other end.</summary>
+    private IEnumerable<IEnumerable<DocumentRow>> ReadTogether(ScanRange range, IScanHelpers helpers, List<SqliteConnection> connections)
+    {
+        var ranges = Split(range, helpers.PieceRows, most: 1 + connections.Count);
+        var prefilter = new Prefilter(query, Best?.Last);
+        using var end = new CancellationTokenSource();
+        var helping = new List<Task<Prefiltered?>>();
+        try
+        {
+            helping.AddRange(connections.Zip(ranges.Skip(1), Begin));
+            yield return ReadAlone(ranges[0], long.MaxValue);
+        }
+        finally
+        {
+            end.Cancel();
+            Task.WaitAll(helping);
+        }
+
+        foreach (var (helper, ofHelper) in helping.Zip(ranges.Skip(1)))
+        {
+            if (_unread is { } leftByPrevious)
+            {
+                yield return ReadAlone(leftByPrevious, long.MaxValue);
+            }
+
+            yield return ReadKept(ofHelper, helper.Result);
+        }
+
+        Task<Prefiltered?> Begin(SqliteConnection sibling, ScanRange piece) =>
+            helpers.TryBegin(() => prefilter.TryRead(sibling, piece, helpers.PieceRows, MustEnd)) ?? Task.FromResult<Prefiltered?>(null);
+
+        bool MustEnd() => end.IsCancellationRequested || helpers.MustYield;
+    }
+
+    private List<ScanRange> Split(ScanRange range, int rows, int most)
+    {
+        List<ScanRange> ranges = [range];
+        while (ranges.Count < most && ranges[^1].Split(connection, rows) is (var first, { } remainder))
+        {
+            ranges[^1] = first;
+            ranges.Add(remainder);
+        }
+
+        return ranges;
+    }
+
+    private IEnumerable<DocumentRow> ReadKept(ScanRange range, Prefiltered? found)
+    {
+        if (found is null || !budget.TryCount(found))
+        {
+            _unread = range;
+            yield break;
+        }
+
+        _unread = found.Unread;
+        _piecesAlone = found.Dropped < MinDroppedPerKept * found.Kept.Count ? PiecesAfterWaste : 0;
+        using var finder = new RowFinder(connection, readsHistory: false);
+        foreach (var number in found.Kept)
+        {
+            yield return finder.Read(RowAddress.OfPresent(number));
+        }
+    }
+
+    private IEnumerable<DocumentRow> ReadAlone(ScanRange range, long maxRows)
+    {
+        _unread = null;
+        using var rows = range.Open(connection);
+        for (long read = 1; !WasStopped && rows.Step(); read++)
+        {
+            var row = new DocumentRow(rows);
+            if (range.Has(row))
+            {
+                yield return row;
+            }
+            else
+            {
+                WasStopped = !budget.TryCountSkippedRow();
+            }
+
+            if (read >= maxRows)
+            {
+                _unread = range.After(row);
+                break;
+            }
+        }
+    }
+}
