@@ -4,22 +4,25 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Reads a database file in chunks where a transaction asks for consecutive pages. SQLite makes a system call for each page. This class
-/// replaces a method of the file, as <see cref="WalWriteBuffer"/> does. A chunk is valid until the transaction ends: checkpoints change
-/// only such pages meanwhile as that transaction reads from the WAL.
+/// Reads a database file in chunks where a transaction asks for consecutive pages, upwards or downwards. SQLite makes a system call for
+/// each page, and Linux reads ahead only upwards. This class replaces a method of the file, as <see cref="WalWriteBuffer"/> does. A chunk
+/// is valid until the transaction ends: meanwhile, checkpoints change only pages that the transaction reads from the WAL.
 /// </summary>
 internal sealed unsafe class ReadAhead : IDisposable
 {
-    private const int ChunkBytes = 32 << 10;
+    /// <summary>Pages count as consecutive if at most so much lies between them, such as a page of another tree.</summary>
+    private const int MaxGap = 4096;
 
     private readonly NativeFile* _file;
     private readonly ReplacedMethods* _replaced;
 
     /// <param name="connection">It must be closed after this object.</param>
-    public ReadAhead(SqliteConnection connection)
+    public ReadAhead(SqliteConnection connection, int chunkBytes = 32 << 10)
     {
         _file = NativeFile.DatabaseOf(connection.Handle!);
         _replaced = (ReplacedMethods*)NativeMemory.AllocZeroed((nuint)sizeof(ReplacedMethods));
+        _replaced->Chunk = (byte*)NativeMemory.Alloc((nuint)chunkBytes);
+        _replaced->ChunkBytes = chunkBytes;
         _replaced->Original = _file->Methods;
         _replaced->Methods = *_file->Methods;
         _replaced->Methods.Read = &Read;
@@ -28,7 +31,7 @@ internal sealed unsafe class ReadAhead : IDisposable
     /// <summary>The transaction must have read something already, so that its snapshot is fixed.</summary>
     public void Begin()
     {
-        _replaced->ChunkEnd = 0;
+        _replaced->Loaded = default;
         _file->Methods = &_replaced->Methods;
     }
 
@@ -37,6 +40,7 @@ internal sealed unsafe class ReadAhead : IDisposable
     public void Dispose()
     {
         End();
+        NativeMemory.Free(_replaced->Chunk);
         NativeMemory.Free(_replaced);
     }
 
@@ -44,37 +48,52 @@ internal sealed unsafe class ReadAhead : IDisposable
     private static int Read(NativeFile* file, byte* bytes, int length, long offset)
     {
         var self = (ReplacedMethods*)file->Methods;
-        if (!self->Has(offset, length) && (Follows(offset, self->ChunkEnd) || Follows(offset, self->PageEnd)))
+        var page = new Extent(offset, offset + length);
+        if (!self->Loaded.Contains(page) && self->ChunkFor(page) is { Start: >= 0 } chunk)
         {
-            // At the end of the file, or after an error, the page is read by itself.
-            self->ChunkEnd = self->Original->Read(file, self->Chunk, ChunkBytes, offset) == SQLITE_OK ? offset + ChunkBytes : 0;
+            // At the ends of the file, or after an error, the page is read by itself.
+            self->Loaded = self->Original->Read(file, self->Chunk, self->ChunkBytes, chunk.Start) == SQLITE_OK ? chunk : default;
         }
 
-        if (!self->Has(offset, length))
+        if (!self->Loaded.Contains(page))
         {
-            self->PageEnd = offset + length;
+            self->LastSingle = page;
             return self->Original->Read(file, bytes, length, offset);
         }
 
-        Unsafe.CopyBlock(bytes, self->Chunk + offset - (self->ChunkEnd - ChunkBytes), (uint)length);
+        Unsafe.CopyBlock(bytes, self->Chunk + (offset - self->Loaded.Start), (uint)length);
         return SQLITE_OK;
     }
 
-    /// <summary>A page of another tree may lie in between.</summary>
-    private static bool Follows(long offset, long end) => offset - end is >= 0 and <= 2048;
+    private readonly record struct Extent(long Start, long End)
+    {
+        public bool Contains(Extent other) => Start <= other.Start && other.End <= End;
+
+        public bool Follows(Extent other) => other.End > 0 && Start - other.End is >= 0 and <= MaxGap;
+    }
 
     private struct ReplacedMethods
     {
         public NativeMethods Methods;
         public NativeMethods* Original;
+        public byte* Chunk;
+        public int ChunkBytes;
 
-        /// <summary>The end of the last page that was read by itself.</summary>
-        public long PageEnd;
+        /// <summary>The part of the file that is in the chunk.</summary>
+        public Extent Loaded;
 
-        /// <summary>The offset at which the chunk ends in the file; 0 if there is no chunk.</summary>
-        public long ChunkEnd;
-        public fixed byte Chunk[ChunkBytes];
+        /// <summary>The last page that was read by itself.</summary>
+        public Extent LastSingle;
 
-        public readonly bool Has(long offset, int length) => offset >= ChunkEnd - ChunkBytes && offset + length <= ChunkEnd;
+        /// <summary>Returns null if the page does not continue earlier reads.</summary>
+        public readonly Extent? ChunkFor(Extent page)
+        {
+            if (page.Follows(Loaded) || page.Follows(LastSingle))
+            {
+                return page with { End = page.Start + ChunkBytes };
+            }
+
+            return Loaded.Follows(page) || LastSingle.Follows(page) ? page with { Start = page.End - ChunkBytes } : null;
+        }
     }
 }

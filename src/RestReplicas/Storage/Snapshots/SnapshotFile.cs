@@ -13,6 +13,9 @@ internal static class SnapshotFile
     /// <summary>SQLite's check of the pages reads a file twice, and the check of the rows once more.</summary>
     private const int PassesOfCheck = 3;
 
+    /// <summary>With reads of this size, a cloud's disk is limited by its bytes, not by its operations.</summary>
+    private const int CheckedChunkBytes = 64 << 10;
+
     /// <summary>Turns a copy into a snapshot: deletes the disk id, term and vote, and the entries that are not applied.</summary>
     public static void Strip(string file)
     {
@@ -52,9 +55,11 @@ internal static class SnapshotFile
         }
     }
 
-    /// <summary>Checks the structure of the database.</summary>
+    /// <summary>Checks the structure of a database that nobody writes. SQLite walks each tree from its last page to its first.</summary>
     public static void CheckPages(SqliteConnection connection)
     {
+        using var readAhead = new ReadAhead(connection, CheckedChunkBytes);
+        readAhead.Begin();
         var result = connection.QueryFirst<string>("PRAGMA quick_check(1)");
         Require(result == "ok", result);
     }

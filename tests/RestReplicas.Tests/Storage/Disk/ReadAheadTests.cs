@@ -29,6 +29,8 @@ public sealed class ReadAheadTests : FolderTest
             {
                 var skipped = random.Next(Rows);
                 Assert.Equal(expected.Skip(skipped).Take(20), Values(reader, skipped + 1, count: 20));
+                var downwards = reader.Query<long>("SELECT v FROM t WHERE rowid <= @skipped ORDER BY rowid DESC LIMIT 20", new { skipped });
+                Assert.Equal(expected.Take(skipped).Reverse().Take(20), downwards);
                 ChangeOrCheckpoint(writer, random);
             }
 
