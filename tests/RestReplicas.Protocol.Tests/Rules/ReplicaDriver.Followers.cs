@@ -21,6 +21,9 @@ internal sealed partial class ReplicaDriver
     /// <summary>The others whose disks are low on space.</summary>
     public HashSet<int> LowOnSpace { get; } = [];
 
+    /// <summary>Whether followers report the committed entries as applied.</summary>
+    public bool FollowersApply { get; set; }
+
     /// <summary>How many milliseconds the others' answers take, if they do not come immediately.</summary>
     public Dictionary<int, int> RoundTrips { get; } = [];
 
@@ -128,6 +131,7 @@ internal sealed partial class ReplicaDriver
 
         _lastIndexByDisk[disk] = Math.Max(lastIndex, send.Through);
         var matched = Peers.Matched(number, send, Now, disk);
+        var applied = Math.Min(View.Commit, matched.Acknowledged.Index);
         return Respond(send, matched with
         {
             Header = matched.Header with
@@ -135,7 +139,7 @@ internal sealed partial class ReplicaDriver
                 MaxLevel = MaxLevel.GetValueOrDefault(number, ClusterLevel.First),
                 Machine = Machines.TryGetValue(number, out var machine) ? machine : null,
             },
-            State = StateReport.Nothing with { Low = LowOnSpace.Contains(number) },
+            State = StateReport.Nothing with { Low = LowOnSpace.Contains(number), Applied = FollowersApply ? applied : 0 },
         });
     }
 }

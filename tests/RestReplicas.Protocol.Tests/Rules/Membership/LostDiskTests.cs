@@ -56,6 +56,8 @@ public sealed class LostDiskTests : ReplicaTestBase
         Driver.FailingBatches.Add(3);
         Assert.Empty(Changes(Driver.RunFor(60_000)));
         Driver.FailingBatches.Clear();
+        Assert.Empty(Changes(Driver.RunFor(1000)));
+        Driver.FollowersApply = true;
         Assert.Equal(2, Changes(Driver.RunFor(1000)).Count);
     }
 
