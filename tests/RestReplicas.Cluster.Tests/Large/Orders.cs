@@ -4,15 +4,15 @@ namespace RestReplicas.Cluster.Tests.Large;
 internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
 {
     private const int BatchSize = 1000;
+
+    /// <summary>There is an order each second, and a step of a bulk change has up to 200.</summary>
+    private const int PeriodSeconds = 200;
     private const int MaxRedirects = 5;
     private const string Patient = "timeout=60000";
 
     private static readonly DateTime FirstTime = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     private volatile ReplicaProcess _leader = nodes[0];
-
-    /// <summary>The parameter that continues the deletion; null after its end.</summary>
-    private string? _cursor = "";
 
     public int Count => count;
 
@@ -41,14 +41,16 @@ internal sealed class Orders(IReadOnlyList<ReplicaProcess> nodes, int count)
         return Send("PUT", $"/v1/orders/{IdOf(number)}", Of(number));
     }
 
-    /// <summary>Goes on until at least so many orders are deleted, or only the kept ones are left.</summary>
+    /// <summary>Deletes period by period, as a cleanup job does, until so many orders are deleted.</summary>
     public async Task DeleteUntil(int deleted)
     {
-        while (_cursor is not null && Deleted < deleted)
+        while (Deleted < deleted)
         {
-            var result = (await Send("DELETE", $"/v1/orders?kept=false&{Patient}{_cursor}", body: null)).Json;
-            Deleted += result.GetProperty("deleted").GetInt32();
-            _cursor = result.GetProperty("next").GetString() is { } next ? $"&cursor={Uri.EscapeDataString(next)}" : null;
+            var from = FirstTime.AddSeconds(Kept + Deleted);
+            var length = Math.Min(PeriodSeconds, deleted - Deleted);
+            var result = await Send("DELETE", $"/v1/orders?at[gte]={from:O}&at[lt]={from.AddSeconds(length):O}&{Patient}", body: null);
+            Assert.Equal(length, result.Succeeded().Json.GetProperty("deleted").GetInt32());
+            Deleted += length;
         }
     }
 
