@@ -15,7 +15,9 @@ internal sealed class GrowingFile(string path) : IDisposable
         if (OperatingSystem.IsLinux() && length - _written >= WriteBack.PartBytes)
         {
             _file ??= File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
-            WriteBack.Range(_file, _written, length);
+
+            // From the start, because SQLite writes the inner pages of a tree late. Thousands of them would be left to one sync.
+            WriteBack.Range(_file, start: 0, length);
             _written = length;
         }
 
