@@ -52,7 +52,7 @@ internal sealed unsafe class ReadAhead : IDisposable
         if (!self->Loaded.Contains(page) && self->ChunkFor(page) is { Start: >= 0 } chunk)
         {
             // At the ends of the file, or after an error, the page is read by itself.
-            self->Loaded = self->Original->Read(file, self->Chunk, self->ChunkBytes, chunk.Start) == SQLITE_OK ? chunk : default;
+            self->Loaded = self->Original->Read(file, self->Chunk, (int)chunk.Length, chunk.Start) == SQLITE_OK ? chunk : default;
         }
 
         if (!self->Loaded.Contains(page))
@@ -67,6 +67,8 @@ internal sealed unsafe class ReadAhead : IDisposable
 
     private readonly record struct Extent(long Start, long End)
     {
+        public long Length => End - Start;
+
         public bool Contains(Extent other) => Start <= other.Start && other.End <= End;
 
         public bool Follows(Extent other) => other.End > 0 && Start - other.End is >= 0 and <= MaxGap;
@@ -86,14 +88,18 @@ internal sealed unsafe class ReadAhead : IDisposable
         public Extent LastSingle;
 
         /// <summary>Returns null if the page does not continue earlier reads.</summary>
-        public readonly Extent? ChunkFor(Extent page)
+        public readonly Extent? ChunkFor(Extent page) => Continue(Loaded, page) ?? Continue(LastSingle, page);
+
+        /// <summary>Each read is twice as long as the one before, so that the few pages of one document cost little.</summary>
+        private readonly Extent? Continue(Extent earlier, Extent page)
         {
-            if (page.Follows(Loaded) || page.Follows(LastSingle))
+            var length = Math.Min(2 * earlier.Length, ChunkBytes);
+            if (page.Follows(earlier))
             {
-                return page with { End = page.Start + ChunkBytes };
+                return page with { End = page.Start + length };
             }
 
-            return Loaded.Follows(page) || LastSingle.Follows(page) ? page with { Start = page.End - ChunkBytes } : null;
+            return earlier.Follows(page) ? page with { Start = page.End - length } : null;
         }
     }
 }
