@@ -15,6 +15,8 @@ internal ref struct JsonScanner
     /// <summary>Square brackets differ from curly ones only in this bit.</summary>
     private const byte CurlyBit = 0x20;
 
+    private static readonly SearchValues<byte> DigitsAndPoint = SearchValues.Create("0123456789."u8);
+
     private readonly ReadOnlySpan<byte> _json;
 
     /// <param name="position">The place of the opening bracket, or the <see cref="Position"/> of an earlier scanner.</param>
@@ -29,6 +31,9 @@ internal ref struct JsonScanner
 
     /// <summary>The byte at the position; 0 at the end.</summary>
     public readonly byte Current => (uint)Position < (uint)_json.Length ? _json[Position] : (byte)0;
+
+    /// <summary>Whether a value is a number without a sign or an exponent, which needs no reader.</summary>
+    public static bool IsPlainNumber(ReadOnlySpan<byte> text) => text is [not (byte)'.', ..] && !text.ContainsAnyExcept(DigitsAndPoint);
 
     /// <summary>Moves from the opening bracket, or from the end of a value, to the next element. False if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

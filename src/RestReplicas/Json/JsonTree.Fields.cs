@@ -76,10 +76,10 @@ internal sealed partial class JsonTree
             Pooled.Reserve(ref _tokens, Size + 1);
             _tokens[Size++] = new(JsonTypes.String, value.Start.Value + 1, text.Length);
         }
-        else if (_text.AsSpan(value) is [>= (byte)'0' and <= (byte)'9', ..] number)
+        else if (JsonScanner.IsPlainNumber(_text.AsSpan(value)))
         {
             Pooled.Reserve(ref _tokens, Size + 1);
-            _tokens[Size++] = new(JsonTypes.Number, value.Start.Value, number.Length);
+            _tokens[Size++] = new(JsonTypes.Number, value.Start.Value, _text.AsSpan(value).Length);
         }
         else
         {

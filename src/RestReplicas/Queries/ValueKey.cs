@@ -182,7 +182,7 @@ public static class ValueKey
     private static byte[]? OfPlain(ReadOnlySpan<byte> text) => text switch
     {
         [(byte)'"', .. var letters, (byte)'"'] when !letters.Contains((byte)'\\') && Ascii.IsValid(letters) => OfString(letters),
-        [>= (byte)'0' and <= (byte)'9', ..] => OfNumber(text),
+        _ when JsonScanner.IsPlainNumber(text) => OfNumber(text),
         _ => null,
     };
 
