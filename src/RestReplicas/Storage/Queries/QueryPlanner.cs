@@ -63,7 +63,7 @@ internal sealed partial class QueryPlanner(
 
     /// <summary>If a cursor may be needed, all plans read in the order of ids, so that it can continue with any of them.</summary>
     public QueryPlans PlanAggregation() =>
-        query is { MustBeWhole: true, After: null } && PlanAll() is QueryPlan.WholeTable table
+        query is { MustBeWhole: true, After: null } && Narrowest is [] && PlanAll() is QueryPlan.WholeTable table
             ? new([table], Resumable: null)
             : new(NeedsNoIndex ? [PlanIds()] : PlansOfAggregation(), PlanIds());
 
@@ -111,8 +111,10 @@ internal sealed partial class QueryPlanner(
             return PlanIds();
         }
 
-        var table = ScanRange.OfNumbers.OfTable(connection, query.Collection);
-        return 2 * Documents > table.Last - table.First ? new QueryPlan.WholeTable(table) : PlanIds();
+        // Many values grow with time, as row numbers do. A sort is quickest if it meets its best rows first.
+        var isDescending = query.Order.Paths is [{ Descending: true }, ..];
+        var table = ScanRange.OfNumbers.OfTable(connection, query.Collection, isDescending);
+        return 2 * Documents >= table.Length ? new QueryPlan.WholeTable(table) : PlanIds();
     }
 
     /// <summary>Returns the plan that reads all documents of a source, in any order.</summary>

@@ -4,7 +4,7 @@ namespace RestReplicas.Storage.Queries;
 
 /// <summary>
 /// Reads ranges of present documents, in pieces. While the query examines one piece, helpers drop the documents of the next pieces that it
-/// does not need. It then examines the others itself, in order, so its result and its cursor do not depend on the helpers.
+/// does not need. It then examines the others itself, in order, so the documents of its result do not depend on the helpers.
 /// </summary>
 /// <param name="siblings">Returns up to so many further connections that see the same state; null if there can be none.</param>
 internal sealed class RangeScanner(
@@ -42,7 +42,7 @@ internal sealed class RangeScanner(
     private IEnumerable<IEnumerable<DocumentRow>> Pieces(ScanRange range, IScanHelpers helpers)
     {
         yield return ReadAlone(range, helpers.PieceRows / FirstPieceDivisor);
-        var connections = _unread is null || query.UsesSchema ? [] : siblings!(helpers.MaxCount);
+        var connections = _unread is null || query.UsesSchema || helpers.MustYield ? [] : siblings!(helpers.MaxCount);
         while (_unread is { } unread && !WasStopped)
         {
             var count = Math.Min(helpers.CountAvailable(), connections.Count);

@@ -55,26 +55,41 @@ internal abstract record ScanRange(string Collection)
     }
 
     /// <summary>The table's own order, in which each page is read once.</summary>
-    public sealed record OfNumbers(string Collection, long First, long Last) : ScanRange(Collection)
+    /// <param name="To">The number before which the range ends.</param>
+    public sealed record OfNumbers(string Collection, long From, long To, bool IsDescending) : ScanRange(Collection)
     {
         internal const string Upwards =
-            $"SELECT {DocumentRow.Present}, d.collection = ?1 FROM documents d WHERE d.number BETWEEN ?2 AND ?3 ORDER BY d.number";
+            $"SELECT {DocumentRow.PresentInCollection} FROM documents d WHERE d.number >= ?2 AND d.number < ?3 ORDER BY d.number";
 
-        public static OfNumbers OfTable(SqliteConnection connection, string collection)
+        private const string Downwards = $"{Upwards} DESC";
+
+        public long Length => To - From;
+
+        public static OfNumbers OfTable(SqliteConnection connection, string collection, bool isDescending)
         {
             using var ends = connection.Rent("SELECT (SELECT min(number) FROM documents), (SELECT max(number) FROM documents)");
             ends.Step();
-            return new(collection, First: ends.Long(0), Last: ends.Long(1));
+            return new(collection, From: ends.Long(0), To: ends.Long(1) + 1, isDescending);
         }
 
         public override SqliteStatement Open(SqliteConnection connection) =>
-            connection.Rent(Upwards).Bind(1, Collection).Bind(2, First).Bind(3, Last);
+            connection.Rent(IsDescending ? Downwards : Upwards).Bind(1, Collection).Bind(2, From).Bind(3, To);
 
-        public override bool Has(DocumentRow row) => row.Statement.Long(DocumentRow.FirstAppended) != 0;
+        public override bool Has(DocumentRow row) => !row.Body.IsEmpty;
 
-        public override ScanRange After(DocumentRow row) => this with { First = row.Number + 1 };
+        public override ScanRange After(DocumentRow row) =>
+            IsDescending ? this with { To = row.Number } : this with { From = row.Number + 1 };
 
-        public override (ScanRange First, ScanRange? Remainder) Split(SqliteConnection connection, int rows) =>
-            Last - First < rows ? (this, null) : (this with { Last = First + rows - 1 }, this with { First = First + rows });
+        public override (ScanRange First, ScanRange? Remainder) Split(SqliteConnection connection, int rows)
+        {
+            if (Length <= rows)
+            {
+                return (this, null);
+            }
+
+            var lower = this with { To = IsDescending ? To - rows : From + rows };
+            var upper = this with { From = lower.To };
+            return IsDescending ? (upper, lower) : (lower, upper);
+        }
     }
 }

@@ -13,6 +13,9 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <summary>The columns of a row of <c>documents</c>.</summary>
     public const string Present = $"{Shared}, FALSE, NULL, NULL, NULL";
 
+    /// <summary>Like <see cref="Present"/>, but the body is read only if the row's collection is the first parameter.</summary>
+    public const string PresentInCollection = $"{BeforeBody}, CASE d.collection WHEN ?1 THEN d.body END, FALSE, NULL, NULL, NULL";
+
     /// <summary>
     /// The columns of a row of <c>documents</c>, for reading the history: its version has ended if its collection was emptied.
     /// </summary>
@@ -24,7 +27,8 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <summary>The number of the first column that a query appends for its own use.</summary>
     public const int FirstAppended = (int)Column.DeletedAt + 1;
 
-    private const string Shared = "d.number, d.id, d.term, d.idx, d.updated_at, d.hash, d.body";
+    private const string BeforeBody = "d.number, d.id, d.term, d.idx, d.updated_at, d.hash";
+    private const string Shared = $"{BeforeBody}, d.body";
     private const string Emptying = "FROM emptied WHERE collection = d.collection AND idx > d.idx ORDER BY idx LIMIT 1";
 
     private enum Column
