@@ -1,7 +1,8 @@
 namespace RestReplicas.Client.Sending;
 
 // Gives a query the call's time, but only at a node that has just run it and found the usual time too short. A first attempt cannot have
-// that time, because a node that is cut off or behind would spend all of it waiting for the others.
+// that time, because a node that is cut off or behind would spend all of it waiting for the others. The next page of an aggregation
+// usually goes to the same node, and risks half of that time.
 internal sealed partial class RequestSender
 {
     /// <summary>A partial answer with a cursor needs no more time: the next request continues it.</summary>

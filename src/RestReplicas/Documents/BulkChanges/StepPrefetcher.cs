@@ -18,6 +18,11 @@ internal sealed class StepPrefetcher(BulkChangeReader reader, BulkChange bulkCha
     public async ValueTask<(BulkChangeStep? Step, WriteResult? Refusal)> Read(ClientId client, StepBounds bounds)
     {
         var prefetched = bounds == _nextBounds ? _next : null;
+        if (prefetched != _next)
+        {
+            Written.Reset(); // another write has made a step stale
+        }
+
         await EndPrefetch();
         var read = await (prefetched ?? reader.Read(client, bulkChange, bounds).AsTask());
         if (Written.IsAlone && read.Step is { IsLast: false, AffectsLaterSteps: false } step && step.Size.Documents < bounds.MaxDocuments)

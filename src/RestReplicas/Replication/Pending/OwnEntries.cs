@@ -11,6 +11,8 @@ internal sealed class OwnEntries
     /// <summary>Whether the job's last few entries have followed each other in the log.</summary>
     public bool IsAlone => _consecutive >= EntriesToBeAlone;
 
+    public void Reset() => _consecutive = 0;
+
     public void Record(Position applied)
     {
         _consecutive = applied.Index == _lastIndex + 1 ? _consecutive + 1 : 0;
