@@ -30,7 +30,10 @@ internal sealed class WalCheckpointer(
 
     /// <summary>After a checkpoint that could not restart the WAL, the length of the WAL at which the next one begins.</summary>
     private long _retryAt;
+    private TimeSpan _endedAt;
     private volatile bool _isInvited;
+
+    public TimeSpan SinceLastEnd => Now - _endedAt;
 
     public WalLimits Limits { get; set; } = new(long.MaxValue, long.MaxValue);
 
@@ -192,6 +195,7 @@ internal sealed class WalCheckpointer(
     private void End(bool hasRestarted)
     {
         _running = null;
+        _endedAt = Now;
         _queries.End();
         preallocation.Reset();
 

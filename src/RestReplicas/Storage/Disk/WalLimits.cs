@@ -7,11 +7,14 @@ internal readonly record struct WalLimits(long Start, long Max)
     /// <summary>A longer WAL would slow reads and starts, and save little.</summary>
     private const long LongestStart = 512L << 20;
 
+    /// <summary>Each read of a page searches the whole WAL's index. So only writes that fill it within this time get a long WAL.</summary>
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// Settings with their default values mean automatic. In a larger file, checkpoints then lie further apart, so that more changes share
     /// a page or an operation. The WAL grows for that only into a quarter of the free space.
     /// </summary>
-    public static WalLimits For(StorageOptions options, long fileBytes, long freeBytes)
+    public static WalLimits For(StorageOptions options, long fileBytes, long freeBytes, TimeSpan sinceCheckpoint)
     {
         var isMaxAutomatic = options.MaxWalBytes == StorageOptions.AutomaticMaxWalBytes;
         var start = options.CheckpointBytes;
@@ -22,6 +25,7 @@ internal readonly record struct WalLimits(long Start, long Max)
             start = Math.Max(start, Math.Min(wanted, longest));
         }
 
-        return new(start, isMaxAutomatic ? Math.Max(options.MaxWalBytes, 2 * start) : options.MaxWalBytes);
+        var max = isMaxAutomatic ? Math.Max(options.MaxWalBytes, 2 * start) : options.MaxWalBytes;
+        return new(sinceCheckpoint < LongestDelay ? start : options.CheckpointBytes, max);
     }
 }

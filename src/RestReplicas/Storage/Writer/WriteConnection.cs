@@ -193,7 +193,7 @@ internal sealed class WriteConnection : IDisposable
         write();
         ReserveSpace();
         _commit.Run();
-        _checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes);
+        _checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes, _checkpointer.SinceLastEnd);
     }
 
     /// <summary>This pragma works only outside a transaction.</summary>

@@ -20,12 +20,13 @@ public sealed class PacingPartsTests
     [InlineData(16, 256, 7000, 100_000, 16, 256)]
     [InlineData(300, 256, 7000, 100_000, 300, 600)]
     [InlineData(16, 32, 7000, 100_000, 16, 32)]
-    public void Only_the_default_limits_of_the_WAL_grow_with_the_file(
+    public void Only_the_default_limits_of_the_WAL_grow_with_the_file_and_delay_a_checkpoint_by_at_most_a_minute(
         long setStart, long setMax, long file, long free, long start, long max)
     {
         var options = new StorageOptions { CheckpointBytes = setStart * MiB, MaxWalBytes = setMax * MiB };
 
-        Assert.Equal(new WalLimits(start * MiB, max * MiB), WalLimits.For(options, file * MiB, free * MiB));
+        Assert.Equal(new WalLimits(start * MiB, max * MiB), WalLimits.For(options, file * MiB, free * MiB, 59 * Second));
+        Assert.Equal(new WalLimits(setStart * MiB, max * MiB), WalLimits.For(options, file * MiB, free * MiB, 60 * Second));
     }
 
     [Theory]
