@@ -29,6 +29,9 @@ public sealed class QueryHandler(
     /// <summary>Nor is one whose filters have more combinations of ranges, because each of them takes a search in an index.</summary>
     private const int MaxSmallCombinations = 16;
 
+    /// <summary>Nor is a page with a higher limit that follows another. It is probably full, and would be read twice.</summary>
+    private const int MaxSmallLaterPage = 500;
+
     public Task<IResult> List(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
 
     public Task<IResult> Find(string collection, HttpContext context) =>
@@ -92,7 +95,8 @@ public sealed class QueryHandler(
 
     private bool MayBeSmall(DocumentQuery query)
     {
-        if (query.At is not null || query.VersionsOf is not null || query.UsesSchema || query.Offset > 0)
+        var isLongLaterPage = query is { After: not null, Limits.Documents: > MaxSmallLaterPage };
+        if (isLongLaterPage || query.At is not null || query.VersionsOf is not null || query.UsesSchema || query.Offset > 0)
         {
             return false;
         }
