@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using RestReplicas.Backups.Encryption;
 using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Local.Common;
@@ -16,6 +17,7 @@ internal sealed class OutputFile : IDisposable
     private static readonly TimeSpan LongestRun = TimeSpan.FromDays(1);
 
     private readonly string _target;
+    private readonly Stream _stream;
     private readonly List<PosixSignalRegistration> _signals = [];
 
     /// <param name="path">The file's path; null for standard output.</param>
@@ -24,12 +26,12 @@ internal sealed class OutputFile : IDisposable
         _target = Follow(path ?? StandardOutput);
         if (_target == Follow(StandardOutput))
         {
-            Content = OpenStandardOutput();
+            _stream = OpenStandardOutput();
         }
         else if (Path.Exists(_target) && (IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
         {
             var mode = FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open;
-            Content = new FileStream(_target, mode, FileAccess.Write, FileShare.ReadWrite, BufferSize);
+            _stream = new FileStream(_target, mode, FileAccess.Write, FileShare.ReadWrite, BufferSize);
         }
         else
         {
@@ -41,20 +43,21 @@ internal sealed class OutputFile : IDisposable
 
             RemoveAbandoned(folder, Path.GetFileName(_target) + ".????????.???.partial");
             Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
-            Content = PrivateFile.Create(Unfinished, FileShare.ReadWrite | FileShare.Delete);
+            _stream = PrivateFile.Create(Unfinished, FileShare.ReadWrite | FileShare.Delete);
             _signals = DeleteOnSignals(Unfinished);
         }
     }
 
-    public Stream Content { get; }
+    /// <summary>A file goes to the disk as it grows. One sync of gigabytes would stop a node on the same disk.</summary>
+    public Stream Content => field ??= Unfinished is null ? _stream : new WriteBackStream((FileStream)_stream);
 
     /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>
     public string? Unfinished { get; }
 
     public void Complete()
     {
-        (Content as FileStream)?.Flush(flushToDisk: true);
-        Content.Dispose();
+        (_stream as FileStream)?.Flush(flushToDisk: true);
+        _stream.Dispose();
         if (Unfinished is not null)
         {
             File.Move(Unfinished, _target, overwrite: true);
@@ -69,7 +72,7 @@ internal sealed class OutputFile : IDisposable
             File.Delete(Unfinished);
         }
 
-        Content.Dispose();
+        _stream.Dispose();
     }
 
     private static Stream OpenStandardOutput()

@@ -10,6 +10,8 @@ internal sealed class WriteBackStream(FileStream file) : BaseOutputStream
 
     public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
+    public override void Flush() => file.Flush();
+
     public override void WriteByte(byte value) => file.WriteByte(value);
 
     public override void Write(ReadOnlySpan<byte> buffer)
