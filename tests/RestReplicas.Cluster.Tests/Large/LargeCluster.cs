@@ -69,6 +69,7 @@ internal sealed class LargeCluster : IAsyncDisposable
         RemoveLimits();
         await Task.WhenAll(_disks.Select(disk => disk.Flush()));
         await Task.WhenAll(_disks.Select(disk => disk.Trim()));
+        await Cli.Output(["sync", "--file-system", Scratch]); // the machine's own file system is still freeing that space
         Array.ForEach(_disks, disk => disk.Limit(1));
     }
 
