@@ -1,4 +1,4 @@
-namespace RestReplicas.Replication.Pending;
+namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>Tells a job that writes in steps whether anybody else is writing. If not, it need not leave the disk any idle time.</summary>
 internal sealed class OwnEntries
