@@ -63,11 +63,6 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
     private async Task BesideUsers(string name, Func<Task> step, int orderedElections = 0)
     {
         await cluster.LimitDisks();
-        await Measure(name, step, orderedElections);
-    }
-
-    private async Task Measure(string name, Func<Task> step, int orderedElections = 0)
-    {
         var users = new Users(orders);
         var term = await Term();
         var watch = Stopwatch.StartNew();
@@ -91,7 +86,7 @@ internal sealed class LargeCampaign(LargeCluster cluster, Orders orders)
     {
         await BesideUsers("deleting a hundredth", () => orders.DeleteUntil(orders.Count / 100));
         cluster.RemoveLimits();
-        await Measure("deleting the rest of nine tenths, without limits", () => orders.DeleteUntil(orders.Count - orders.Kept));
+        await WithoutUsers("deleting the rest of nine tenths, without limits", () => orders.DeleteUntil(orders.Count - orders.Kept));
     }
 
     private async Task RejoinAndLead()
