@@ -51,7 +51,7 @@ export function ourArchive(store) {
     },
     async buildIndex(path, unique) {
       await orders.putIndex(path, { path, unique }, { timeout: INDEX_TIMEOUT });
-      while ((await orders.indexes()).some(index => index.state !== 'ready')) {
+      while ((await orders.getIndexes()).some(index => index.state !== 'ready')) {
         await pause(POLL_INTERVAL);
       }
     },
