@@ -94,7 +94,7 @@ public sealed class IndexPaths
         return keys is [_] ? keys : [.. keys.Distinct(ValueKey.Comparer)];
     }
 
-    /// <summary>Whether two bodies have the same text at all paths, and so the same keys. False if that cannot be told quickly.</summary>
+    /// <summary>Whether two bodies have the same text at all paths, and so the same keys. False for metadata or damaged JSON.</summary>
     public bool AreWrittenAlike(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
         try

@@ -2,7 +2,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
-/// <summary>What a helper has found in a range.</summary>
+/// <summary>The rows of a range that a helper has kept and dropped.</summary>
 internal sealed class Prefiltered
 {
     /// <summary>The numbers of the rows that the query must examine itself, in the order of the range.</summary>
