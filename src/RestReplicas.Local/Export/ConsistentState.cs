@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Local.Export;
 
@@ -9,10 +10,14 @@ namespace RestReplicas.Local.Export;
 /// </summary>
 internal sealed class ConsistentState : IDisposable
 {
+    private const int BytesBetweenSyncs = 4 << 20;
+    private const int BytesBesideBody = 64;
+
     private readonly SqliteConnection _file;
     private readonly SqliteCommand _addRead;
     private readonly SqliteCommand _addChange;
     private readonly HashSet<string> _emptied = [];
+    private long _unsyncedBytes;
 
     public ConsistentState()
     {
@@ -81,7 +86,7 @@ internal sealed class ConsistentState : IDisposable
         _file.Dispose();
     }
 
-    private static void Add(SqliteCommand insert, ExportedDocument document)
+    private void Add(SqliteCommand insert, ExportedDocument document)
     {
         insert.Parameters.Clear();
         insert.Parameters.AddWithValue("$collection", document.Collection);
@@ -90,6 +95,18 @@ internal sealed class ConsistentState : IDisposable
         insert.Parameters.AddWithValue("$updated", document.UpdatedAt.ToUnixTimeMilliseconds());
         insert.Parameters.AddWithValue("$expires", document.ExpiresAt?.ToUnixTimeMilliseconds() ?? (object)DBNull.Value);
         insert.ExecuteNonQuery();
+        SyncAfter(BytesBesideBody + (document.Body?.Length ?? 0));
+    }
+
+    /// <summary>Sends the file to the disk in parts. The system would write a gigabyte together, and delay a node there.</summary>
+    private void SyncAfter(int addedBytes)
+    {
+        _unsyncedBytes += addedBytes;
+        if (_unsyncedBytes >= BytesBetweenSyncs)
+        {
+            _unsyncedBytes = 0;
+            SqliteException.ThrowExceptionForRC(NativeFile.SyncDatabase(_file.Handle!), db: null);
+        }
     }
 
     private void Delete(string condition, string value)

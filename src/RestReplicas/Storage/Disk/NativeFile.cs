@@ -7,6 +7,7 @@ namespace RestReplicas.Storage.Disk;
 /// <summary>sqlite3_file: an open file, with SQLite's table of methods (https://sqlite.org/c3ref/io_methods.html).</summary>
 internal unsafe struct NativeFile
 {
+    private const int NormalSync = 2; // SQLITE_SYNC_NORMAL
     private const int LastErrorCode = 4; // SQLITE_FCNTL_LAST_ERRNO
     private const int FilePointer = 7; // SQLITE_FCNTL_FILE_POINTER
     private const int JournalPointer = 28; // SQLITE_FCNTL_JOURNAL_POINTER
@@ -29,6 +30,13 @@ internal unsafe struct NativeFile
         var error = 0;
         var result = file->Methods->FileControl(file, LastErrorCode, &error);
         return result == SQLITE_OK ? error : 0;
+    }
+
+    /// <summary>Syncs a database's file, even a temporary one, and returns SQLite's result. The file need not exist yet.</summary>
+    public static int SyncDatabase(sqlite3 connection)
+    {
+        var file = DatabaseOf(connection);
+        return file->Methods is null ? SQLITE_OK : file->Methods->Sync(file, NormalSync);
     }
 
     private static NativeFile* Find(sqlite3 connection, int operation)
