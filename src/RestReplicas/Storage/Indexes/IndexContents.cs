@@ -113,10 +113,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     }
 
     /// <summary>The indexes of the collection that have entries for the document, or must get them.</summary>
-    private List<Content> Covering(string collection, string id)
+    private IReadOnlyList<Content> Covering(string collection, string id)
     {
         Load();
-        return _contents.TryGetValue(collection, out var contents) ? contents.FindAll(content => content.Covers(id)) : [];
+        if (!_contents.TryGetValue(collection, out var contents))
+        {
+            return [];
+        }
+
+        return contents.FindAll(content => content.Covers(id));
     }
 
     private void ReplaceKeys(Content content, IReadOnlyList<byte[]> oldKeys, long number, in ListedDocument document)

@@ -49,8 +49,7 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
             return InHistory(bounds, isDescending);
         }
 
-        var scans = bounds.Select(ids => scanner.Read(new ScanRange.OfIds(collection, ids.From, ids.To, isDescending)));
-        return ranges is [_] ? scans.Single() : scans.SelectMany(rows => rows);
+        return bounds.SelectMany(ids => scanner.Read(new ScanRange.OfIds(collection, ids.From, ids.To, isDescending)));
     }
 
     /// <summary>
