@@ -5,13 +5,14 @@ namespace RestReplicas.Replication.Pending;
 
 /// <summary>
 /// Takes clients' writes into the log. A write waits while this node's disk saves earlier ones, or while other requests wait for a
-/// processor, and all that have waited share one proposal. It waits for other nodes only if the window has no room, or the
-/// disks have no budget for it.
+/// processor, and all that have waited share one proposal. It waits for other nodes only if they are near (<see cref="CommitWait"/>),
+/// the window has no room, or the disks have no budget for it.
 /// </summary>
 /// <remarks>The loop owns this class, except for <see cref="Inbox"/> and <see cref="AreDue"/>.</remarks>
 internal sealed class Proposer
 {
     private readonly ConstraintTracker _constraintTracker = new();
+    private readonly CommitWait _commitWait = new();
     private readonly ProposalWindow _window;
     private readonly int _batchBytes;
     private readonly BacklogGate _gate;
@@ -45,7 +46,7 @@ internal sealed class Proposer
     {
         _window.RemoveEnded(view.Term, view.Applied);
         Writes.Admission.Update(view, now);
-        _isSaving = view.Saved < view.Last.Index;
+        _isSaving = view.Saved < view.Last.Index || (_commitWait.Holds(view, now) && !Writes.HasLeaderAckWrites);
         if (CanPropose(view, now) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
         {
             Propose(batch, view, constraints, now);
@@ -77,6 +78,7 @@ internal sealed class Proposer
         {
             Writes.Proposed(batch, first);
             _window.Add(batch[^1].Position!.Value, batch.Sum(write => (long)write.Payload.Length), now);
+            _commitWait.RecordProposal(view, now);
             _isSaving = true;
         }
         else

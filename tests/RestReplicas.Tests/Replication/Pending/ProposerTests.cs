@@ -18,6 +18,7 @@ public sealed class ProposerTests
     private long _saved;
     private long _applied;
     private TimeSpan _now;
+    private TimeSpan _roundTrip = TimeSpan.FromMilliseconds(2);
 
     public ProposerTests()
     {
@@ -32,6 +33,24 @@ public sealed class ProposerTests
         WriteAndSave();
 
         Assert.Equal([1, 1], _proposals);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_a_round_trip_shorter_than_a_save_writes_wait_briefly_for_the_last_commit(bool isCommitted)
+    {
+        _roundTrip = TimeSpan.FromMilliseconds(0.5);
+        WriteAndSave();
+        WriteAndSave();
+        WriteAndSave();
+        Assert.Equal([1], _proposals);
+
+        _applied += isCommitted ? 1 : 0;
+        _now += TimeSpan.FromMilliseconds(isCommitted ? 0 : 20);
+        Iterate();
+
+        Assert.Equal([1, 2], _proposals);
     }
 
     [Fact]
@@ -138,7 +157,12 @@ public sealed class ProposerTests
 
     private void Iterate()
     {
-        var view = Views.Leading(_term, _saved, 0) with { Last = new(new(_term), _last), Applied = _applied };
+        var view = Views.Leading(_term, _saved, 0) with { Last = new(new(_term), _last), Commit = _applied, Applied = _applied };
+        view = view with
+        {
+            Machine = new MachineReport(Disk: TimeSpan.FromMilliseconds(1), Processor: default),
+            Followers = [.. view.Followers.Select(follower => follower with { RoundTrip = _roundTrip })],
+        };
         _proposer.QueueArrived();
         _proposer.ProposeQueued(view, ConstraintSet.None, _now);
     }

@@ -1,0 +1,33 @@
+namespace RestReplicas.Replication.Pending;
+
+/// <summary>
+/// Holds a proposal behind an uncommitted one while the round trip to a majority is shorter than a save. The followers are then still
+/// saving, so the writes would wait there, and fewer, larger batches take less processor time.
+/// </summary>
+internal sealed class CommitWait
+{
+    /// <summary>One short round trip counts for this long, because busy processors lengthen most others.</summary>
+    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
+
+    /// <summary>A commit that takes longer waits for something else than a quick save.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(20);
+
+    private TimeSpan _nearUntil;
+    private TimeSpan _waitUntil;
+
+    public bool Holds(ReplicaView view, TimeSpan now) => view.Commit < view.Last.Index && now < _waitUntil;
+
+    public void RecordProposal(ReplicaView view, TimeSpan now)
+    {
+        var near = view.Followers.Count(follower => follower.Counts && follower.LastAnswerAgo < MaxWait && IsNear(follower, view));
+        if (near + 1 >= view.Configuration?.Majority)
+        {
+            _nearUntil = now + Memory;
+        }
+
+        _waitUntil = now < _nearUntil ? now + MaxWait : now;
+    }
+
+    private static bool IsNear(FollowerView follower, ReplicaView view) =>
+        follower.RoundTrip > TimeSpan.Zero && follower.RoundTrip < view.Machine.Disk;
+}
