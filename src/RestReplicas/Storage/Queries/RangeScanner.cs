@@ -21,6 +21,9 @@ internal sealed class RangeScanner(
 
     /// <summary>The part of the range that has not been read; null at its end.</summary>
     private ScanRange? _unread;
+
+    /// <summary>The rows that a helper has kept before <see cref="_unread"/>. They are examined while the next helpers run.</summary>
+    private List<long> _kept = [];
     private int _piecesAlone;
 
     /// <summary>The best rows of a sort so far; null if the query needs all matches.</summary>
@@ -35,6 +38,7 @@ internal sealed class RangeScanner(
     public IEnumerable<DocumentRow> Read(ScanRange range)
     {
         WasStopped = false;
+        _kept = [];
         return Helpers is { } helpers ? Pieces(range, helpers).SelectMany(piece => piece) : ReadAlone(range, long.MaxValue);
     }
 
@@ -48,6 +52,7 @@ internal sealed class RangeScanner(
             var count = Math.Min(helpers.CountAvailable(), connections.Count);
             if (_piecesAlone-- > 0 || count == 0)
             {
+                yield return ReadKept();
                 yield return ReadAlone(unread, helpers.PieceRows);
                 continue;
             }
@@ -56,6 +61,11 @@ internal sealed class RangeScanner(
             {
                 yield return piece;
             }
+        }
+
+        if (!WasStopped)
+        {
+            yield return ReadKept();
         }
     }
 
@@ -69,6 +79,7 @@ internal sealed class RangeScanner(
         try
         {
             helping.AddRange(connections.Zip(ranges.Skip(1), Begin));
+            yield return ReadKept();
             yield return ReadAlone(ranges[0], long.MaxValue);
         }
         finally
@@ -79,12 +90,13 @@ internal sealed class RangeScanner(
 
         foreach (var (helper, ofHelper) in helping.Zip(ranges.Skip(1)))
         {
+            yield return ReadKept();
             if (_unread is { } leftByPrevious)
             {
                 yield return ReadAlone(leftByPrevious, long.MaxValue);
             }
 
-            yield return ReadKept(ofHelper, helper.Result);
+            Accept(ofHelper, helper.Result);
         }
 
         Task<Prefiltered?> Begin(SqliteConnection sibling, ScanRange piece) =>
@@ -105,21 +117,28 @@ internal sealed class RangeScanner(
         return ranges;
     }
 
-    private IEnumerable<DocumentRow> ReadKept(ScanRange range, Prefiltered? found)
+    private void Accept(ScanRange range, Prefiltered? found)
     {
         if (found is null || !budget.TryCount(found))
         {
             _unread = range;
-            yield break;
+            return;
         }
 
+        _kept = found.Kept;
         _unread = found.Unread;
         _piecesAlone = found.Dropped < MinDroppedPerKept * found.Kept.Count ? PiecesAfterWaste : 0;
+    }
+
+    private IEnumerable<DocumentRow> ReadKept()
+    {
         using var finder = new RowFinder(connection, readsHistory: false);
-        foreach (var number in found.Kept)
+        foreach (var number in _kept)
         {
             yield return finder.Read(RowAddress.OfPresent(number));
         }
+
+        _kept = [];
     }
 
     private IEnumerable<DocumentRow> ReadAlone(ScanRange range, long maxRows)
