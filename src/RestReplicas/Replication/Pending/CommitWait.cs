@@ -6,6 +6,9 @@ namespace RestReplicas.Replication.Pending;
 /// </summary>
 internal sealed class CommitWait
 {
+    /// <summary>With fewer writes in progress, processors are not the limit, and a wait would only add latency.</summary>
+    public const int ManyWrites = 16;
+
     /// <summary>One short round trip counts for this long, because busy processors lengthen most others.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
 
@@ -17,7 +20,8 @@ internal sealed class CommitWait
 
     public bool Holds(ReplicaView view, TimeSpan now) => view.Commit < view.Last.Index && now < _waitUntil;
 
-    public void RecordProposal(ReplicaView view, TimeSpan now)
+    /// <param name="pendingWrites">The number of writes that are not completed yet.</param>
+    public void RecordProposal(ReplicaView view, int pendingWrites, TimeSpan now)
     {
         var near = view.Followers.Count(follower => follower.Counts && follower.LastAnswerAgo < MaxWait && IsNear(follower, view));
         if (near + 1 >= view.Configuration?.Majority)
@@ -25,7 +29,7 @@ internal sealed class CommitWait
             _nearUntil = now + Memory;
         }
 
-        _waitUntil = now < _nearUntil ? now + MaxWait : now;
+        _waitUntil = now < _nearUntil && pendingWrites >= ManyWrites ? now + MaxWait : now;
     }
 
     private static bool IsNear(FollowerView follower, ReplicaView view) =>

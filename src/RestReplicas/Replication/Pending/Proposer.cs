@@ -78,7 +78,7 @@ internal sealed class Proposer
         {
             Writes.Proposed(batch, first);
             _window.Add(batch[^1].Position!.Value, batch.Sum(write => (long)write.Payload.Length), now);
-            _commitWait.RecordProposal(view, now);
+            _commitWait.RecordProposal(view, Inbox.PendingCount, now);
             _isSaving = true;
         }
         else

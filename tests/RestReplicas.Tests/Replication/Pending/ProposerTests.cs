@@ -38,19 +38,25 @@ public sealed class ProposerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void With_a_round_trip_shorter_than_a_save_writes_wait_briefly_for_the_last_commit(bool isCommitted)
+    public void With_a_round_trip_shorter_than_a_save_many_writes_wait_briefly_for_the_last_commit(bool isCommitted)
     {
         _roundTrip = TimeSpan.FromMilliseconds(0.5);
-        WriteAndSave();
-        WriteAndSave();
-        WriteAndSave();
-        Assert.Equal([1], _proposals);
+        for (var i = 0; i < CommitWait.ManyWrites; i++)
+        {
+            Write();
+        }
 
-        _applied += isCommitted ? 1 : 0;
+        Save();
+        Save();
+        WriteAndSave();
+        WriteAndSave();
+        Assert.Equal([1, 15], _proposals);
+
+        _applied += isCommitted ? _last : 0;
         _now += TimeSpan.FromMilliseconds(isCommitted ? 0 : 20);
         Iterate();
 
-        Assert.Equal([1, 2], _proposals);
+        Assert.Equal([1, 15, 2], _proposals);
     }
 
     [Fact]
