@@ -24,6 +24,8 @@ x-settings: &settings
   Cluster__SecretFile: /run/secrets/cluster_secret
   Lease__Redis__0: redis:6379
   Writes__OnFollower: Forward
+  # Clients of the balancer cannot know which node answers, so each read sees all earlier writes.
+  Reads__Current: "true"
 
 x-cluster-2: &cluster-2
   <<: *settings

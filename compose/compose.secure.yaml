@@ -4,7 +4,7 @@
 #   compose/secure.sh                                               # certificates, the cluster's secret, keys; prints the operator key
 #   docker compose -f compose/compose.secure.yaml up --build
 #   curl --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books/edda \
-#       -X PUT -H "X-Api-Key: rr_operator_…" -H 'Content-Type: application/json' -d '{"title":"Edda"}'
+#       -X PUT -H "Authorization: Bearer rr_operator_…" -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 #
 # Port 8443 is HAProxy: writes to the leader, reads to all. The other ports are for this machine only: port 9090 is Prometheus, which
 # asks for no key, and 8081 to 8083 are the replicas.
@@ -38,6 +38,8 @@ x-settings: &settings
   Lease__Redis__0: redis:6379
   # A client behind HAProxy cannot reach the leader's own address; followers forward instead of redirecting.
   Writes__OnFollower: Forward
+  # Clients of the balancer cannot know which node answers, so each read sees all earlier writes.
+  Reads__Current: "true"
 
 services:
   # Folders are mounted, not files: if a mounted file is replaced, the container still sees the old one.

@@ -35,6 +35,8 @@ x-settings: &settings
   Lease__Redis__0: redis:6379
   # A client behind HAProxy cannot reach the leader's own address; followers forward instead of redirecting.
   Writes__OnFollower: Forward
+  # Clients of the balancer cannot know which node answers, so each read sees all earlier writes.
+  Reads__Current: "true"
 
 services:
   n1:

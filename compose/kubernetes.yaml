@@ -39,7 +39,7 @@ metadata:
 spec:
   serviceName: restreplicas
   replicas: 3
-  # The first start needs all replicas at the same time. Upgrades still replace them one by one.
+  # The first start needs all replicas at the same time. Begin an upgrade only while all are ready: docs/kubernetes.md.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: restreplicas }
@@ -94,6 +94,7 @@ spec:
             - { name: Access__KeysFile, value: /run/restreplicas/keys.json }
             - { name: Lease__Redis__0, value: "restreplicas-redis.$(NAMESPACE).svc.cluster.local:6379" }
             - { name: Writes__OnFollower, value: Forward }
+            - { name: Reads__Current, value: "true" }
           # A pod leaves its Service when it is told to stop, but other machines learn that later. Until then it must accept requests.
           lifecycle:
             preStop: { exec: { command: [sleep, "5"] } }

@@ -9,7 +9,7 @@ backends() { sed -n "/^backend restreplicas$1[.]/,/^\(\.endif\)\?$/p" compose/ha
 servers() { backends '' | grep -E "^ +server (n|held)$1 " | tr "$1" 1; }
 
 step "All clusters have the same backends, and all nodes the same lines"
-[[ $(backends '' | grep -c ^backend) == 5 && $(servers 1 | wc -l) == 8 ]]
+[[ $(backends '' | grep -c ^backend) == 6 && $(servers 1 | wc -l) == 9 ]]
 for i in 2 3; do
     diff <(backends '') <(backends "-$i")
     diff <(servers 1) <(servers "$i")

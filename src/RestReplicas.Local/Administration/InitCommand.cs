@@ -66,6 +66,11 @@ internal static class InitCommand
             description.Settings["Lease"] = new JsonObject { ["Redis"] = JsonSerializer.SerializeToNode(servers) };
         }
 
+        if (balancer is not null)
+        {
+            description.Settings["Reads"] = new JsonObject { ["Current"] = true };
+        }
+
         ClusterFolderCreator.Create(root, description, backups.S3Secret);
         var folder = new ClusterFolder(root);
         var tolerated = (nodes.Count - 1) / 2;

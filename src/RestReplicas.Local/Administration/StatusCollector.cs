@@ -10,6 +10,11 @@ namespace RestReplicas.Local.Administration;
 /// <summary>Asks all nodes, and compares what they say with each other and with the cluster's folder.</summary>
 internal sealed class StatusCollector(ClusterApi api)
 {
+    private const string CurrentReadsAdvice =
+        "Through the balancer, a read may miss a write that was just acknowledged. When all nodes have a release after 1.0.1931, add "
+        + "\"Reads\": { \"Current\": true } to Settings in cluster.json, run 'cluster renew', and deliver the folders. "
+        + "To keep the quicker reads without this note, set it to false.";
+
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     public async Task<StatusReport> Collect(CancellationToken stop)
@@ -38,10 +43,20 @@ internal sealed class StatusCollector(ClusterApi api)
             warnings.AddRange(new StatusWarnings(state, api.Folder).Find(nodes));
         }
 
+        if (state?.LeaderObstacle is { } obstacle && replies.Any(reply => reply.Url == state.LeaderUrl && reply.State is null))
+        {
+            warnings.Add($"This machine: {obstacle}");
+        }
+
         var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
         var compared = comparisons.OfType<FolderComparison>().ToList();
         warnings.AddRange(StatusWarnings.Group(compared.SelectMany(node => node.Warnings, (node, text) => (node.Name, text))));
         var notes = StatusWarnings.Group(compared.SelectMany(node => node.Notes, (node, text) => (node.Name, text))).ToList();
+        if (api.Folder?.Description is { Balancer: not null, HasChosenReads: false })
+        {
+            notes.Add(CurrentReadsAdvice);
+        }
+
         await CheckBalancer(warnings, notes, stop);
         return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
         {

@@ -1,7 +1,7 @@
 namespace RestReplicas.Local.ClusterFolders;
 
 /// <summary>Adapts the balancers' files in <c>compose/</c> to a cluster: its nodes, and TLS on both sides.</summary>
-internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictionary<string, NodeDescription> nodes)
+internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictionary<string, NodeDescription> nodes, BalancerTimes times)
 {
     public const string HaproxyDirectory = "/etc/haproxy";
     public const string NginxDirectory = "/etc/nginx/conf.d";
@@ -22,6 +22,8 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
         return ComposeTemplate.Load("haproxy.cfg")
             .ReplaceMatches(@"^\.if (.*\n)+?\.endif\n", _ => "") // the parts for several clusters
             .Replace("\nglobal\n", "\nglobal\n    user haproxy\n    group haproxy\n    chroot /var/lib/haproxy\n")
+            .Replace($" {BalancerTimes.Defaults.Longest}s\n", $" {times.Longest}s\n")
+            .Replace($" int({BalancerTimes.Defaults.Usual}000)", $" int({times.Usual}000)")
             .Replace("\"${RESTREPLICAS_BIND[*]}\"", bind)
             .ReplaceMatches(@"(?<=^defaults nodes .*\n(.+\n)*)    default-server .*", _ => ReadinessTimes)
             .ForNodes(nodes.Keys, (line, name) => HaproxyServer(line, name, certifiedName(name)))
@@ -49,6 +51,8 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
             """;
         return ComposeTemplate.Load("nginx-once.conf.template")
             .Replace("listen ${RESTREPLICAS_BIND};", tls)
+            .Replace($" {BalancerTimes.Defaults.Longest}s;", $" {times.Longest}s;")
+            .Replace($" {BalancerTimes.Defaults.Usual}s;", $" {times.Usual}s;")
             .Replace("proxy_pass http://", "proxy_pass https://")
             .ForNodes(nodes.Keys, (line, name) => line.Replace("${RESTREPLICAS_N1}", $"{nodes[name].Endpoint}", StringComparison.Ordinal))
             .Text;

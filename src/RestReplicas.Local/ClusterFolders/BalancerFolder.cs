@@ -37,7 +37,7 @@ internal sealed class BalancerFolder(ClusterFolder cluster, BalancerDescription 
                 + $"Add {SharedNodeName} to your own certificates, and run 'cluster renew'. HAProxy does not need that name.");
         }
 
-        var configuration = new BalancerConfiguration(description, Nodes);
+        var configuration = new BalancerConfiguration(description, Nodes, BalancerTimes.Of(cluster.Description));
         AtomicFile.Copy(cluster.PathOf(FileNames.Authority), PathOf(FileNames.AuthorityCopy));
         GeneratedFile.Write(PathOf("haproxy.cfg"), configuration.ForHaproxy(CertifiedNameOf));
         GeneratedFile.Write(PathOf("restreplicas-nginx.conf"), configuration.ForNginx(sharedName ?? SharedNodeName));

@@ -34,6 +34,11 @@ internal sealed class ClusterDescription
     [JsonIgnore]
     public IEnumerable<string> Voters => Nodes.Where(node => node.Value.Voter).Select(node => node.Key);
 
+    /// <summary>Whether <c>Reads:Current</c> is set for all nodes, to either value.</summary>
+    [JsonIgnore]
+    public bool HasChosenReads => Nodes.Keys.All(name => JsonNode.Parse(SettingsOf(name), IgnoreCase)!["Reads"] is JsonObject reads
+        && reads.ContainsKey("Current"));
+
     public static ClusterDescription Read(string file)
     {
         try

@@ -82,7 +82,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         }
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
-            throw new UserErrorException($"{ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
+            throw new UserErrorException($"{state.LeaderObstacle ?? ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
         }
     }
 

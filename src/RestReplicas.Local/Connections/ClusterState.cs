@@ -1,3 +1,4 @@
+using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
 using RestReplicas.Peers;
 
@@ -25,6 +26,11 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
     public NodeState Own => Find(Node)!;
 
     public bool HasMixedReleases => Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1;
+
+    /// <summary>The advice for a leader that other nodes hear, and that has not answered this program; null if it has.</summary>
+    public string? LeaderObstacle => this is { Leader: { } name, LeaderUrl: { } url } && name != Node
+        ? LeaderPortWatch.Describe(name, url.GetLeftPart(UriPartial.Authority))
+        : null;
 
     public NodeState? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
 

@@ -35,6 +35,7 @@ public static class ApiRegistration
             .AddSingleton<HttpForwarder>()
             .AddSingleton<LeaderChanges>()
             .AddSingleton<LeaderRedirect>()
+            .AddSingleton<LeaderPortWatch>()
             .AddSingleton<LeaderRouter>()
             .AddSingleton<SessionCookie>()
             .AddSingleton<ReadCoordinator>()

@@ -5,6 +5,8 @@ namespace RestReplicas.Configuration;
 /// <summary>Section <c>Reads</c>.</summary>
 public sealed record ReadOptions
 {
+    public bool Current { get; set; }
+
     [Range(typeof(TimeSpan), "00:00:00.001", "00:10:00")]
     public TimeSpan TimeLimit { get; set; } = TimeSpan.FromSeconds(5);
 

@@ -99,6 +99,9 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Problems that an operator should fix.</summary>
     public NodeWarnings Warnings { get; }
 
+    /// <summary>The time since this node noticed that it has no leader; zero if it has one.</summary>
+    public TimeSpan TimeWithoutLeader => NodeClock.Elapsed - Status.LeaderLostAt ?? TimeSpan.Zero;
+
     /// <summary>Called with the duration of each synced transaction, on the store's thread. Must not block.</summary>
     public Action<TimeSpan>? SaveCompleted { get; set; }
 
@@ -186,17 +189,23 @@ public sealed partial class Node : IHostedService, IDisposable
     /// Gets a read index from the leader, and waits until it is applied here: then a read of local data is linearizable. Works on any node.
     /// Returns null if that takes longer than the timeout; then the read must not be served from local data.
     /// </summary>
-    public Task<long?> ConfirmRead(TimeSpan timeout, CancellationToken cancellationToken)
+    public Task<long?> ConfirmRead(TimeSpan timeout, CancellationToken cancellationToken) =>
+        StartRead(timeout)?.Answer.WaitAsync(cancellationToken) ?? Task.FromResult<long?>(null);
+
+    /// <summary>Like <see cref="ConfirmRead"/>, but tells a missing leader from a state that is behind.</summary>
+    internal async ValueTask<ReadConfirmation> CheckIfCurrent(TimeSpan timeout)
     {
-        var now = NodeClock.Elapsed;
-        var read = new PendingRead(now + timeout) { Arrived = now };
-        if (!_reads.Post(read))
+        if (StartRead(timeout) is not { } read)
         {
-            return Task.FromResult<long?>(null);
+            return ReadConfirmation.None;
         }
 
-        RunIterations();
-        return read.Answer.WaitAsync(cancellationToken);
+        if (await read.Answer is not null)
+        {
+            return ReadConfirmation.Current;
+        }
+
+        return read.HasIndex ? ReadConfirmation.Behind : ReadConfirmation.None;
     }
 
     /// <summary>Waits until the index is applied here. Returns false if that takes longer than the timeout.</summary>
@@ -269,4 +278,18 @@ public sealed partial class Node : IHostedService, IDisposable
     }
 
     private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));
+
+    /// <summary>Returns null if too many reads wait, or the node is stopping.</summary>
+    private PendingRead? StartRead(TimeSpan timeout)
+    {
+        var now = NodeClock.Elapsed;
+        var read = new PendingRead(now + timeout) { Arrived = now };
+        if (!_reads.Post(read))
+        {
+            return null;
+        }
+
+        RunIterations();
+        return read;
+    }
 }

@@ -30,7 +30,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
         Testbed = testbed,
         HasDefaultTimeouts = true,
         HasProxies = testbed?.Spaces is null,
-        Settings = { ["Writes__OnFollower"] = "Forward", ["Access__Proxies__0"] = "127.0.0.1" },
+        Settings = { ["Writes__OnFollower"] = "Forward", ["Reads__Current"] = "true", ["Access__Proxies__0"] = "127.0.0.1" },
     };
 
     public List<string> Errors { get; } = [];

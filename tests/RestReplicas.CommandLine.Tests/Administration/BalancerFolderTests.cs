@@ -47,6 +47,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         await Run("cluster add n10=::1");
 
         var settings = SettingsOf("n1");
+        Assert.Null(settings["Reads"]);
         Assert.Equal("Forward", (string?)settings["Writes"]!["OnFollower"]);
         Assert.Equal("""["127.0.1.0/24","127.0.0.1","127.0.0.2","::1"]""", settings["Access"]!["proxies"]!.ToJsonString());
         Assert.Equal("""["own","localhost"]""", settings["Access"]!["hosts"]!.ToJsonString());
@@ -55,6 +56,31 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         Assert.All(files, file => Assert.Contains("[::1]:8081", Read(file)));
         await Cli.Output([.. Haproxy(), "-c"]);
         await Cli.Output([.. Nginx(), "-t"]);
+    }
+
+    [Fact]
+    public async Task Init_turns_current_reads_on_and_the_status_advises_them_until_the_operator_has_chosen()
+    {
+        await Init($"n1={Address()} {Option}");
+        Assert.True((bool)SettingsOf("n1")["Reads"]!["Current"]!);
+
+        EditDescription(cluster => cluster["Settings"]!.AsObject().Remove("Reads"));
+        Assert.Contains("may miss a write", await Run("cluster status", code: 1));
+
+        EditDescription(cluster => cluster["Settings"]!["reads"] = JsonNode.Parse("""{"current":false}"""));
+        Assert.DoesNotContain("may miss a write", await Run("cluster status", code: 1));
+    }
+
+    [Fact]
+    public async Task The_balancers_wait_a_second_longer_than_the_settings_allow_the_nodes()
+    {
+        await Init($"n1={Address()} {Option}");
+        var limits = JsonNode.Parse("""{"TimeLimit":"00:00:20","LongestTimeLimit":"00:02:00"}""");
+        EditDescription(cluster => cluster["Settings"]!["Writes"] = limits);
+        await Run("cluster renew");
+
+        Assert.True(Read("balancer/haproxy.cfg").ContainsAll("int(21000)", "timeout server 121s"));
+        Assert.True(Read("balancer/restreplicas-nginx.conf").ContainsAll("proxy_read_timeout 21s", "proxy_read_timeout 121s"));
     }
 
     [Fact]

@@ -22,6 +22,7 @@ public sealed partial class ReferenceTests : FolderTest
         var inRequests = operations.SelectMany(Description.Parameters)
             .Where(parameter => parameter.GetProperty("in").GetString() == "header")
             .Select(parameter => parameter.GetProperty("name").GetString()!)
+            .Append("Replica-Needs-Leader") // only load balancers send it
             .Concat(["X-Api-Key", "Authorization"]); // OpenAPI has these as security schemes
         var inResponses = operations.SelectMany(description.Responses).SelectMany(answer => description.Headers(answer.Answer).Keys);
 

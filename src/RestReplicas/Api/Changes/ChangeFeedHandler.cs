@@ -39,16 +39,22 @@ public sealed class ChangeFeedHandler(
             return problem!;
         }
 
+        var patience = new FeedPatience(node, reads);
+        if (patience.HasArrivedLate && context.Request.Headers.ContainsKey(FeedPatience.NeedsLeaderHeader))
+        {
+            return Problems.NoLeader(FeedPatience.Reason);
+        }
+
         if (admission.Hold(context, Resource.Feeds) is { } full)
         {
             return full;
         }
 
         tail.Join(context.Response);
-        var answer = request.Streams ? await Read(request, context) : await Page(request, context);
+        var answer = request.Streams ? await Read(request, context, isFirst: true) : await Page(request, patience, context);
         return answer switch
         {
-            ChangePageHttpResult page when request.Streams => await Stream(request, page.Next, context),
+            ChangePageHttpResult page when request.Streams => await Stream(request, page.Next, patience, context),
             ChangePageHttpResult page =>
                 admission.HoldResponse(context, page.Events.Sum(committed => committed.Bytes)) is { } refusal ? refusal : page,
             // A stream from the beginning has no position to wait for, so it would claim that an empty state is current.
@@ -56,10 +62,10 @@ public sealed class ChangeFeedHandler(
             // A browser's EventSource never reconnects after an error response. So start the stream anyway: it sends
             // a reset event, or waits for a leader.
             Problem { Type: Problems.WriteLostType or Problems.HistoryGoneType } when request.Streams =>
-                await Stream(request, null, context),
+                await Stream(request, null, patience, context),
             Problem { Type: Problems.WriteLostType } => Problems.NotInThisLog(request.Since!.Value),
             Problem { Status: StatusCodes.Status503ServiceUnavailable or StatusCodes.Status504GatewayTimeout }
-                when request is { Streams: true, Since: { } since } => await Stream(request, since, context),
+                when request is { Streams: true, Since: { } since } => await Stream(request, since, patience, context),
             _ => answer,
         };
     }
@@ -70,73 +76,86 @@ public sealed class ChangeFeedHandler(
     /// available. <c>dropped</c> means that this node cannot continue the stream. A client that reconnects with the last id misses nothing.
     /// </summary>
     /// <param name="from">Only changes after this position are sent, once this node has reached it. Null if they are not available.</param>
-    private async Task<IResult> Stream(ChangeFeedRequest request, Position? from, HttpContext context)
+    private async Task<IResult> Stream(ChangeFeedRequest request, Position? from, FeedPatience patience, HttpContext context)
     {
         await ServerSentEventWriter.Answer(context, options.SendLimit, log, Follow, lifetime.ApplicationStopping);
         return TypedResults.Empty;
 
         async Task Follow(ServerSentEventWriter events, CancellationToken cancelled)
         {
-            if (from is { } position && await WaitUntilReached(position, events, cancelled))
+            if (from is not { } position)
+            {
+                ChangeStream.WriteReset(events, node.Status.Applied);
+            }
+            else if (await WaitUntilReached(position, patience, events, cancelled))
             {
                 var revoked = ApiKey.CallerOf(context).Revoked;
                 var stream = new ChangeStream(request, position, node, tail, options, events, log) { Revoked = revoked };
-                await stream.Send(scheduler, admission.ClientOf(context), cancelled);
-            }
-            else
-            {
-                ChangeStream.WriteReset(events, node.Status.Applied);
+                await stream.Send(scheduler, admission.ClientOf(context), patience, cancelled);
             }
         }
     }
 
     /// <summary>
-    /// Waits until this node has applied the position that the client has reached on another node. Returns false if the position is not in
-    /// this cluster's log: this node has not reached it, although a leader has confirmed that the state here is current.
+    /// Waits until this node has applied the position that the client has reached on another node. Otherwise writes the reason as an event,
+    /// and returns false. A position is not in this cluster's log if this node lacks it although its state is current.
     /// </summary>
-    private async Task<bool> WaitUntilReached(Position position, ServerSentEventWriter events, CancellationToken cancelled)
+    private async Task<bool> WaitUntilReached(
+        Position position, FeedPatience patience, ServerSentEventWriter events, CancellationToken cancelled)
     {
         if (IsDecided(node.Status))
         {
             return true; // Read has already checked that the position is in this cluster's log
         }
 
-        do
+        var isCurrent = false;
+        while (!isCurrent && !IsDecided(node.Status))
         {
-            events.Comment();
-            await events.Flush(cancelled);
-            var isCurrent = await node.ConfirmRead(options.Heartbeat, cancelled) is not null;
-            await Task.Delay(Pause, cancelled);
-            if (!IsDecided(await node.WaitForStatus(IsDecided, options.Heartbeat, cancelled)) && isCurrent)
+            if (patience.IsOver)
             {
+                ChangeStream.WriteWithoutLeader(events, position);
                 return false;
             }
+
+            events.Comment();
+            await events.Flush(cancelled);
+            isCurrent = await node.ConfirmRead(patience.Limit(options.Heartbeat), cancelled) is not null;
+            await Task.Delay(Pause, cancelled);
+            await node.WaitForStatus(IsDecided, patience.Limit(options.Heartbeat), cancelled);
         }
-        while (!IsDecided(node.Status));
-        return tail.Holds(position);
+
+        if (IsDecided(node.Status) && tail.Holds(position))
+        {
+            return true;
+        }
+
+        ChangeStream.WriteReset(events, node.Status.Applied);
+        return false;
 
         bool IsDecided(NodeStatus status) =>
             !node.AwaitsDataIn(status) && (position.Index <= status.Applied.Index || position.Term < status.Applied.Term);
     }
 
-    /// <summary>Polls until there is an event, the wait time is over, or the node stops.</summary>
-    private async Task<IResult> Page(ChangeFeedRequest request, HttpContext context)
+    /// <summary>Polls until there is an event, the wait time or the patience is over, or the node stops.</summary>
+    private async Task<IResult> Page(ChangeFeedRequest request, FeedPatience patience, HttpContext context)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
         var wait = Deadline.After(HttpMethods.IsHead(context.Request.Method) ? TimeSpan.Zero : request.Wait);
         var search = Deadline.After(reads.TimeLimit); // limits the search for the first event of a collection that rarely changes
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
-            var answer = await Read(request, context);
+            var timed = node.TimeWithoutLeader > TimeSpan.Zero ? request with { Wait = patience.Limit(request.Wait) } : request;
+            var answer = await Read(timed, context, isFirst);
             if (answer is not ChangePageHttpResult { Events.Count: 0, Emptied.Count: 0 } page || ending.IsCancellationRequested
-                || (page.More ? search : wait).IsOver)
+                || (page.More ? search : wait).IsOver || patience.IsOver)
             {
                 return answer;
             }
 
             try
             {
-                var next = page.More ? page.Next : await tail.Wait(page.Next, request.Collection, wait.Remaining, ending.Token);
+                var time = patience.Limit(wait.Remaining);
+                var next = page.More ? page.Next : await tail.Wait(page.Next, request.Collection, time, ending.Token);
                 request = request with { Since = next };
             }
             catch (OperationCanceledException)
@@ -146,13 +165,14 @@ public sealed class ChangeFeedHandler(
         }
     }
 
-    private Task<IResult> Read(ChangeFeedRequest request, HttpContext context)
+    private Task<IResult> Read(ChangeFeedRequest request, HttpContext context, bool isFirst)
     {
         var since = request.Since == Position.Zero ? null : request.Since;
         var requirements = new ReadRequirements(
             ReadConsistency.Local, MaxStaleness: null, since, reads.TimeLimit + request.Wait, OnlyIfCached: false)
         {
             IsEndless = request.Streams,
+            PrefersCurrent = reads.Current && isFirst,
         };
         return coordinator.Serve(context, requirements, () => ReadPage(request));
     }

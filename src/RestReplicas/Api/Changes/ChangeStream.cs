@@ -33,7 +33,7 @@ internal sealed partial class ChangeStream(
     /// <summary>The time left until a heartbeat is due.</summary>
     private TimeSpan UntilHeartbeat => TimeSpan.FromTicks(Math.Max(0, (options.Heartbeat - Stopwatch.GetElapsedTime(_toldAt)).Ticks));
 
-    public async Task Send(Scheduler scheduler, ClientId client, CancellationToken cancelled)
+    public async Task Send(Scheduler scheduler, ClientId client, FeedPatience patience, CancellationToken cancelled)
     {
         try
         {
@@ -47,9 +47,15 @@ internal sealed partial class ChangeStream(
                 await scheduler.WaitForPiece(client, cancelled);
                 Write();
                 await events.Flush(cancelled, LetGo);
+                if (_waits && patience.IsOver)
+                {
+                    WriteWithoutLeader(events, _at);
+                    return;
+                }
+
                 if (_waits)
                 {
-                    _at = await tail.Wait(_at, request.Collection, UntilHeartbeat, cancelled);
+                    _at = await tail.Wait(_at, request.Collection, patience.Limit(UntilHeartbeat), cancelled);
                 }
             }
         }
@@ -66,6 +72,9 @@ internal sealed partial class ChangeStream(
         Reason = "The changes after your position are not available here: they are too old, or the cluster was restored from an older "
             + "state. Read the documents again with this position as minPosition, then continue from it.",
     });
+
+    public static void WriteWithoutLeader(ServerSentEventWriter events, Position reached) =>
+        events.Write("dropped", reached.ToString(), new { FeedPatience.Reason });
 
     /// <summary>Writes events until the buffer is full, the page is finished, or the stream ends.</summary>
     private void Write()

@@ -116,7 +116,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
 
             if (attempts.AreOver)
             {
-                return Problems.NoLeader("Only a leader can do this, and none is known. Retry later.");
+                return attempts.Explain(Problems.NoLeader("Only a leader can do this, and none is known. Retry later."));
             }
         }
 

@@ -56,6 +56,18 @@ public sealed class ReadCoordinator(
         }
 
         var deadline = RequestDeadline.Of(context, requirements.Timeout);
+        if (requirements.PrefersCurrent)
+        {
+            var confirmation = await CheckIfCurrent(deadline);
+            var mayForward = requirements is { OnlyIfCached: false, IsEndless: false };
+            if (confirmation == ReadConfirmation.Behind && mayForward && await router.TryForward(context, deadline))
+            {
+                return TypedResults.Empty;
+            }
+
+            requirements = requirements with { Confirmed = confirmation == ReadConfirmation.Current };
+        }
+
         Attempts? attempts = null;
         while (true)
         {
@@ -80,9 +92,21 @@ public sealed class ReadCoordinator(
             ApiKey.ThrowIfRevoked(context);
             if (attempts.AreOver)
             {
-                return here;
+                return here is Problem problem ? attempts.Explain(problem) : here;
             }
         }
+    }
+
+    /// <summary>
+    /// Asks the leader, and leaves half of the request's time to the read itself. A node that has just lost its leader still waits,
+    /// because a handover is quick.
+    /// </summary>
+    private ValueTask<ReadConfirmation> CheckIfCurrent(Deadline deadline)
+    {
+        var patience = Math.Min((options.CatchUp - node.TimeWithoutLeader).Ticks, deadline.Remaining.Ticks / 2);
+        return patience > 0 && node.Status.Damage is null
+            ? node.CheckIfCurrent(TimeSpan.FromTicks(patience))
+            : ValueTask.FromResult(ReadConfirmation.None);
     }
 
     private async ValueTask<IResult> Read(

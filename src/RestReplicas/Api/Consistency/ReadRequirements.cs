@@ -26,6 +26,9 @@ public sealed record ReadRequirements(
     /// </summary>
     public bool IsEndless { get; init; }
 
+    /// <summary>Whether the state must be current, unless no leader confirms the read in time (<c>Reads:Current</c>).</summary>
+    public bool PrefersCurrent { get; init; }
+
     /// <summary>The newest position that the client has seen (<see cref="SessionCookie"/>). The state must not be older.</summary>
     public Position? Seen { get; init; }
 
@@ -43,7 +46,8 @@ public sealed record ReadRequirements(
     /// <summary>Reads the requirements of a request. Errors are recorded in <paramref name="query"/>.</summary>
     public static ReadRequirements Read(HttpRequest request, QueryStringReader query, ReadOptions options)
     {
-        var consistency = query.OneOf("consistency", "local", "leader", "linearizable") switch
+        var chosen = query.OneOf("consistency", "local", "leader", "linearizable");
+        var consistency = chosen switch
         {
             "leader" => ReadConsistency.Leader,
             "linearizable" => ReadConsistency.Linearizable,
@@ -73,7 +77,10 @@ public sealed record ReadRequirements(
             }
         }
 
-        return new(consistency, maxStaleness, minPosition, timeout ?? options.TimeLimit, onlyIfCached);
+        return new(consistency, maxStaleness, minPosition, timeout ?? options.TimeLimit, onlyIfCached)
+        {
+            PrefersCurrent = options.Current && chosen is null && maxStaleness is null,
+        };
     }
 
     /// <param name="at">The restore point to read; null for the present.</param>

@@ -76,7 +76,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
             }
         }
 
-        return answer is Problem problem ? repeated.Judge(context.Request, problem, attempts.MadeKey) : answer;
+        return answer is Problem problem ? attempts.Explain(repeated.Judge(context.Request, problem, attempts.MadeKey)) : answer;
     }
 
     /// <summary>Counts the request as one write until its response is sent, however often it is proposed.</summary>

@@ -2,7 +2,7 @@ namespace RestReplicas.Api.Errors;
 
 public static partial class Problems
 {
-    private const string HowToSendKeys = "Send it as 'X-Api-Key: rr_…' or 'Authorization: Bearer rr_…'.";
+    private const string HowToSendKeys = "Send it as 'Authorization: Bearer rr_…' or 'X-Api-Key: rr_…'.";
 
     /// <param name="wasSent">Whether the request has a key, but not a valid one.</param>
     public static Problem KeyRequired(bool wasSent) =>

@@ -18,6 +18,7 @@ public static partial class Problems
         public const string Unknown = "unknown";
     }
 
+    public const string NoLeaderType = "no-leader";
     public const string WriteLostType = "write-lost";
 
     public const string HistoryGoneType = "history-gone";
@@ -251,7 +252,7 @@ public static partial class Problems
         Busy("The timeout expired while the request waited for other requests, so it had no effect. Send fewer, or raise timeout.");
 
     public static Problem NoLeader(string detail) =>
-        new("no-leader", 503, "No node is known to lead.", detail) { RetryAfter = 1 };
+        new(NoLeaderType, 503, "No node is known to lead.", detail) { RetryAfter = 1 };
 
     public static Problem NoData() => NoLeader("This node has no data yet: it waits for its cluster. GET /cluster says why.");
 

@@ -45,6 +45,7 @@ public static class ServerSetup
             kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(writes.MinBodyRate, gracePeriod: TimeSpan.FromSeconds(5));
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = null; // routes apply the limits of the settings
+            kestrel.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(620); // Google's load balancers reuse a connection for 600 s
             kestrel.Limits.MaxRequestHeaderCount = 64;
             kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
             kestrel.Limits.MaxRequestLineSize = 8 * 1024;

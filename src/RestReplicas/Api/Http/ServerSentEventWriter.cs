@@ -134,7 +134,7 @@ public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)
     /// <summary>Disables caching, buffering by proxies, and Kestrel's minimum data rate: <see cref="Flush"/> has its own limit.</summary>
     private static void SetHeaders(HttpContext context)
     {
-        context.Response.ContentType = MediaType;
+        context.Response.ContentType = $"{MediaType}; charset=utf-8"; // Python's requests would read Latin-1
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers["X-Accel-Buffering"] = "no";
         if (context.Features.Get<IHttpMinResponseDataRateFeature>() is { } rate)

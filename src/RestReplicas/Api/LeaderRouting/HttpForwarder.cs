@@ -43,22 +43,7 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         ForwardedHeadersDefaults.XOriginalPrefixHeaderName, ForwardedHeadersDefaults.XOriginalProtoHeaderName,
     };
 
-    private readonly HttpClient _client = new(new ConnectErrorHandler(new()
-    {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = false,
-        ActivityHeadersPropagator = null, // the request already has its trace headers (LeaderRouter)
-        ConnectTimeout = TimeSpan.FromSeconds(1),
-        ConnectCallback = HostNames.Connect,
-        MaxConnectionsPerServer = options.RelayConnections,
-        SslOptions = new() { RemoteCertificateValidationCallback = credentials.AcceptsPublic },
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30), // shorter than Kestrel's, or a write could use a connection that is closing
-        RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8, // as Kestrel has read them
-    }))
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+    private readonly HttpClient _client = CreateClient(credentials, options.RelayConnections);
 
     /// <summary>
     /// The maximum time between two parts of a response. It is limited because a frozen leader does not close its connections.
@@ -147,7 +132,40 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         }
     }
 
+    /// <summary>Probes a leader on a new connection, so that the probe waits behind no forwarded request.</summary>
+    public async Task<bool> AnswersAsLeader(NodeAddress leader)
+    {
+        using var client = CreateClient(credentials, connections: 1);
+        client.Timeout = MaxSilence;
+        try
+        {
+            using var response = await client.GetAsync(new Uri($"{leader.PublicUrl.TrimEnd('/')}/health/leader"));
+            return response.IsSuccessStatusCode;
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
     public void Dispose() => _client.Dispose();
+
+    private static HttpClient CreateClient(NodeCredentials credentials, int connections) => new(new ConnectErrorHandler(new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        UseProxy = false,
+        ActivityHeadersPropagator = null, // the request already has its trace headers (LeaderRouter)
+        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ConnectCallback = HostNames.Connect,
+        MaxConnectionsPerServer = connections,
+        SslOptions = new() { RemoteCertificateValidationCallback = credentials.AcceptsPublic },
+        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30), // shorter than Kestrel's, or a write could use a connection that is closing
+        RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8, // as Kestrel has read them
+    }))
+    {
+        Timeout = Timeout.InfiniteTimeSpan,
+    };
 
     /// <summary>
     /// True if nothing was sent. The <see cref="HttpClient"/> has no timeout of its own, so a timeout can only come from connecting.

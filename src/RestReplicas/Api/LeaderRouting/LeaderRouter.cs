@@ -8,7 +8,7 @@ using RestReplicas.Replication.Status;
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>Routes requests that this node cannot answer to the leader: redirects the client, or forwards the request.</summary>
-public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForwarder forwarder, LeaderChanges changes)
+public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForwarder forwarder, LeaderChanges changes, LeaderPortWatch port)
 {
     /// <summary>The wait before the same leader is asked again.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -44,7 +44,7 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         }
 
         var url = UrlAt(leader, request);
-        if (redirects)
+        if (redirects && !MustForwardBody(context, leader, attempts))
         {
             await LeaderRedirect.Send(context.Response, url);
             return TypedResults.Empty;
@@ -55,12 +55,47 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
             return TypedResults.Empty;
         }
 
+        port.Suspect(leader);
+        if (!redirects && port.ObstacleOf(leader) is { } obstacle)
+        {
+            attempts.Obstacle = obstacle;
+            attempts.AreOver = true;
+            return null;
+        }
+
         await Task.Delay(MinPause, cancelled); // WaitForStatus does not wait on a node that is stopping
         await node.WaitForStatus(s => s.Leads || s.LeaderElsewhere != leader, attempts.Deadline.AtMost(Pause), cancelled);
         cancelled.ThrowIfCancellationRequested(); // the client may have disconnected, or its key may have been removed
         return null;
 
         bool CanAnswer(NodeStatus status) => status.Leads && !status.Draining && !ReferenceEquals(status, refused);
+    }
+
+    /// <summary>
+    /// Forwards a read that this node can also answer itself, so it keeps half of the time, and passes on no failure of the leader.
+    /// Returns whether the client has its response.
+    /// </summary>
+    public async Task<bool> TryForward(HttpContext context, Deadline deadline)
+    {
+        if (node.Status.LeaderElsewhere is not { } leader || HttpForwarder.IsMarked(context.Request) || port.ObstacleOf(leader) is not null)
+        {
+            return false;
+        }
+
+        using var span = Spans.Forward(context.Request);
+        using var abandoned = CancellationTokenSource.CreateLinkedTokenSource(changes.Replaced(leader));
+        abandoned.CancelAfter(deadline.Remaining / 2);
+        var url = UrlAt(leader, context.Request);
+        var (response, _) = await forwarder.Send(context, url, RequestBody.Of(context), deadline.Remaining, abandoned.Token);
+        if (response is { StatusCode: < HttpStatusCode.TooManyRequests })
+        {
+            await forwarder.CopyResponse(response, context);
+            return true;
+        }
+
+        response?.Dispose();
+        port.Suspect(leader);
+        return false;
     }
 
     /// <summary>
@@ -117,6 +152,16 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     }
 
     /// <summary>
+    /// Whether a write is forwarded instead of redirected, because most clients cannot send a body of unknown length again. If this node
+    /// cannot reach the leader, the client may still be able to.
+    /// </summary>
+    private bool MustForwardBody(HttpContext context, NodeAddress leader, Attempts attempts)
+    {
+        var isStreamed = context.Request.ContentLength is null && !RequestBody.Of(context).IsEmpty && !context.Request.IsRead();
+        return isStreamed && (attempts.MayHaveWritten || port.ObstacleOf(leader) is null);
+    }
+
+    /// <summary>
     /// Adds an <c>Idempotency-Key</c> to a write, so that it can be sent again safely. Below <see cref="ClusterLevel.KeysInMemory"/> that
     /// would cost too much, and acks=leader takes no key. Returns whether a key was added.
     /// </summary>
@@ -144,23 +189,4 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     /// </summary>
     private static bool IsFinal(HttpResponseMessage response, bool mayHaveWritten) =>
         response.StatusCode != HttpStatusCode.ServiceUnavailable && (!mayHaveWritten || response.Headers.Contains(ReplicaHeaders.Position));
-}
-
-/// <summary>
-/// Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether one may have written.
-/// </summary>
-/// <param name="IsEndless">Whether the response is an endless stream. Clients can be redirected to the leader for it, but no node forwards
-/// it.</param>
-public sealed record Attempts(Deadline Deadline, bool IsEndless = false)
-{
-    private bool _areOver;
-
-    /// <summary>Whether no attempt is left, so that this node's own answer is final.</summary>
-    public bool AreOver { get => _areOver || Deadline.IsOver; set => _areOver = value; }
-
-    /// <summary>Whether the write was sent to a leader that did not report its outcome.</summary>
-    public bool MayHaveWritten { get; set; }
-
-    /// <summary>Whether this node added the Idempotency-Key. A load balancer that repeats writes would already have added one.</summary>
-    public bool MadeKey { get; set; }
 }

@@ -45,7 +45,8 @@ internal static class SharedDocs
         new(
             "consistency",
             "query",
-            "local (the default): any node responds. leader: only the leader responds. "
+            "local: any node responds from its own data. This is the default, unless the nodes have Reads:Current. "
+            + "leader: only the leader responds. "
             + "linearizable: any node responds, once the leader has confirmed that the node is up to date.",
             "local",
             "local",

@@ -57,13 +57,13 @@ public static class OpenApiEndpoints
                 Type = SecuritySchemeType.ApiKey,
                 In = ParameterLocation.Header,
                 Name = "X-Api-Key",
-                Description = $"{key} Clients keep it when they are redirected.",
+                Description = $"{key} A follower may redirect a request that has it.",
             });
             swagger.AddSecurityDefinition(SecuritySchemes[1], new OpenApiSecurityScheme
             {
                 Type = SecuritySchemeType.Http,
                 Scheme = "bearer",
-                Description = $"{key} Clients drop it when they are redirected, so a follower forwards a request that has it.",
+                Description = $"{key} Recommended: a follower forwards a request that has it, so the client meets no redirect.",
             });
             swagger.CustomOperationIds(RouteOperationFilter.IdOf);
             swagger.CustomSchemaIds(SchemaNames.Of);

@@ -68,6 +68,7 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most, int maxRequest
     {
         if (EndRequest(requestId) is { } reads)
         {
+            reads.ForEach(read => read.HasIndex = true);
             _confirmed.Enqueue(reads, index);
             _retryAt = TimeSpan.Zero;
             Applied(applied);
@@ -158,4 +159,7 @@ internal sealed class PendingReads(TimeSpan retryAfter, int most, int maxRequest
 internal sealed class PendingRead(TimeSpan deadline) : PendingRequest<long?>(deadline)
 {
     public TimeSpan Arrived { get; init; }
+
+    /// <summary>Whether the leader has answered.</summary>
+    public bool HasIndex { get; set; }
 }

@@ -38,6 +38,9 @@ public sealed record NodeStatus(
     /// <summary>The time when this node last knew of a leader of its cluster; null if it has known none since its start.</summary>
     public TimeSpan? LeaderKnownAt { get; init; }
 
+    /// <summary>The time when this node noticed that it has no leader; null if it has one.</summary>
+    public TimeSpan? LeaderLostAt { get; init; }
+
     /// <summary>The cluster's level; null if this node has applied nothing, and so cannot know it.</summary>
     public int? KnownLevel => Applied.Index == 0 ? null : View.Level;
 

@@ -52,6 +52,7 @@ internal sealed class StatusPublisher(
             Digest = state.Digest,
             Warnings = warnings.Messages,
             LeaderKnownAt = view.LeaderHeard ? now : _latest?.LeaderKnownAt,
+            LeaderLostAt = view.LeaderHeard ? null : _latest?.LeaderLostAt ?? now,
             Yields = state.Yields,
         };
         _waiters.Complete(_latest);

@@ -16,7 +16,7 @@ public sealed class ChangeStreamTests : FolderTest
 
         using var response = await node.Open($"/v1/framed/_changes?since={since}&limit=2&include=document", ("Accept", "text/event-stream"), ("Accept-Encoding", "gzip, br"));
 
-        Assert.Equal("text/event-stream", response.Content.Headers.ContentType?.ToString());
+        Assert.Equal("text/event-stream; charset=utf-8", response.Content.Headers.ContentType?.ToString());
         Assert.Empty(response.Content.Headers.ContentEncoding);
         Assert.Equal(("no-store", "no", "n1"), (response.Headers.CacheControl?.ToString(), Header("X-Accel-Buffering"), Header("Replica-Node")));
         var text = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);

@@ -26,7 +26,8 @@ internal sealed class Subscription : IAsyncDisposable
     /// <summary>Reads what is answered only as it is asked for.</summary>
     public static async Task<Subscription> Of(HttpResponseMessage response)
     {
-        Assert.Equal(("text/event-stream", 200), (response.Content.Headers.ContentType?.ToString(), (int)response.StatusCode));
+        Assert.Equal(
+            ("text/event-stream; charset=utf-8", 200), (response.Content.Headers.ContentType?.ToString(), (int)response.StatusCode));
         return new(response, await response.Content.ReadAsStreamAsync(TestContext.Current.CancellationToken));
     }
 

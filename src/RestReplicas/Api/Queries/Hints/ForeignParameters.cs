@@ -49,7 +49,7 @@ internal static class ForeignParameters
         new("expand embed populate", "Documents are not joined with others."),
         new("linearizable freshness quorum stale", "To require fresh data, use consistency=linearizable or maxStaleness=1000."),
         new("callback jsonp", "Allow pages of other sites with Access:Origins (CORS)."),
-        new("apiKey accessToken token auth", "Send the key in a header: X-Api-Key, or Authorization: Bearer."),
+        new("apiKey accessToken token auth", "Send the key in a header: Authorization: Bearer, or X-Api-Key."),
     }
     .SelectMany(advice => advice.Names.Split(' ').Select(name => KeyValuePair.Create(Spelling.PlainName(name), advice)))
     .ToFrozenDictionary(StringComparer.Ordinal);
