@@ -8,9 +8,9 @@ namespace RestReplicas.Queries;
 /// </summary>
 public sealed class Omission(IReadOnlyList<FieldPath> paths)
 {
-    private readonly List<Rest> _paths = [.. paths.Select(path => new Rest(path, Step: 0))];
+    private readonly List<Rest> _paths = [.. paths.Union(paths.Select(Trim)).Select(path => new Rest(path, Step: 0))];
 
-    public IReadOnlyList<FieldPath> Paths { get; } = paths;
+    public IReadOnlyList<FieldPath> Paths { get; } = [.. paths.Select(Trim)];
 
     /// <param name="body">A document.</param>
     public ReadOnlyMemory<byte> Of(ReadOnlyMemory<byte> body)
@@ -20,6 +20,11 @@ public sealed class Omission(IReadOnlyList<FieldPath> paths)
         Write(body.Span, ref scanner, _paths, reduced);
         return reduced.WrittenMemory;
     }
+
+    /// <summary>Returns a path without the spaces after its comma. Both spellings are left out, as the field may be secret.</summary>
+    private static FieldPath Trim(FieldPath path, int number) => number > 0 && path.Names is [[' ', ..] first, ..]
+        ? FieldPath.Of([first.TrimStart(' '), .. path.Names.Skip(1)])
+        : path;
 
     /// <summary>Writes the value at the scanner, and moves to its end.</summary>
     private static void Write(ReadOnlySpan<byte> json, ref JsonScanner scanner, List<Rest> paths, ArrayBufferWriter<byte> reduced)
