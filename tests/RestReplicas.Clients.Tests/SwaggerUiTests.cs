@@ -24,6 +24,25 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         Assert.All(Browser.ConsoleErrors, complaint => Assert.Matches("status of (400|409)", complaint));
     }
 
+    [Fact]
+    public async Task The_first_example_of_a_patch_adds_to_a_number_also_on_a_phone()
+    {
+        var (leader, follower) = await cluster.Roles();
+        (await leader.Http.Put("/v1/counted/edda", """{"pages":300}""")).Succeeded();
+        await Page.SetViewportSizeAsync(400, 800);
+        await Open(follower.Url);
+        await Expect(Page.Locator("meta[name=viewport]")).ToHaveCountAsync(1);
+
+        var patch = await TryOut("Documents-patchDocument");
+        await patch.Locator("tr[data-param-name=collection] input").FillAsync("counted");
+        await Expect(patch.Locator("textarea.body-param__text")).ToContainTextAsync("$inc");
+        await patch.Locator("button.execute").ClickAsync();
+        await Expect(patch.Locator(".live-responses-table .response .response-col_status").First).ToContainTextAsync("200");
+        await Browser.SaveScreenshot(Page, "incremented");
+
+        Assert.Equal("""{"pages":301}""", (await leader.Http.Get("/v1/counted/edda?consistency=linearizable")).Text);
+    }
+
     private async Task ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(ReplicaProcess leader, ReplicaProcess follower)
     {
         var post = await TryOut("Documents-createDocument");

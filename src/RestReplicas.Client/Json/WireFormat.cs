@@ -19,7 +19,8 @@ internal sealed record Problem(
     string? Index = null,
     string? Holder = null,
     IReadOnlyList<string>? Ids = null,
-    IReadOnlyList<ProblemError>? Errors = null)
+    IReadOnlyList<ProblemError>? Errors = null,
+    string? Parameter = null)
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
     [JsonIgnore]

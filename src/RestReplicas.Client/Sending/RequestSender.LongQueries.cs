@@ -15,8 +15,7 @@ internal sealed partial class RequestSender
 
     /// <summary>Whether the timeout is above the node's <c>LongestTimeLimit</c>.</summary>
     private static bool RefusesTimeout(Response? answer) =>
-        answer is { Status: HttpStatusCode.BadRequest }
-        && answer.ReadProblem().Detail?.StartsWith("'timeout'", StringComparison.Ordinal) == true;
+        answer is { Status: HttpStatusCode.BadRequest } && answer.ReadProblem().Parameter == "timeout";
 
     /// <summary>Returns null if the call or the node allows no more than the usual time.</summary>
     /// <param name="usual">The time of the short attempt.</param>

@@ -133,6 +133,7 @@ export interface Transport {
 export interface Problem {
   type?: string;
   detail?: string;
+  parameter?: string;
   outcome?: string;
   position?: string;
   current?: string | null;

@@ -13,6 +13,7 @@ using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Retries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
@@ -54,6 +55,7 @@ public static class ApiRegistration
             .AddSingleton<RepeatedWrites>()
             .AddSingleton<WriteCoordinator>()
             .AddSingleton<DocumentWriteHandler>()
+            .AddSingleton<NoMatchHints>()
             .AddSingleton<ChangeTail>()
             .AddSingleton<ChangeFeedHandler>()
             .AddSingleton<PatchBodyReader>()

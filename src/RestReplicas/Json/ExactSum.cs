@@ -54,6 +54,19 @@ internal readonly struct ExactSum
 
     public ExactSum Times(long factor) => new(_digits * factor, _places);
 
+    /// <summary>Returns the product, with more decimal places only if it needs them; null if it has too many digits.</summary>
+    public ExactSum? MultiplyBy(in ExactSum factor)
+    {
+        var digits = _digits * factor._digits;
+        var places = _places + factor._places;
+        for (; places > _places && (digits % 10).IsZero; places--)
+        {
+            digits /= 10;
+        }
+
+        return places <= ExactNumber.MaxAddedDigits && new ExactSum(digits, places) is { CanBeAdded: true } product ? product : null;
+    }
+
     public int CompareTo(in ExactSum other)
     {
         var places = Math.Max(_places, other._places);

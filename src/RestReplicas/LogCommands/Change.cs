@@ -71,6 +71,13 @@ public abstract record Change(string Collection, string Id, Condition? Condition
 /// </param>
 public readonly record struct Expiry(long Milliseconds, bool IsRelative)
 {
+    /// <summary>A request's wish to remove an expiry. <see cref="Resolve"/> keeps it out of the log.</summary>
+    public static readonly Expiry Never = new(long.MaxValue, IsRelative: false);
+
+    /// <summary>Returns the expiry of a new version.</summary>
+    /// <param name="kept">The expiry if the request names none.</param>
+    public static Expiry? Resolve(Expiry? requested, Expiry? kept = null) => requested == Never ? null : requested ?? kept;
+
     /// <summary>Returns the expiry at a time in Unix milliseconds; null if there is no time.</summary>
     public static Expiry? At(long? time) => time is { } milliseconds ? new Expiry(milliseconds, IsRelative: false) : null;
 

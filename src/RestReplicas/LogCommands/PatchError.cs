@@ -53,4 +53,7 @@ public enum PatchErrorKind : byte
 
     /// <summary>A path of a <c>$rename</c> leads into an array. <see cref="PatchErrorCodec"/> does not store this number.</summary>
     InsideArray = 13,
+
+    /// <summary>Two array filters lead to one value. <see cref="PatchErrorCodec"/> does not store this number.</summary>
+    Overlap = 14,
 }

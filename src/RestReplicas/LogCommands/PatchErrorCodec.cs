@@ -14,6 +14,7 @@ internal static class PatchErrorCodec
         [PatchErrorKind.NotAnArray] = "not an array: ",
         [PatchErrorKind.NoMatchingElement] = "no matching element: ",
         [PatchErrorKind.InsideArray] = "inside an array: ",
+        [PatchErrorKind.Overlap] = "overlapping paths: ",
     };
 
     public static void Write(ByteWriter writer, PatchError error)

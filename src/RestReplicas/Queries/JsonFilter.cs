@@ -34,6 +34,10 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     public static JsonFilter? ParseForElements(ReadOnlySpan<byte> json, out FilterRemark? error) =>
         Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseForElements(), out error);
 
+    /// <summary>Parses an array of filters, which share the limits of one. The result has a conjunct for each.</summary>
+    public static JsonFilter? ParseList(ReadOnlySpan<byte> json, out FilterRemark? error) =>
+        Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseList(), out error);
+
     private static JsonFilter? Parse(
         ReadOnlySpan<byte> json, JsonFilterRules rules, Func<JsonFilterParser, Filter> read, out FilterRemark? error)
     {

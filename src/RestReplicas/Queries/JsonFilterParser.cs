@@ -34,6 +34,9 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
     /// <exception cref="RefusedException">A condition is not valid.</exception>
     public Filter ParseForElements() => new Filter.AllOf(ReadMembers(JsonTree.Root, (_, value) => ReadPulled(value)));
 
+    /// <exception cref="RefusedException">A filter is not valid.</exception>
+    public Filter ParseList() => new Filter.AllOf(ReadItems(JsonTree.Root, ReadPart));
+
     private static bool IsLogic(string name) => name is "$and" or "$or" or "$nor";
 
     private Filter ReadFilter(int value)

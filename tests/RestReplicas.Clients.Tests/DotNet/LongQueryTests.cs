@@ -76,7 +76,7 @@ public sealed class LongQueryTests
         using var nodes = new Nodes((_, timeout) => timeout switch
         {
             ShortTime => TooShort(),
-            > 30_000 => Task.FromResult(Answer(HttpStatusCode.BadRequest, """{"detail":"'timeout' is a whole number."}""")),
+            > 30_000 => Task.FromResult(Answer(HttpStatusCode.BadRequest, """{"parameter":"timeout"}""")),
             _ => Page(),
         });
 

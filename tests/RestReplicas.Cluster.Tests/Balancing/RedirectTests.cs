@@ -30,6 +30,36 @@ public sealed class RedirectTests : ClusterTest
         Assert.All(await Task.WhenAll(results), result => Assert.EndsWith("exit 0, status 201", result, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_Python_program_passes_a_frozen_and_a_broken_node_and_follows_the_feed_through_a_failover()
+    {
+        Needs.Installed("/usr/lib/python3/dist-packages/requests", "python3-requests");
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
+        var cluster = await StartCluster();
+        var leader = await cluster.Leader();
+        var followers = await cluster.Followers();
+        await Task.WhenAll(Enumerable.Range(0, 250).Select(number => cluster.Put($"/v1/books/{number}", "{}")));
+        followers[0].Process.Freeze();
+        await using var torn = new WebServer(async context =>
+        {
+            context.Response.ContentLength64 = 100;
+            await context.Response.OutputStream.WriteAsync("{"u8.ToArray());
+            throw new IOException("broken off");
+        });
+        var nodes = new Dictionary<string, string?> { ["NODES"] = $"{followers[0].Url},{torn.Url},{leader.Url},{followers[1].Url}" };
+        await using var python = new ChildProcess("/usr/bin/python3", ["-uc", page.Split("```python")[1].Split("```")[0]], nodes);
+
+        await python.WaitForLine("251 books");
+        followers[0].Process.Thaw();
+        await leader.Kill();
+        await cluster.Put("/v1/books/njal", "{}");
+        await python.WaitForLine("252 books");
+        var successor = (await cluster.Leader()).Http;
+        Assert.Equal(1, (await successor.Get("/v1/books/edda")).Json.GetProperty("loans").GetInt32());
+        (await successor.Ask("DELETE", "/v1/books?all=true")).Succeeded();
+        await Eventually.Holds(() => python.Output[^1] == "0 books");
+    }
+
     private static async Task<string> Put(ReplicaProcess node, int number)
     {
         string[] request = ["-sS", "-X", "PUT", "-H", $"Idempotency-Key: {Guid.NewGuid()}", "-H", "Content-Type: application/json", "-d", "{}", "-o", "/dev/null", "-w", "status %{http_code}"];

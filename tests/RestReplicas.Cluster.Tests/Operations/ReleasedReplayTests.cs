@@ -71,6 +71,7 @@ public sealed class ReleasedReplayTests : ClusterTest
         await Send("DELETE", "/v1/books/njal");
 
         await Send("PUT", "/v1/sessions/long?expires=24h", "{}");
+        await SendNewerUpdates(http);
         await Send("PUT", "/v1/tokens/short?expires=1s", "{}");
         await Send("PUT", "/v1/drafts/a", "{}");
         await Send("PUT", "/v1/drafts/b", "{}");
@@ -99,6 +100,24 @@ public sealed class ReleasedReplayTests : ClusterTest
             await Send("PUT", path, definition);
             await Eventually.Holds(async () => (await http.Get(path)).Json.GetProperty("state").GetString() == "ready");
         }
+    }
+
+    /// <summary>Release 1.0.1931 refuses these requests, but must apply what a later leader logs for them.</summary>
+    private static async Task SendNewerUpdates(HttpClient http)
+    {
+        string[] bodies =
+        [
+            """{"where":{".id":"seat"},"update":{"$set":{"n":[1,2]}},"upsert":true,"expiresOnInsert":"1h"}""",
+            """{"where":{".id":"seat"},"update":{"$mul":{"n.$[x]":1.5}},"arrayFilters":[{"x":2}],"expires":"never"}""",
+            """{"where":{".id":"seat"},"update":{"$set":{"n.$[x]":0,"n.$[]":0}},"arrayFilters":[{"x":1}]}""",
+        ];
+        var statuses = new List<int>();
+        foreach (var body in bodies)
+        {
+            statuses.Add((int)(await http.Ask("POST", "/v1/sessions/_update", body, ("Idempotency-Key", $"u{statuses.Count}"))).Status);
+        }
+
+        Assert.True(statuses is [201, 200, 409] or [400, 400, 400], string.Join(' ', statuses));
     }
 
     private static long IndexOf(Reply write) => long.Parse(write.Header("Replica-Position").Split('.')[1], CultureInfo.InvariantCulture);

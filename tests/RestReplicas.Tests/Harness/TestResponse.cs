@@ -21,6 +21,9 @@ internal sealed class TestResponse
 
     public JsonElement Json => JsonDocument.Parse(Bytes, new() { MaxDepth = 1000 }).RootElement;
 
+    /// <summary>The response to a bulk change without its advice, which a retry may lack.</summary>
+    public string Counts => $"{{{string.Join(',', Json.EnumerateObject().Where(each => each.Name is not ("hint" or "unfitDocuments")))}}}";
+
     public IEnumerable<string> Headers => _headers.Keys;
 
     /// <summary>Null: it is not there.</summary>

@@ -66,7 +66,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
     private bool CanPatch(IntendedChange change) => Model.ResultOf(change) is { } result && Model.Fits(change.At.Collection, result);
 
     /// <summary>The parts of an answer that a repetition has, too.</summary>
-    private static string Say(TestResponse answer) => $"{answer.Text} after {answer["Replica-At"]}";
+    private static string Say(TestResponse answer) => $"{answer.Counts} after {answer["Replica-At"]}";
 
     private async Task<TestResponse> Ask(BulkRequest request)
     {

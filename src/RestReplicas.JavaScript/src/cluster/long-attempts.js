@@ -40,7 +40,7 @@ export function choosesTimeout(request) {
 export async function sendWithLongestTimeout(timeLeft, shortLimit, send) {
   for (let limit = Math.min(timeLeft, MAX_NODE_WAIT); limit > shortLimit; limit /= 2) {
     const result = await send(limit, LONG_NODE_SHARE * limit);
-    const refusesTimeout = 'status' in result && result.status === 400 && result.problem.detail?.includes("'timeout'");
+    const refusesTimeout = 'status' in result && result.status === 400 && result.problem.parameter === 'timeout';
     if (!refusesTimeout) {
       return result;
     }

@@ -97,6 +97,8 @@ public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 /// <param name="Update">For patch, in place of 'patch': operators such as $set and $inc.</param>
 /// <param name="Where">For an update: a filter that the document must match. For an upsert, it can name the document.</param>
 /// <param name="Upsert">For an update: creates a missing document.</param>
+/// <param name="ExpiresOnInsert">For an upsert: when a new document expires.</param>
+/// <param name="ArrayFilters">For an update: the elements that each $[name] in its paths stands for.</param>
 public sealed record BatchToRunOperation(
     string Op,
     string Collection,
@@ -108,4 +110,6 @@ public sealed record BatchToRunOperation(
     string? Expires = null,
     object? Update = null,
     object? Where = null,
-    bool? Upsert = null);
+    bool? Upsert = null,
+    string? ExpiresOnInsert = null,
+    IReadOnlyList<object>? ArrayFilters = null);

@@ -1,6 +1,8 @@
+using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
+using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Json;
 
 namespace RestReplicas.Api.Batches;
@@ -20,6 +22,9 @@ public sealed partial class BatchRequestReader
     private long _filterWork;
     private long _filterBytes;
 
+    private static bool HasOptionsOfUpdate(JsonTree operation) =>
+        ArrayFilters.AreGiven(Optional(operation, ArrayFilters.Field)) || Optional(operation, QueryField.ExpiresOnInsert.Name) is not null;
+
     private BatchOperation? ReadPatchOrUpdate(Change.Put put, JsonTree operation, string at)
     {
         var upsert = Optional(operation, "upsert");
@@ -33,12 +38,14 @@ public sealed partial class BatchRequestReader
         {
             null when isUpsert || Optional(operation, "where") is not null =>
                 Refuse<TargetedPatch>("'where' and 'upsert' need an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
+            null when HasOptionsOfUpdate(operation) => Refuse<TargetedPatch>(
+                "'arrayFilters' and 'expiresOnInsert' need an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
             null => ReadPatch(put, operation, at),
             { } update when Optional(operation, "patch") is not null =>
                 Refuse<TargetedPatch>("Send 'patch' or 'update', not both.", update, $"{at}/update"),
             _ when isUpsert && put.Condition is not null =>
                 Refuse<TargetedPatch>("'ifMatch' requires that the document exists, so leave 'upsert' out.", upsert!.Value, $"{at}/upsert"),
-            { } update => ReadUpdate(put, update, Optional(operation, "where"), isUpsert, at),
+            { } update => ReadUpdate(put, update, operation, isUpsert, at),
         };
         return patch is null ? null : new BatchOperation(patch.Target, patch);
     }
@@ -60,26 +67,35 @@ public sealed partial class BatchRequestReader
         return patch is null ? null : new TargetedPatch(put, patch);
     }
 
-    private TargetedPatch? ReadUpdate(Change.Put put, JsonSlice update, JsonSlice? where, bool isUpsert, string at)
+    private TargetedPatch? ReadUpdate(Change.Put put, JsonSlice update, JsonTree operation, bool isUpsert, string at)
     {
+        var where = Optional(operation, "where");
+        var expiryOnInsert = ReadExpiry(operation, QueryField.ExpiresOnInsert.Name, at);
+        var (arrayFilters, fault) = ArrayFilters.Read(Optional(operation, ArrayFilters.Field), at);
+        _error ??= fault;
         var filter = where is { } text ? ReadFilter(text, at) : null;
         if (_error is not null)
         {
             return null;
         }
 
-        (var parsed, _error) = Patch.ReadUpdate(update.Text, $"{at}/update", limits, filter?.Filter.Conjuncts ?? []);
+        (var parsed, _error) = Patch.ReadUpdate(update.Text, $"{at}/update", limits, filter?.Filter.Conjuncts ?? [], arrayFilters);
         if (parsed is null)
         {
             return null;
         }
 
-        if (!TryCount(filter) || !TryCount(parsed.Pulled))
+        if (!TryCount(filter) || !parsed.Filters.All(TryCount))
         {
             return Refuse<TargetedPatch>("The filters of this batch take too much work or memory. Split it here.", update, at);
         }
 
-        (var patch, _error) = new UpdateFields(parsed, filter, where?.Text ?? default, isUpsert, at).Read(put, limits);
+        if (expiryOnInsert is not null && !isUpsert)
+        {
+            return Refuse<TargetedPatch>(UpdateFields.NeedsUpsert, Whole(operation), $"{at}/upsert");
+        }
+
+        (var patch, _error) = new UpdateFields(parsed, filter, where?.Text ?? default, isUpsert, expiryOnInsert, at).Read(put, limits);
         if (patch is { IsByValue: true, Upsert: null })
         {
             const string Advice = "A batch does not search, so this update needs an 'id'. POST _update changes the first match.";

@@ -22,11 +22,13 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
     /// </summary>
     private const int JsonLevelsOfBatch = 5;
 
+    private static readonly string[] OnlyOfUpdates = [QueryField.ExpiresOnInsert.Name, QueryField.ArrayFilters.Name];
+
     private static readonly Dictionary<string, string[]> MembersOf = new(StringComparer.Ordinal)
     {
         ["put"] = ["op", "collection", "id", "document", "ifMatch", "ifNoneMatch", "expires"],
         ["post"] = ["op", "collection", "document", "expires"],
-        ["patch"] = ["op", "collection", "id", "patch", "update", "where", "upsert", "ifMatch", "expires"],
+        ["patch"] = ["op", "collection", "id", "patch", "update", "where", "upsert", "ifMatch", "expires", .. OnlyOfUpdates],
         ["delete"] = ["op", "collection", "id", "ifMatch"],
         ["check"] = ["op", "collection", "id", "ifMatch", "ifNoneMatch"],
     };
@@ -144,13 +146,13 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
         }
 
         var condition = ReadCondition(operation, at);
-        var expiry = ReadExpiry(operation, at);
+        var expiry = ReadExpiry(operation, ExpiryText.Name, at);
         return op switch
         {
             "patch" => ReadPatchOrUpdate(new Change.Put(collection, id, condition, default, expiry), operation, at),
             "delete" => new(new Change.Delete(collection, id, condition)),
             "check" => new(new Change.Check(collection, id, condition ?? Refuse<Condition>(CheckNeedsCondition, Whole(operation), at)!)),
-            _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), expiry)),
+            _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), Expiry.Resolve(expiry))),
         };
     }
 
@@ -222,15 +224,15 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
             : Refuse<Condition>("'ifMatch' must be a version, such as \"7.48213\", or \"*\" for any.", member, $"{at}/ifMatch");
     }
 
-    private Expiry? ReadExpiry(JsonTree operation, string at)
+    private Expiry? ReadExpiry(JsonTree operation, string name, string at)
     {
-        if (Optional(operation, ExpiryText.Name) is not { } member)
+        if (Optional(operation, name) is not { } member)
         {
             return null;
         }
 
-        var fault = ExpiryText.Read(operation.FindString(ExpiryText.Name) ?? "", out var expiry);
-        return fault is null ? expiry : Refuse<Expiry?>(fault, member, $"{at}/{ExpiryText.Name}");
+        var fault = ExpiryText.Read(name, operation.FindString(name) ?? "", out var expiry);
+        return fault is null ? expiry : Refuse<Expiry?>(fault, member, $"{at}/{name}");
     }
 
     /// <summary>Returns the member, or null if it is missing or has the value null.</summary>

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
@@ -26,7 +27,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         {
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
             Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
-            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results)),
+            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results, FindHint())),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };
     }
@@ -72,6 +73,17 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         _ => "To create the document, leave 'ifMatch' out.",
     };
 
+    private static string? HintOf(BatchOperation operation) => operation switch
+    {
+        { Patch.Patch: { } patch } => OperatorHint.Of(patch),
+        { Change: Change.Put put } => OperatorHint.Of(put.Body.Span),
+        _ => null,
+    };
+
+    private string? FindHint() => Batch.Operations
+        .Select((operation, number) => HintOf(operation) is { } hint ? $"In operation {number}, {hint}" : null)
+        .FirstOrDefault(hint => hint is not null);
+
     private BatchResultBody Result(BatchOperation operation, int number, WriteResponse result)
     {
         var (collection, id) = operation.Name;
@@ -94,7 +106,11 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 /// <summary>The response to a batch.</summary>
 /// <param name="Position">The batch's position, which is also the version of every document that it wrote.</param>
 /// <param name="Results">A result for each operation, in their order.</param>
-public sealed record BatchBody(string Position, IReadOnlyList<BatchResultBody> Results);
+/// <param name="Hint">A possible mistake in an operation; otherwise null.</param>
+public sealed record BatchBody(
+    string Position,
+    IReadOnlyList<BatchResultBody> Results,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);
 
 /// <param name="Status">The status that the operation would have had as a single request.</param>
 /// <param name="Version">The document's new version; null if it was deleted.</param>

@@ -118,6 +118,7 @@ public sealed record DeleteQuery(object? Where = null, string? Filters = null, i
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
 /// <param name="Update">In place of 'patch': operators in MongoDB's language, such as $set, $inc, $push and $pull.</param>
+/// <param name="ArrayFilters">For an update: the elements that each $[name] in its paths stands for.</param>
 public sealed record PatchQuery(
     JsonElement? Patch = null,
     object? Where = null,
@@ -126,4 +127,5 @@ public sealed record PatchQuery(
     int? Limit = null,
     string? Cursor = null,
     bool? All = null,
-    object? Update = null);
+    object? Update = null,
+    IReadOnlyList<object>? ArrayFilters = null);

@@ -18,6 +18,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// <param name="patch">Null for other changes.</param>
 internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader)
 {
+    private readonly bool _isNarrowed = list.Query.Filters.Any(GuardedCondition.Narrows);
     private bool _hasAccepted;
 
     /// <inheritdoc cref="BulkChange.CheckFilters"/>
@@ -46,7 +47,9 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
         {
             if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } reason)
             {
-                var advice = $"If you mean that, {HowToConfirm(condition)}; other conditions still apply.";
+                var advice = condition.HasCapitalBoolean
+                    ? ValueHints.BooleanSpelling
+                    : $"If you mean that, {HowToConfirm(condition)}; other conditions still apply.";
                 return new(parameter, $"{reason}, so nothing was changed. {advice}");
             }
         }
@@ -85,9 +88,11 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
     private bool IsExpected(FieldPath path) => !path.IsMetadata
         && (patch?.Sets(path.Names) == true || reader.CompileSchema(list.Query.Collection)?.Compiled.Declares(path.Names) == true);
 
-    private static async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
+    /// <summary>Beside a condition that narrows the selection, an excluded value is a marker that no document needs to have yet.</summary>
+    private async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
     {
-        if (condition.HavingOtherKind is not { } havingOther)
+        var excludesMarker = _isNarrowed && condition is { IsExclusion: true, HasCapitalBoolean: false };
+        if (excludesMarker || condition.HavingOtherKind is not { } havingOther)
         {
             return null;
         }

@@ -5,6 +5,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication.Pending;
@@ -20,15 +21,21 @@ public sealed class BulkChangeHandler(
     QueryBodyReader bodies,
     PatchBodyReader patches,
     QueryCosts costs,
+    NoMatchHints hints,
     DocumentOptions limits,
     WriteOptions options)
 {
-    public Task<IResult> Delete(string collection, HttpContext context)
+    public async Task<IResult> Delete(string collection, HttpContext context)
     {
+        if (await bodies.RefuseIgnoredFilter(context) is { } ignored)
+        {
+            return ignored;
+        }
+
         var query = new QueryStringReader(context.Request);
         return query.OneOf("all", "true") is null || MaySelectAll(query)
-            ? ChangeMatching(collection, query, context)
-            : Empty(collection, query, context);
+            ? await ChangeMatching(collection, query, context)
+            : await Empty(collection, query, context);
     }
 
     public Task<IResult> PatchMatching(string collection, HttpContext context) => ChangeMatching(
@@ -94,7 +101,7 @@ public sealed class BulkChangeHandler(
         }
 
         var advice = operation is BulkDelete
-            ? "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON to _delete: a DELETE ignores its body. "
+            ? "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON to _delete: a DELETE takes no body. "
                 + "all=true deletes the whole collection."
             : "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON, or \"all\": true, to _patch.";
         return Problems.InvalidRequest("query", advice);
@@ -167,13 +174,23 @@ public sealed class BulkChangeHandler(
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
         var response = await coordinator.Execute(context, write);
-        if (response is WriteResponse { Problem: null })
+        if (response is not WriteResponse { Problem: null } done)
         {
-            costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
+            return response;
         }
 
-        return response;
+        costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
+        return await FindHint(list, write.Progress, context) is { } hint
+            ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
+            : done;
     }
+
+    private async ValueTask<string?> FindHint(QueryRequest list, BulkChangeProgress progress, HttpContext context) => progress switch
+    {
+        { Changed: > 0, BulkChange.Operation: BulkPatch bulk } => OperatorHint.Of(bulk.Patch),
+        { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null => await hints.Find(list, progress.Search.Cost, context),
+        _ => null,
+    };
 }
 
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>

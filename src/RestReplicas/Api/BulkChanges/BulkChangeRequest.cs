@@ -24,13 +24,20 @@ public sealed record BulkChangeRequest(
 
     public override WriteResponse Answer(WriteResponse result)
     {
+        var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
+        var body = WriteResponse.Json(ToBody());
+        return new(result.At, StatusCodes.Status200OK) { Body = body, Entries = entries, Replayed = result.Replayed };
+    }
+
+    public BulkChangeBody ToBody()
+    {
         var next = Progress.Next is { } position ? Cursor.After(position, QueryKey.Span) : null;
         var tally = Progress.Tally;
         var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
-        var body = Progress.BulkChange.Operation switch
+        return Progress.BulkChange.Operation switch
         {
             BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Next = next },
-            BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, Next = next },
+            BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, UnfitDocuments = ListUnfit(tally), Next = next },
             BulkRestore => new BulkChangeBody
             {
                 Restored = Progress.Changed,
@@ -43,9 +50,17 @@ public sealed record BulkChangeRequest(
             },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
-        var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(body), Entries = entries, Replayed = result.Replayed };
     }
+
+    private static List<UnfitDocument>? ListUnfit(Tally tally)
+    {
+        var all = tally.Unfit.Concat(tally.Conflicting.Select(conflict => new UnfitDocument(conflict.Id, ReasonOf(conflict))));
+        return all.OrderBy(each => each.Id, StringComparer.Ordinal).Take(Tally.MaxExplained).ToList() is [_, ..] first ? first : null;
+    }
+
+    private static string ReasonOf(Conflict conflict) => conflict.Holder is { } holder
+        ? $"The document '{holder}' has the same value in the unique index '{conflict.Index}'."
+        : $"The document would have too many values for the unique index '{conflict.Index}'.";
 }
 
 /// <summary>The response to a change of all documents that match filters.</summary>
@@ -62,6 +77,10 @@ public sealed record BulkChangeBody
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }
+
+    /// <summary>The first ten of those. The response to a repeated request may name fewer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<UnfitDocument>? UnfitDocuments { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Restored { get; init; }
@@ -90,4 +109,8 @@ public sealed record BulkChangeBody
     /// Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.
     /// </summary>
     public string? Next { get; init; }
+
+    /// <summary>A possible mistake in the request, such as a misspelt field in a filter that matches nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Hint { get; init; }
 }

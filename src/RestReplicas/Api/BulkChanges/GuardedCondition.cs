@@ -10,6 +10,14 @@ namespace RestReplicas.Api.BulkChanges;
 /// <param name="Kinds">The kinds of its values. One of them is enough.</param>
 internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bool IsNegated, bool HoldsIfMissing)
 {
+    private static readonly byte[][] CapitalBooleans = [ValueKey.OfString("True"u8), ValueKey.OfString("False"u8)];
+
+    /// <summary>Whether the condition is a <c>$ne</c> or a <c>$nin</c>.</summary>
+    public bool IsExclusion { get; private init; }
+
+    /// <summary>Whether it excludes the string that Python puts into a URL for a Boolean.</summary>
+    public bool HasCapitalBoolean { get; private init; }
+
     /// <summary>The filter for documents that have the field.</summary>
     public Filter.Field HavingField => Field with { Test = ValueTest.Exists, TriesElements = false };
 
@@ -42,6 +50,16 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
     public static IEnumerable<GuardedCondition> In(Filter filter) =>
         In(filter, isNegated: false, above: []).Where(condition => condition.HoldsIfMissing || condition.HavingOtherKind is not null);
 
+    /// <summary>Whether a filter asks for values, instead of only excluding some.</summary>
+    public static bool Narrows(Filter filter) => filter switch
+    {
+        Filter.AllOf(var parts) => parts.Any(Narrows),
+        Filter.AnyOf(var parts) => parts.All(Narrows),
+        Filter.Field { Test: ValueTest.AnyElement element } => Narrows(element.Filter),
+        Filter.Field field => field.Test != ValueTest.Exists,
+        _ => false,
+    };
+
     /// <summary>Returns the kind of the value in a document that meets <see cref="HavingOtherKind"/>.</summary>
     public ValueKinds KindIn(StoredDocument document)
     {
@@ -73,6 +91,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
             {
                 Kinds = KindClassifier.Union(same.Select(condition => condition.Kinds)),
                 HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
+                IsExclusion = same.All(condition => condition.IsExclusion),
             };
         return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above)));
     }
@@ -83,7 +102,12 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         var canBeMissing = field.Path.Names.Count > 0 || field.Path == FieldPath.UpdatedBy;
         var passesMissing = field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
         var needsTest = !isNegated && field.Test is ValueTest.InRanges { IsComparison: true };
+        var points = field.Test is ValueTest.InRanges listed && listed.Ranges.All(range => range.IsPoint) ? listed : null;
         var judged = needsTest ? fromRoot : fromRoot with { Test = ValueTest.Exists };
-        return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated);
+        return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
+        {
+            IsExclusion = isNegated && (points is not null || field.Test is ValueTest.OneOfContainers),
+            HasCapitalBoolean = points is not null && CapitalBooleans.Any(key => points.Include(key)),
+        };
     }
 }

@@ -67,8 +67,13 @@ internal static class KindClassifier
 
         // One end of a comparison is the end of all strings. The other is the value, or the key that follows the value.
         var bound = range.From.Length > 1 ? range.From : range.To;
-        return OfString(ValueKey.TextOf(bound).TrimEnd((byte)0));
+        var text = ValueKey.TextOf(bound).TrimEnd((byte)0);
+        return HasImpossibleMonth(text) ? ValueKinds.Text : OfString(text);
     }
+
+    /// <summary>Month 13 is a usual bound for the end of a year.</summary>
+    private static bool HasImpossibleMonth(ReadOnlySpan<byte> text) =>
+        OfString(text) == ValueKinds.Time && text.Slice("0000-".Length, 2).SequenceCompareTo("13"u8) > 0;
 
     /// <summary>The beginning of a time is a time. Without a month, it may as well be another string, such as a postal code.</summary>
     private static ValueKinds OfString(ReadOnlySpan<byte> text)
@@ -97,9 +102,12 @@ internal static class KindClassifier
         return text.Length < "0000-00".Length ? ValueKinds.String : ValueKinds.Time;
     }
 
-    /// <summary>Forms store an empty string for no value, so it shows no kind.</summary>
+    /// <summary>Forms store an empty string for no value, so it shows no kind. A season such as 2025-26 has both.</summary>
     private sealed record IsString(ValueKinds Kind) : ValueTest.TextSearch(Text: [])
     {
-        public override bool Finds(ReadOnlySpan<byte> key) => ValueKey.TextOf(key) is [_, ..] text && OfString(text).HasFlag(Kind);
+        public override bool Finds(ReadOnlySpan<byte> key) =>
+            ValueKey.TextOf(key) is [_, ..] text && (OfString(text).HasFlag(Kind) || IsSeason(text));
+
+        private static bool IsSeason(ReadOnlySpan<byte> text) => text.Length < "0000-00-00".Length && HasImpossibleMonth(text);
     }
 }

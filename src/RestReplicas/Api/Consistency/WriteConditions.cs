@@ -64,16 +64,16 @@ public readonly record struct WriteConditions(
         return fault;
     }
 
-    public static Expiry? ReadExpiry(QueryStringReader query)
+    public static Expiry? ReadExpiry(QueryStringReader query, string name = ExpiryText.Name)
     {
-        if (query.Text(ExpiryText.Name) is not { } text)
+        if (query.Text(name) is not { } text)
         {
             return null;
         }
 
-        if (ExpiryText.Read(text, out var expiry) is { } fault)
+        if (ExpiryText.Read(name, text, out var expiry) is { } fault)
         {
-            query.Refuse(ExpiryText.Name, fault);
+            query.Refuse(name, fault);
         }
 
         return expiry;

@@ -48,6 +48,9 @@ public sealed record WriteResponse(Position At, int Status) : IResult
     /// <summary>The value of Preference-Applied; null if the client has no preference, or it was not followed.</summary>
     public string? Preference { get; init; }
 
+    /// <summary>A hint that has no place in the body, because the body is a document.</summary>
+    public string? HintHeader { get; init; }
+
     /// <summary>Maps the result of every write to its response.</summary>
     public static IResult Of(WriteRequest write, WriteResult result)
     {
@@ -70,12 +73,12 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                 return Problems.Overloaded();
 
             case WriteResult.TooSlow { WasHeld: true }:
-                return Problems.Busy(
+                return Problems.WaitedTooLong(
                     "The timeout expired while the write waited for the nodes' disks, which are the limit now, so nothing was written. "
                     + "Writes of more than 32 documents or 64 KiB wait longest. For an import, send timeout=60000.");
 
             case WriteResult.TooSlow:
-                return Problems.Busy(
+                return Problems.WaitedTooLong(
                     "The timeout expired while the write waited for other requests, so nothing was written. "
                     + "Send fewer at a time, or raise timeout.");
 
@@ -194,6 +197,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         Status == StatusCodes.Status204NoContent ? this : this with
         {
             Body = document ?? Json(new WrittenBody(id, At.ToString(), hint)),
+            HintHeader = document is null ? null : hint,
             Location = Status == StatusCodes.Status201Created ? $"/v1/{collection}/{id}" : null,
             ETag = Status == StatusCodes.Status202Accepted ? null : EntityTags.Of(At),
             Preference = PreferHeader.Applied(conditions.Return, isWhole: document is not null),
@@ -207,6 +211,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         response.Headers.Location = Location ?? (Status == StatusCodes.Status202Accepted ? $"/v1/_positions/{At}" : null);
         response.Headers.ETag = ETag;
         response.Headers["Preference-Applied"] = Preference;
+        response.Headers[ReplicaHeaders.Hint] = HintHeader;
         if (Entries is var (first, last))
         {
             response.Headers[ReplicaHeaders.At] = Level >= ClusterLevel.History ? first.ToString() : null;

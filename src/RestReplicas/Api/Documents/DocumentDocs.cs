@@ -11,6 +11,9 @@ namespace RestReplicas.Api.Documents;
 /// <summary>OpenAPI documentation of the routes of documents.</summary>
 public static class DocumentDocs
 {
+    private const string UpdateExample = """{"$inc":{"pages":1}}""";
+    private const string MergeExample = """{"pages":301,"draft":null}""";
+
     private const string WrittenExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
     private const string Document = """{"title":"Edda","author":"Snorri","pages":300}""";
 
@@ -59,6 +62,9 @@ public static class DocumentDocs
         IsOutOfSession = true,
     };
 
+    private static readonly HeaderDocs Hint = new(
+        ReplicaHeaders.Hint, "The field 'hint', if the body is the document.", "$set was stored as the name of a field, and not applied.");
+
     public static readonly RouteDocs Post = new(
         "createDocument",
         "Store a document under a new id",
@@ -66,7 +72,7 @@ public static class DocumentDocs
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
-        Responses = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference), Accepted(WrittenExample, Preference)],
+        Responses = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference, Hint), Accepted(WrittenExample, Preference)],
         Problems = [.. UnconditionalProblems, .. BodyProblems, .. ConstraintProblems],
     };
 
@@ -119,8 +125,8 @@ public static class DocumentDocs
         Bodies = [DocumentToSend],
         Responses =
         [
-            Written(200, "Replaced.", WrittenExample, ETag, Preference),
-            Written(201, "Created.", WrittenExample, Location, ETag, Preference),
+            Written(200, "Replaced.", WrittenExample, ETag, Preference, Hint),
+            Written(201, "Created.", WrittenExample, Location, ETag, Preference, Hint),
             Accepted(WrittenExample, Preference),
         ],
         Problems = [.. WriteProblems, .. BodyProblems, .. ConstraintProblems],
@@ -129,19 +135,20 @@ public static class DocumentDocs
     public static readonly RouteDocs Patch = new(
         "patchDocument",
         "Change parts of a document",
-        "A merge patch (RFC 7396) sets fields, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
+        "With Content-Type: application/json, an object of MongoDB's operators, such as $set, $inc and $pull, is an update. "
+        + "A merge patch (RFC 7396) sets fields, and removes those that it sets to null. A JSON Patch (RFC 6902) applies its operations "
         + """atomically. It may also have {"op":"increment","path":"/loans","value":1}, which adds exactly, also decimals; a missing """
         + "field counts as 0. With Prefer: return=representation, the response has the new number. "
-        + "With Content-Type: application/json, an object of MongoDB's operators, such as $set, $inc and $pull, is an update. "
         + "All other values stay exactly as they were written, including the digits of numbers.")
     {
         Parameters = [Collection, Id, CommittedAcks, .. WriteParameters[1..], Expires, IfMatch, BodyCoding, Actor],
         Bodies =
         [
-            new(
-                PatchBodyReader.MergePatchType,
-                "The patch: the fields to change, or a list of operations.",
-                """{"pages":301,"draft":null}"""),
+            new("application/json", "An update with operators, the fields to change, or a list of operations.", UpdateExample)
+            {
+                Choices = [("Update", UpdateExample), ("Merge patch", MergeExample)],
+            },
+            new(PatchBodyReader.MergePatchType, "The fields to change, whatever their names.", MergeExample),
             new(
                 PatchBodyReader.JsonPatchType,
                 "The operations, which are applied atomically.",
@@ -150,7 +157,7 @@ public static class DocumentDocs
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
-        Responses = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
+        Responses = [Written(200, "Changed.", WrittenExample, ETag, Preference, Hint)],
         Headers =
         [
             new(

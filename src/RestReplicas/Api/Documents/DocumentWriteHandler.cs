@@ -14,6 +14,7 @@ public sealed class DocumentWriteHandler(
     WriteCoordinator coordinator,
     RequestBodyReader bodies,
     PatchBodyReader patches,
+    QueryBodyReader queries,
     DocumentPatcher patcher,
     RequestWork work,
     DocumentOptions limits,
@@ -49,7 +50,7 @@ public sealed class DocumentWriteHandler(
 
         var put = new Change.Put(collection, id, conditions.Condition, Body: default, conditions.Expiry);
         var write = new DocumentPatch(new TargetedPatch(put, patch!), patcher);
-        return await coordinator.Execute(context, new PatchWriteRequest(write, conditions));
+        return await coordinator.Execute(context, new PatchWriteRequest(write, conditions, OperatorHint.Of(patch!)));
     }
 
     public async Task<IResult> Delete(string collection, string id, HttpContext context)
@@ -57,6 +58,11 @@ public sealed class DocumentWriteHandler(
         if (WriteConditions.Read(context.Request, $"/v1/{collection}/{id}", body: default, options, out var conditions) is { } problem)
         {
             return problem;
+        }
+
+        if (await queries.RefuseIgnoredFilter(context) is { } ignored)
+        {
+            return ignored;
         }
 
         var delete = new Change.Delete(collection, id, conditions.Condition);
@@ -86,9 +92,9 @@ public sealed class DocumentWriteHandler(
             return problem;
         }
 
-        var put = new Change.Put(collection, id, conditions.Condition, body.Bytes, conditions.Expiry);
+        var put = new Change.Put(collection, id, conditions.Condition, body.Bytes, Expiry.Resolve(conditions.Expiry));
         var hint = HttpMethods.IsPost(context.Request.Method) ? OwnIdHint.Of(collection, body.Bytes) : null;
-        return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions, hint));
+        return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions, OperatorHint.Of(body.Bytes) ?? hint));
     }
 }
 
@@ -110,7 +116,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
 }
 
 /// <summary>A patch of one document. Its change is computed again for every attempt.</summary>
-public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Conditions) : WriteRequest(Conditions)
+public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Conditions, string? Hint) : WriteRequest(Conditions)
 {
     public override bool HasPatches => true;
 
@@ -120,6 +126,18 @@ public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Cond
     public override WriteResponse Answer(WriteResponse result)
     {
         var document = Conditions.WantsDocument ? Patch.WrittenDocument(result.At, result.Replayed) : null;
-        return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document);
+        return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document, Hint);
+    }
+
+    public override Problem Refuse(Problem problem, int change)
+    {
+        if (problem.Status != StatusCodes.Status404NotFound || !Patch.IsUpdate)
+        {
+            return problem;
+        }
+
+        var upsert = $$"""{"where": {".id": "{{Patch.Name.Id}}"}, "update": …, "upsert": true}""";
+        var advice = $"To update or create it, POST {upsert} to /v1/{Patch.Name.Collection}/_update.";
+        return problem with { Detail = $"The collection has no document with that id, so nothing was changed. {advice}" };
     }
 }

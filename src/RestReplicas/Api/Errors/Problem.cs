@@ -40,6 +40,11 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 
     public IReadOnlyList<ErrorBody>? Errors { get; init; }
 
+    public string? Hint { get; init; }
+
+    /// <summary>Whether the request was refused because its <c>timeout</c> was too short.</summary>
+    public bool HasTimedOut { get; init; }
+
     /// <summary>The value of Retry-After in seconds.</summary>
     public int? RetryAfter { get; init; }
 
@@ -81,7 +86,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
     {
         var body = new ProblemBody(
             Type, Title, Status, Detail, Outcome, Position?.ToString(), Oldest?.ToString(), leader, Parameter,
-            Offset, Path, Operation, Target, Current?.Version?.ToString(), Index, Holder, Ids, Errors);
+            Offset, Path, Operation, Target, Current?.Version?.ToString(), Index, Holder, Ids, Errors, Hint, HasTimedOut ? true : null);
         var json = JsonSerializer.SerializeToNode(body, Readable)!.AsObject();
         if (Current is { Version: null })
         {
@@ -112,6 +117,8 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Holder">The id of the document that has the value, if the key may read the collection.</param>
 /// <param name="Ids">The stored documents that break a new unique index, if the key may read the collection.</param>
 /// <param name="Errors">Up to ten locations where a document does not fit the schema, or the location where a schema is wrong.</param>
+/// <param name="Hint">With <c>not-found</c> for a filter: a possible mistake in it.</param>
+/// <param name="TimedOut">True if the request was refused for lack of time, so that a longer <c>timeout</c> may help.</param>
 public sealed record ProblemBody(
     string Type,
     string Title,
@@ -130,7 +137,9 @@ public sealed record ProblemBody(
     string? Index,
     string? Holder,
     IReadOnlyList<string>? Ids,
-    IReadOnlyList<ErrorBody>? Errors);
+    IReadOnlyList<ErrorBody>? Errors,
+    string? Hint,
+    bool? TimedOut);
 
 /// <summary>An error at a location in the body.</summary>
 /// <param name="Place">A JSON Pointer as a URI fragment: <c>#/nights/0</c>.</param>

@@ -1,4 +1,5 @@
 using RestReplicas.Documents.Json;
+using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Storage.History;
 
@@ -212,7 +213,7 @@ public static partial class Problems
 
     /// <summary>The patch was retried until the time was over, because the document changed each time before the write.</summary>
     public static Problem Contended(Position position) =>
-        Busy("Other writes changed the document before each attempt to apply the patch, so nothing was written.") with
+        WaitedTooLong("Other writes changed the document before each attempt to apply the patch, so nothing was written.") with
         {
             Position = position,
         };
@@ -239,8 +240,12 @@ public static partial class Problems
             "That Idempotency-Key was used for another request.",
             "A key identifies one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
 
-    public static Problem NeedsIndex(string detail) =>
-        new("needs-index", 422, "Too many documents would have to be read to sort them.", detail) { Parameter = "sort" };
+    public static Problem NeedsIndex(string detail, QueryStop stop) =>
+        new("needs-index", 422, "Too many documents would have to be read to sort them.", detail)
+        {
+            Parameter = "sort",
+            HasTimedOut = stop == QueryStop.Time,
+        };
 
     public static Problem Overloaded() =>
         new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };
@@ -248,8 +253,10 @@ public static partial class Problems
     public static Problem Busy(string why) =>
         new("overloaded", 429, "There are too many concurrent requests.", $"{why} Retry later.") { RetryAfter = 5 };
 
-    public static Problem NoTurn() =>
-        Busy("The timeout expired while the request waited for other requests, so it had no effect. Send fewer, or raise timeout.");
+    public static Problem WaitedTooLong(string why) => Busy(why) with { HasTimedOut = true };
+
+    public static Problem NoTurn() => WaitedTooLong(
+        "The timeout expired while the request waited for other requests, so it had no effect. Send fewer, or raise timeout.");
 
     public static Problem NoLeader(string detail) =>
         new(NoLeaderType, 503, "No node is known to lead.", detail) { RetryAfter = 1 };

@@ -32,7 +32,7 @@ public static class FirstMatchDocs
             .. SharedDocs.WriteProblems,
             .. SharedDocs.QueryProblems,
             .. SharedDocs.ConstraintProblems,
-            Problems.InvalidPatch(new("The operator $mul is not supported.", 30, "/update/$mul")),
+            Problems.InvalidPatch(new("The operator $bit is not supported.", 30, "/update/$bit")),
             Problems.NoMatch(),
             Problems.SearchStopped(QueryStop.Time),
             Problems.Refused("The unique index 'isbn' is still checking the stored documents."),
@@ -45,9 +45,17 @@ public static class FirstMatchDocs
 
 /// <summary>The document to update, and the update.</summary>
 /// <param name="Where">The filter, in MongoDB's language.</param>
-/// <param name="Update">The operators: $set, $unset, $inc, $min, $max, $rename, $push, $addToSet, $pull and $setOnInsert.</param>
+/// <param name="Update">$set, $unset, $inc, $mul, $min, $max, $rename, $push, $addToSet, $pop, $pull, $pullAll and $setOnInsert.</param>
 /// <param name="Sort">Paths that decide which match is the first, each with - for descending order. By default, the ids decide.</param>
 /// <param name="Upsert">Creates a missing document from the filter's equalities and the update.</param>
 /// <param name="Expires">When the document expires, like the parameter of PUT. By default it keeps its expiry.</param>
+/// <param name="ExpiresOnInsert">For an upsert: when a new document expires.</param>
+/// <param name="ArrayFilters">For an update: the elements that each $[name] in its paths stands for.</param>
 public sealed record UpdateQuery(
-    object Where, object Update, IReadOnlyList<string>? Sort = null, bool? Upsert = null, string? Expires = null);
+    object Where,
+    object Update,
+    IReadOnlyList<string>? Sort = null,
+    bool? Upsert = null,
+    string? Expires = null,
+    string? ExpiresOnInsert = null,
+    IReadOnlyList<object>? ArrayFilters = null);

@@ -4,10 +4,12 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Api.FirstMatches;
 
@@ -19,6 +21,7 @@ public sealed class FirstMatchHandler(
     QueryBodyReader bodies,
     PatchBodyReader patches,
     QueryCosts costs,
+    NoMatchHints hints,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -57,7 +60,7 @@ public sealed class FirstMatchHandler(
             return refusal;
         }
 
-        var (update, updateProblem) = await Read(collection, query, context);
+        var (list, update, updateProblem) = await Read(collection, query, context);
         var (key, keyProblem) = await bodies.Run(context, query, () => ReadKey(collection, context));
         if ((updateProblem ?? keyProblem) is { } problem)
         {
@@ -70,27 +73,35 @@ public sealed class FirstMatchHandler(
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
-        return response;
+        return response is Problem { Status: StatusCodes.Status404NotFound } noMatch
+            ? noMatch with { Hint = await hints.Find(list!, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
+            : response;
     }
 
-    private async ValueTask<(FirstMatchUpdate? Update, Problem? Problem)> Read(
+    private async ValueTask<(QueryRequest? List, FirstMatchUpdate? Update, Problem? Problem)> Read(
         string collection, QueryStringReader query, HttpContext context)
     {
         var put = new Change.Put(collection, TargetedPatch.UnknownId, Condition: null, Body: default, WriteConditions.ReadExpiry(query));
         var isUpsert = query.Text(QueryField.Upsert.Parameter) is not null;
+        var expiryOnInsert = WriteConditions.ReadExpiry(query, QueryField.ExpiresOnInsert.Parameter);
+        if (expiryOnInsert is not null && !isUpsert)
+        {
+            query.Refuse(QueryField.ExpiresOnInsert.Parameter, UpdateFields.NeedsUpsert);
+        }
+
         if (await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits), parsed => parsed.Where) is not { } list)
         {
-            return (null, query.Finish());
+            return (null, null, query.Finish());
         }
 
         var received = await patches.Read(context.Request, query.Body!, list.Query.Filters, list.Where!.Bytes);
         if (received.Patch is not Patch.Update update)
         {
-            return (null, received.Problem);
+            return (list, null, received.Problem);
         }
 
-        var fields = new UpdateFields(update, list.Where, query.Where, isUpsert, Path: "");
+        var fields = new UpdateFields(update, list.Where, query.Where, isUpsert, expiryOnInsert, Path: "");
         var (patch, fault) = await bodies.Run(context, query, () => fields.Read(put, limits));
-        return fault is null ? (new FirstMatchUpdate(list.Query, patch!, patcher), null) : (null, Problems.InvalidQuery(fault));
+        return fault is null ? (list, new FirstMatchUpdate(list.Query, patch!, patcher), null) : (list, null, Problems.InvalidQuery(fault));
     }
 }

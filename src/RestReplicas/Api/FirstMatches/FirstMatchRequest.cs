@@ -1,6 +1,7 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Replication.Pending;
@@ -30,6 +31,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             UpdatedBy = written.UpdatedBy,
             ExpiresAt = written.ExpiresAt is { } time ? Rfc3339.Of(time) : null,
             Document = new RawJson(written.Body),
+            Hint = OperatorHint.Of(Update.Template.Patch),
         };
         return result.ForDocument(collection, id, Conditions, WriteResponse.Json(body));
     }
@@ -70,7 +72,7 @@ public sealed record UpdatedBody(string Id, string Version)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public object? Document { get; init; }
 
-    /// <summary>Why the document is missing; otherwise null.</summary>
+    /// <summary>Why the document is missing, or a possible mistake in the update; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 }

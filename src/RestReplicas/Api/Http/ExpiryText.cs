@@ -5,14 +5,25 @@ public static class ExpiryText
 {
     public const string Name = "expires";
 
-    private const string Rule = "'expires' must be a duration, such as 90s, 15m, 12h or 30d, or a time: 2099-12-31T12:00:00Z.";
+    private const string Rule = "'expires' must be a duration, such as 90s, 15m, 12h or 30d, a time: 2099-12-31T12:00:00Z, or never.";
 
     /// <summary>The maximum duration: longer than anybody needs, and far below what a timestamp can hold.</summary>
     private const long MaxMilliseconds = 100L * 366 * 24 * 3600 * 1000;
 
     /// <summary>Returns the error in the text, or null.</summary>
+    /// <param name="name">The parameter or field that has the text.</param>
+    public static string? Read(string name, string text, out Expiry expiry) =>
+        Read(text, out expiry)?.Replace($"'{Name}'", $"'{name}'", StringComparison.Ordinal);
+
+    /// <inheritdoc cref="Read(string, string, out Expiry)"/>
     public static string? Read(string text, out Expiry expiry)
     {
+        if (text == "never")
+        {
+            expiry = Expiry.Never;
+            return null;
+        }
+
         var end = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
         var (number, unit) = end < 0 ? (text, "") : (text[..end], text[end..]);
         var milliseconds = unit switch { "s" => 1000L, "m" => 60_000, "h" => 3_600_000, "d" => 86_400_000, _ => 0 };
@@ -23,7 +34,7 @@ public static class ExpiryText
             expiry = new(isInReach ? count * milliseconds : 0, IsRelative: true);
             if (!isInReach)
             {
-                return "'expires' is more than a hundred years away: omit it, and the document never expires.";
+                return "'expires' is more than a hundred years away: write never, and the document never expires.";
             }
 
             return count == 0 ? "'expires' is zero: the document would expire immediately." : null;

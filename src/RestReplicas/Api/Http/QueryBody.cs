@@ -45,6 +45,9 @@ public sealed class QueryBody
     /// <summary>The JSON object of <c>update</c>; null if there is none.</summary>
     public JsonSlice? Update { get; private set; }
 
+    /// <summary>The array of <c>arrayFilters</c>; null if there is none.</summary>
+    public JsonSlice? ArrayFilters { get; private set; }
+
     /// <summary>The JSON object of <c>schema</c>; null if there is none.</summary>
     public JsonSlice? Schema { get; private set; }
 
@@ -61,6 +64,29 @@ public sealed class QueryBody
             ? Problems.InvalidQuery(malformed)
             : body.ReadFields(json);
         return body;
+    }
+
+    /// <summary>Returns the name of a field with a filter, in a body of any content; null if there is none.</summary>
+    public static string? FindFilter(byte[] json)
+    {
+        var reader = new Utf8JsonReader(json, ValueKey.Deep);
+        try
+        {
+            while (reader.Read())
+            {
+                var name = reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } ? reader.GetString() : null;
+                if (name?.ToUpperInvariant() is "WHERE" or "FILTERS" && reader.Read() && reader.TokenType != JsonTokenType.Null)
+                {
+                    return name;
+                }
+            }
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // The body is not JSON.
+        }
+
+        return null;
     }
 
     private Problem? ReadFields(byte[] json)
@@ -119,6 +145,9 @@ public sealed class QueryBody
                 return null;
             case QueryFieldType.Update:
                 Update = value;
+                return null;
+            case QueryFieldType.ArrayFilters:
+                ArrayFilters = value;
                 return null;
             case QueryFieldType.Schema:
                 Schema = value;

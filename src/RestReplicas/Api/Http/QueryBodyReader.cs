@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Errors;
 
 namespace RestReplicas.Api.Http;
@@ -25,6 +26,27 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
         }
 
         return await handler(new QueryStringReader(context.Request, body));
+    }
+
+    /// <summary>Refuses a DELETE that has a filter in its body. Other bodies are ignored, because some clients always send one.</summary>
+    public async ValueTask<Problem?> RefuseIgnoredFilter(HttpContext context)
+    {
+        if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: true })
+        {
+            return null;
+        }
+
+        var (json, problem) = await bodies.ReadBytes(context.Request, QueryBody.MaxBytes, mediaTypes: null);
+        context.Features.Set<RequestBody>(null);
+        if (problem is not null || await work.Run(context, json.Length, () => QueryBody.FindFilter(json)) is not { } field)
+        {
+            return problem;
+        }
+
+        return Problems.InvalidRequest(
+            field,
+            $"A DELETE takes no '{field}' in its body, so nothing was deleted. POST all conditions to the collection's _delete: "
+            + """{"where": {"owner": "ann", "paid": false}}.""");
     }
 
     /// <summary>Does work whose cost grows with the query's size. For a large body, it does not use the thread pool.</summary>

@@ -25,8 +25,10 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         Zone = new("zone", QueryFieldType.Text, "\"Europe/Berlin\"") { Parameter = ".zone" },
         Patch = new("patch", QueryFieldType.Patch, """{"status": "paid"}"""),
         Update = new("update", QueryFieldType.Update, """{"$set": {"status": "paid"}}"""),
+        ArrayFilters = new("arrayFilters", QueryFieldType.ArrayFilters, """[{"line.count": {"$gt": 1}}]"""),
         Schema = new("schema", QueryFieldType.Schema, """{"required": ["title"]}"""),
         Expires = new("expires", QueryFieldType.Text, "\"12h\""),
+        ExpiresOnInsert = new("expiresOnInsert", QueryFieldType.Text, "\"12h\""),
         Upsert = new("upsert", QueryFieldType.Flag, "true"),
         Preview = new("preview", QueryFieldType.Flag, "true"),
         All = new("all", QueryFieldType.Flag, "true");
@@ -45,6 +47,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         QueryFieldType.Paths => "an array of paths or a string of paths with commas",
         QueryFieldType.Filter => "an object of conditions",
         QueryFieldType.Update => "an object of operators",
+        QueryFieldType.ArrayFilters => "an array of filters",
         QueryFieldType.Schema => "an object (a JSON Schema)",
         _ => "an object (a merge patch) or an array (a JSON Patch)",
     };
@@ -54,6 +57,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         QueryFieldType.Text => kind is JsonValueKind.String,
         QueryFieldType.Number => kind is JsonValueKind.Number,
         QueryFieldType.Flag => kind is JsonValueKind.True or JsonValueKind.False,
+        QueryFieldType.ArrayFilters => kind is JsonValueKind.Array,
         QueryFieldType.Paths => kind is JsonValueKind.Array or JsonValueKind.String,
         QueryFieldType.Filter or QueryFieldType.Update or QueryFieldType.Schema => kind is JsonValueKind.Object,
         _ => kind is JsonValueKind.Object or JsonValueKind.Array,
@@ -69,5 +73,6 @@ public enum QueryFieldType
     Filter,
     Patch,
     Update,
+    ArrayFilters,
     Schema,
 }

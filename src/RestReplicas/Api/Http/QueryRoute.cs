@@ -32,10 +32,15 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
     public static readonly QueryRoute Delete = new("_delete", [.. Selecting, .. Changing], OfWrites);
 
     public static readonly QueryRoute Patch = new(
-        "_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update], OfWrites);
+        "_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update, QueryField.ArrayFilters], OfWrites);
 
     public static readonly QueryRoute Update = new(
-        "_update", [QueryField.Where, QueryField.Sort, QueryField.Update, QueryField.Upsert, QueryField.Expires], OfWrites);
+        "_update",
+        [
+            QueryField.Where, QueryField.Sort, QueryField.Update, QueryField.Upsert, QueryField.Expires, QueryField.ExpiresOnInsert,
+            QueryField.ArrayFilters,
+        ],
+        OfWrites);
 
     public static readonly QueryRoute Restore = new(
         "_restore", [.. Selecting, QueryField.At, QueryField.Until, QueryField.Preview, .. Changing], OfWrites)

@@ -145,6 +145,7 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
             ? TimeSpan.FromMilliseconds(value)
             : null;
 
+    /// <summary>The clients of 1.0.1931 need the refusal's message to begin with <c>'timeout'</c>.</summary>
     public TimeSpan? Timeout(TimeSpan longest) => Milliseconds("timeout", TimeSpan.FromMilliseconds(1), longest);
 
     public Position? Position(string name)

@@ -67,6 +67,9 @@ public sealed record BodyDocs(
     /// <summary>Stands in an example for the time when the OpenAPI document is generated, which the cluster's history includes.</summary>
     public const string Now = "{now}";
 
+    /// <summary>Examples by their titles, which tools offer in place of <see cref="Example"/>.</summary>
+    public IReadOnlyList<(string Title, string Json)> Choices { get; init; } = [];
+
     public string ExampleAt(DateTimeOffset now) => Example.Replace(Now, Rfc3339.Of(now.ToUnixTimeMilliseconds()), StringComparison.Ordinal);
 }
 

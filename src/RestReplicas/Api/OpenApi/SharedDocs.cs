@@ -125,7 +125,7 @@ internal static class SharedDocs
         ExpiryText.Name,
         "query",
         "When the document expires: after a duration (90s, 15m, 12h, 30d), or at a time (2099-12-31T12:00:00Z). "
-        + "A later PUT without it removes the expiry; a PATCH keeps it.",
+        + "A later PUT without it removes the expiry; a PATCH keeps it, unless this is never.",
         "12h");
 
     public static readonly HeaderDocs[] ExpiresHeaders =

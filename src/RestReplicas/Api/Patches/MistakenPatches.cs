@@ -13,7 +13,7 @@ internal static class MistakenPatches
     private static readonly string[] OperationFields = ["op", "path", "from", "value"];
 
     /// <summary>Other names that begin with $, such as <c>$type</c> and <c>$schema</c>, are ordinary fields.</summary>
-    private static readonly string[] UpdateOperators =
+    public static readonly string[] UpdateOperators =
     [
         "$set", "$unset", "$inc", "$mul", "$min", "$max", "$rename", "$currentDate", "$setOnInsert", "$push", "$pop", "$pull", "$pullAll",
         "$addToSet", "$bit",

@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
+using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Json;
 
 namespace RestReplicas.Api.Patches;
@@ -38,7 +39,8 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
     /// <param name="filterBytes">The memory that the query's filter in JSON takes.</param>
     public ValueTask<ReceivedPatch> Read(HttpRequest request, QueryBody query, IReadOnlyList<Filter> where, long filterBytes)
     {
-        var mayCompile = query.Update is { } update && JsonFilter.MayHavePattern(update.Text.Span);
+        JsonSlice?[] withFilters = [query.Update, query.ArrayFilters];
+        var mayCompile = withFilters.Any(field => field is { } json && JsonFilter.MayHavePattern(json.Text.Span));
         return Parse(request, query.Length, mayCompile, heldBytes: query.Length + filterBytes, () => ReadField(query, where));
     }
 
@@ -51,7 +53,8 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
     private async ValueTask<ReceivedPatch> Parse(HttpRequest request, int length, bool mayCompile, long heldBytes, Func<ReceivedPatch> read)
     {
         var received = mayCompile ? await work.Run(request.HttpContext, read) : await work.Run(request.HttpContext, length, read);
-        if (received.Patch is Patch.Update { Pulled: { } pulled } && bodies.Reserve(request, (int)(heldBytes + pulled.Bytes)) is { } full)
+        if (received.Patch is Patch.Update { FilterBytes: > 0 and var bytes }
+            && bodies.Reserve(request, (int)(heldBytes + bytes)) is { } full)
         {
             return full;
         }
@@ -74,6 +77,11 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return Problems.InvalidRequest(fields[0].Name, $"The body has no {names}. {rules}");
         }
 
+        if (query.Update is null && ArrayFilters.AreGiven(query.ArrayFilters))
+        {
+            return Problems.InvalidRequest(ArrayFilters.Field, "'arrayFilters' needs an 'update' in place of 'patch'.");
+        }
+
         var name = query.Update is null ? QueryField.Patch.Name : QueryField.Update.Name;
         var path = $"/{name}";
         if (value.Text.Length > limits.MaxBytes)
@@ -88,7 +96,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return Problems.InvalidPatch(new(tooDeep, value, path));
         }
 
-        var received = query.Update is null ? ReadPatch(value.Text, path) : ReadUpdate(value.Text, path, where);
+        var received = query.Update is null ? ReadPatch(value.Text, path) : ReadUpdate(value.Text, path, where, query.ArrayFilters);
         if (received.Patch is Patch.Merge merge && MistakenPatches.ExplainLikely(merge.Value) is { } advice)
         {
             return Problems.InvalidPatch(new(advice, value, path));
@@ -122,8 +130,13 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
         if (isPlainJson && MistakenPatches.ExplainCertain(body) is { } advice)
         {
             return MistakenPatches.IsUpdate(body)
-                ? ReadUpdate(body, "", where)
+                ? ReadUpdate(body, "", where, arrayFilters: null)
                 : Problems.InvalidPatch(new($"{advice} To store these fields, send Content-Type: {MergePatchType}.", 0, ""));
+        }
+
+        if (isPlainJson && isObject && MayHaveOperator(body) && MixedUpdate.Explain(body) is { } correction)
+        {
+            return Problems.InvalidPatch(new($"{correction} To store it as a field, send Content-Type: {MergePatchType}.", 0, ""));
         }
 
         return ReadPatch(body, "");
@@ -135,10 +148,16 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
         return fault is null ? new ReceivedPatch(patch, json) : Problems.InvalidPatch(fault);
     }
 
-    private ReceivedPatch ReadUpdate(ReadOnlyMemory<byte> json, string path, IReadOnlyList<Filter> where)
+    private ReceivedPatch ReadUpdate(ReadOnlyMemory<byte> json, string path, IReadOnlyList<Filter> where, JsonSlice? arrayFilters)
     {
-        var (update, fault) = Patch.ReadUpdate(json, path, limits, where);
-        byte[] identity = [.. "update "u8, .. json.Span];
+        var (filters, filterFault) = ArrayFilters.Read(arrayFilters, path: "");
+        if (filterFault is not null)
+        {
+            return Problems.InvalidPatch(filterFault);
+        }
+
+        var (update, fault) = Patch.ReadUpdate(json, path, limits, where, filters);
+        byte[] identity = [.. "update "u8, .. json.Span, .. filters.Parsed?.Canonical ?? []];
         return fault is null ? new ReceivedPatch(update, identity) : Problems.InvalidPatch(fault);
     }
 }

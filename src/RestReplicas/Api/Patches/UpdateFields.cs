@@ -8,8 +8,11 @@ namespace RestReplicas.Api.Patches;
 /// <summary>The fields that <c>_update</c> and an update in a batch share.</summary>
 /// <param name="Where">The parsed <paramref name="WhereText"/>; null if there is no filter.</param>
 /// <param name="Path">The JSON Pointer to the object that has the fields.</param>
-internal sealed record UpdateFields(Patch.Update Update, JsonFilter? Where, ReadOnlyMemory<byte> WhereText, bool IsUpsert, string Path)
+internal sealed record UpdateFields(
+    Patch.Update Update, JsonFilter? Where, ReadOnlyMemory<byte> WhereText, bool IsUpsert, Expiry? ExpiryOnInsert, string Path)
 {
+    public const string NeedsUpsert = "'expiresOnInsert' is for a new document. Add \"upsert\": true, or write 'expires'.";
+
     /// <param name="put">The change without its body. If its id is unknown, it gets the id that the filter names.</param>
     public (TargetedPatch? Patch, ValidationError? Fault) Read(Change.Put put, DocumentOptions limits)
     {
@@ -21,7 +24,7 @@ internal sealed record UpdateFields(Patch.Update Update, JsonFilter? Where, Read
             return (null, wrong);
         }
 
-        var upsert = IsUpsert ? new Upsert(seed!, Update) : null;
+        var upsert = IsUpsert ? new Upsert(seed!, Update, Expiry.Resolve(ExpiryOnInsert ?? put.Expiry)) : null;
         return (new TargetedPatch(put with { Id = filter?.Id ?? put.Id }, Update) { Where = filter, Upsert = upsert }, null);
     }
 

@@ -70,7 +70,7 @@ public static class AggregationDocs
             .. ReadProblems,
             .. HistoryProblems,
             ResourceLimit.Example(Resource.Lists),
-            Problems.NeedsIndex(StopHints.Of("The top groups are unknown", QueryStop.Time)),
+            Problems.NeedsIndex(StopHints.Of("The top groups are unknown", QueryStop.Time), QueryStop.Time),
         ],
     };
 

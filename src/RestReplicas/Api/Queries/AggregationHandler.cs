@@ -57,7 +57,7 @@ public sealed class AggregationHandler(
         if (request.MustBeWhole && page.Stop is { } stop)
         {
             var why = StopHints.Of("The top groups are unknown", stop, query, reader);
-            return (applied, stop == QueryStop.Busy ? Problems.NoTurn() : Problems.NeedsIndex(why));
+            return (applied, stop == QueryStop.Busy ? Problems.NoTurn() : Problems.NeedsIndex(why, stop));
         }
 
         // The memory of further groups is held until the response has ended.

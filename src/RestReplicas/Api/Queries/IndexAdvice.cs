@@ -13,8 +13,9 @@ internal static class IndexAdvice
     /// <param name="level">The level of the cluster.</param>
     public static Problem For(DocumentQuery query, QueryResult.NeedsIndex refusal, int level, DocumentSample sample)
     {
-        var limit = StopHints.Of("The sort was not finished", refusal.Stop ?? QueryStop.Time);
-        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}");
+        var stop = refusal.Stop ?? QueryStop.Time;
+        var limit = StopHints.Of("The sort was not finished", stop);
+        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}", stop);
     }
 
     private static string Remedy(DocumentQuery query, string? building, int level, DocumentSample sample)

@@ -138,9 +138,10 @@ public sealed class QueryHandler(
         if (result is not QueryResult.Page page)
         {
             var sample = DocumentSample.Read(reader, list.Query, result.Cost);
+            var stop = result.Stop ?? QueryStop.Time;
             return result is QueryResult.NeedsIndex { WasSkipping: false } unsorted
                 ? IndexAdvice.For(list.Query, unsorted, node.Status.View.Level, sample)
-                : Problems.NeedsIndex(StopHints.Of("The offset was not reached", result.Stop!.Value, list.Query, reader)) with
+                : Problems.NeedsIndex(StopHints.Of("The offset was not reached", stop, list.Query, reader), stop) with
                 {
                     Parameter = list.IsFromBody ? QueryField.Offset.Name : QueryField.Offset.Parameter,
                 };

@@ -102,6 +102,7 @@ public static class OpenApiEndpoints
                 ui.EnableTryItOutByDefault();
                 ui.DefaultModelsExpandDepth(-1); // each operation shows its own schemas
                 ui.InjectStylesheet("page.css");
+                ui.HeadContent += """<meta name="viewport" content="width=device-width, initial-scale=1">""";
                 ui.HeadContent += """<script src="page.js"></script>""";
             });
         });

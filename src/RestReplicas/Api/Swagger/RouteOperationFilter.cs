@@ -87,7 +87,8 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
                     IOpenApiMediaType (b) => new OpenApiMediaType
                     {
                         Schema = Schema(b, context),
-                        Example = JsonNode.Parse(b.ExampleAt(DateTimeOffset.UtcNow)),
+                        Example = b.Choices is [] ? JsonNode.Parse(b.ExampleAt(DateTimeOffset.UtcNow)) : null,
+                        Examples = b.Choices is [] ? null : b.Choices.ToDictionary(choice => choice.Title, Example),
                     }),
             };
         }
@@ -125,6 +126,9 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
             },
         };
     }
+
+    private static IOpenApiExample Example((string Title, string Json) choice) =>
+        new OpenApiExample { Summary = choice.Title, Value = JsonNode.Parse(choice.Json) };
 
     private static OpenApiSchema Number((long Min, long Max) range) => new()
     {

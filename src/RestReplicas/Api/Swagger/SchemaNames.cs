@@ -14,6 +14,7 @@ using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Api.Retries;
 using RestReplicas.Common;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Peers;
 using RestReplicas.Storage.Constraints;
 
@@ -38,6 +39,7 @@ internal static class SchemaNames
         [typeof(CollectionCount)] = "CollectionCount",
         [typeof(CollectionsBody)] = "Collections",
         [typeof(Conflict)] = "Conflict",
+        [typeof(UnfitDocument)] = "UnfitDocument",
         [typeof(DeleteQuery)] = "DeleteQuery",
         [typeof(NodeReport.DigestStatus)] = "DigestStatus",
         [typeof(DocumentChange)] = "DocumentChange",

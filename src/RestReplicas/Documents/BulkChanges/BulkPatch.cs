@@ -15,13 +15,15 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
     {
         work.Allow(4L * document.Body.Length); // enough for ordinary patches, so that only costly ones use up the limit
-        if (patch.Apply(document.Body, limits, work).Body is not { } body)
+        var (body, fault) = patch.Apply(document.Body, limits, work);
+        if (fault is not null)
         {
-            return Decision.Skip;
+            var place = fault is { Operator: null, Target: not "" } ? $"At {fault.Target}: " : "";
+            return Decision.Skip with { Reason = place + PatchErrorText.Of(fault) };
         }
 
         var unchanged = new Condition.Unchanged(document.Version);
-        var put = new Change.Put(collection, document.Id, unchanged, body, expiry ?? Expiry.At(document.ExpiresAt));
+        var put = new Change.Put(collection, document.Id, unchanged, body, Expiry.Resolve(expiry, Expiry.At(document.ExpiresAt)));
         return Decision.Write(put, document);
     }
 }

@@ -20,11 +20,11 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
     public StepItem Decide(StoredDocument document)
     {
         var decision = document.Version > bounds.SkipWrittenAfter
-            ? BulkOperation.Decision.Skip
+            ? BulkOperation.Decision.Skip with { Reason = "The document was written after the first attempt of this request began." }
             : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
         if (decision.Change is null)
         {
-            return new StepItem(document, Change: null) { IsSkipped = decision.IsSkipped };
+            return new StepItem(document, Change: null) { IsSkipped = decision.IsSkipped, Reason = decision.Reason };
         }
 
         var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
@@ -34,10 +34,11 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             return new StepItem(document, decision.Change) { Size = size };
         }
 
-        var isInvalid = _schema.Value?.Fits(put.Body) == false;
+        var violation = _schema.Value?.ExplainViolation(put.Body);
+        var isInvalid = violation is not null;
         if (isInvalid && !bulkChange.Operation.WritesInvalidDocuments)
         {
-            return new StepItem(document, Change: null) { IsInvalid = true };
+            return new StepItem(document, Change: null) { IsInvalid = true, Reason = violation };
         }
 
         var claimant = _constraints.Enforced.IsEmpty
@@ -75,6 +76,9 @@ internal sealed record StepItem(StoredDocument Document, Change? Change)
 {
     /// <inheritdoc cref="BulkOperation.Decision.IsSkipped"/>
     public bool IsSkipped { get; init; }
+
+    /// <inheritdoc cref="BulkOperation.Decision.Reason"/>
+    public string? Reason { get; init; }
 
     /// <summary>Whether the new document does not fit the schema.</summary>
     public bool IsInvalid { get; init; }

@@ -11,7 +11,12 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
 {
     public const int MaxNamed = 100;
 
+    public const int MaxExplained = 10;
+
     public static readonly Tally None = new(0, 0, 0, []);
+
+    /// <summary>The first skipped or invalid documents. The log does not store them.</summary>
+    public IReadOnlyList<UnfitDocument> Unfit { get; init; } = [];
 
     public bool IsEmpty => this is { Skipped: 0, ConcernsConstraints: false };
 
@@ -21,5 +26,13 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
         Skipped + more.Skipped,
         Invalid + more.Invalid,
         Conflicts + more.Conflicts,
-        [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)]);
+        [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)])
+    {
+        Unfit = [.. Unfit.Concat(more.Unfit).Take(MaxExplained)],
+    };
 }
+
+/// <summary>A document that a bulk patch has left unchanged.</summary>
+/// <param name="Id">The document's id.</param>
+/// <param name="Reason">Why the patch does not fit it.</param>
+public sealed record UnfitDocument(string Id, string Reason);

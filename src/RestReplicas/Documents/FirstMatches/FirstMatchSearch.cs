@@ -1,4 +1,5 @@
 using RestReplicas.Common;
+using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
@@ -24,15 +25,15 @@ internal sealed class FirstMatchSearch(
     {
         var skipped = claimed.In(Query.Collection);
         var free = List(skipped is [] ? Query.Filters : [IsNotAmong(skipped), .. Query.Filters], candidates, pause);
-        if (free is QueryResult.Page { Items: [var first, ..] matches } && IsClaimOf(first))
+        if (free is QueryResult.Page { Items: [var first, ..] } matches && IsClaimOf(first))
         {
-            var ids = matches.Select(match => match.Id).SkipWhile(id => !claimed.TryClaim(Query.Collection, id));
-            return new([.. ids]) { IsClaim = true };
+            var unclaimed = CandidatesOf(matches, hasAll: skipped is []).SkipWhile(each => !claimed.TryClaim(Query.Collection, each.Id));
+            return new([.. unclaimed]) { IsClaim = true };
         }
 
         return (skipped is [] ? free : List(Query.Filters, candidates, pause)) switch
         {
-            QueryResult.Page { Items: [_, ..] all } => new([.. all.Select(match => match.Id)]),
+            QueryResult.Page { Items: [_, ..] } all => new([.. CandidatesOf(all, hasAll: true)]),
             { Stop: { } stop and (QueryStop.Time or QueryStop.ScanLimit) } => new([], new WriteResult.SearchStopped(stop)),
             { Stop: not null } => new([], new WriteResult.TooSlow()),
             _ => new([], new WriteResult.NoMatch()),
@@ -56,9 +57,26 @@ internal sealed class FirstMatchSearch(
 
         var later = new Position(new Term(long.MaxValue), long.MaxValue);
         var after = before with { Body = body, Version = later, UpdatedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
-        var order = Query.Order with { Instants = InstantForms.ShortOffsets };
         return !update.Template.Where!.Matches(after, reader, work)
-            || order.Compare(order.PositionOf(after.ToListed()), order.PositionOf(before.ToListed())) > 0;
+            || !BoundAt(before).Includes(after);
+    }
+
+    /// <summary>
+    /// Returns the matches with the places that they must keep. The first match may move back as far as the second, so that updates of one
+    /// document do not all search again.
+    /// </summary>
+    /// <param name="hasAll">False if the search has left out claimed documents.</param>
+    private IEnumerable<Candidate> CandidatesOf(QueryResult.Page page, bool hasAll) => page.Items.Select((match, number) => page switch
+    {
+        { Items: [_], Next: null } when hasAll => new Candidate(match.Id, Bound: null),
+        { Items: [_, var second, ..] } when number == 0 => new Candidate(match.Id, BoundAt(second)),
+        _ => new Candidate(match.Id, BoundAt(match)),
+    });
+
+    private OrderBound BoundAt(StoredDocument document)
+    {
+        var order = Query.Order with { Instants = InstantKey.FormsAt(reader.Level) };
+        return new OrderBound(order, order.PositionOf(document.ToListed()));
     }
 
     private QueryResult List(IReadOnlyList<Filter> filters, int candidates, QueryPause pause)
@@ -72,9 +90,12 @@ internal sealed class FirstMatchSearch(
     }
 }
 
-/// <param name="Ids">The matches to try, in order.</param>
+/// <param name="Bound">Null if the document is the first match wherever it sorts.</param>
+internal sealed record Candidate(string Id, OrderBound? Bound);
+
+/// <param name="Candidates">The matches to try, in order.</param>
 /// <param name="End">The result of the write if the search has found nothing; otherwise null.</param>
-internal sealed record Found(List<string> Ids, WriteResult? End = null)
+internal sealed record Found(List<Candidate> Candidates, WriteResult? End = null)
 {
     /// <summary>Whether each document must be claimed before it is tried. The first one is claimed already.</summary>
     public bool IsClaim { get; init; }

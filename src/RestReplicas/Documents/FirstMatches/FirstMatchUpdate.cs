@@ -19,9 +19,10 @@ public sealed class FirstMatchUpdate(DocumentQuery query, TargetedPatch template
 
     public TimeSpan SearchTime { get; private set; }
 
-    internal DocumentPatch Try(string id)
+    internal DocumentPatch Try(string id, OrderBound? bound)
     {
-        var patch = new TargetedPatch(template.Target with { Id = id }, template.Patch) { Where = template.Where, IsCandidate = true };
+        var target = template.Target with { Id = id };
+        var patch = new TargetedPatch(target, template.Patch) { Where = template.Where, IsCandidate = true, Bound = bound };
         Write = new DocumentPatch(patch, patcher);
         return Write;
     }

@@ -15,6 +15,9 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
 
     private readonly ClaimedDocuments _claimed = new();
 
+    /// <summary>The queues of <see cref="RepeatInTurn"/>, by the hash of a collection's name.</summary>
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
+
     public async ValueTask<WriteResult> Write(WriteAttempt attempt, FirstMatchUpdate update, MemoryReserver reserve)
     {
         if (update.Template.Upsert is not null)
@@ -80,42 +83,71 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
     {
         if (update.Template.Where!.Id is { } id)
         {
-            return await writer.Patch(attempt, update.Try(id), reserve);
+            return await writer.Patch(attempt, update.Try(id, bound: null), reserve);
         }
 
         var search = new FirstMatchSearch(update, _claimed, reader, limits, attempt.Deadline);
-        for (var candidates = 1; writer.CanWrite; candidates = Math.Min(2 * candidates, MaxCandidates))
+        WriteResult? result = null;
+        for (var candidates = 1; result is null && candidates <= MaxCandidates; candidates *= 2)
         {
-            var found = await runner.Run(
-                attempt.Caller.Client, attempt.Deadline, pause => search.Run(candidates, pause), attempt.Caller.Revoked);
-            if ((found.End ?? await WriteFound(attempt, update, found, reserve)) is { } result)
-            {
-                return result;
-            }
-
-            if (attempt.Deadline.IsOver)
-            {
-                return new WriteResult.TooSlow();
-            }
+            result = await SearchAndWrite(candidates);
         }
 
-        return new WriteResult.NotLeader();
+        return result ?? await RepeatInTurn(update.Query.Collection, attempt, () => SearchAndWrite(MaxCandidates));
+
+        async ValueTask<WriteResult?> SearchAndWrite(int candidates)
+        {
+            if (!writer.CanWrite)
+            {
+                return new WriteResult.NotLeader();
+            }
+
+            var found = await runner.Run(
+                attempt.Caller.Client, attempt.Deadline, pause => search.Run(candidates, pause), attempt.Caller.Revoked);
+            var written = found.End ?? await WriteFound(attempt, update, found, reserve);
+            return written is null && attempt.Deadline.IsOver ? new WriteResult.TooSlow() : written;
+        }
+    }
+
+    /// <summary>Requests that keep losing their matches to each other go on one at a time, so that none of them starves.</summary>
+    private async ValueTask<WriteResult> RepeatInTurn(string collection, WriteAttempt attempt, Func<ValueTask<WriteResult?>> write)
+    {
+        var turn = _turns[(uint)collection.GetHashCode(StringComparison.Ordinal) % _turns.Length];
+        if (!await turn.WaitAsync(attempt.Deadline.Remaining, attempt.Caller.Revoked))
+        {
+            return new WriteResult.TooSlow();
+        }
+
+        try
+        {
+            WriteResult? result = null;
+            while (result is null)
+            {
+                result = await write();
+            }
+
+            return result;
+        }
+        finally
+        {
+            turn.Release();
+        }
     }
 
     /// <summary>Returns null if other requests have taken or changed all that was found.</summary>
     private async ValueTask<WriteResult?> WriteFound(WriteAttempt attempt, FirstMatchUpdate update, Found found, MemoryReserver reserve)
     {
         var collection = update.Query.Collection;
-        foreach (var id in found.Ids)
+        foreach (var (id, bound) in found.Candidates)
         {
-            if (found.IsClaim && id != found.Ids[0] && !_claimed.TryClaim(collection, id))
+            if (found.IsClaim && id != found.Candidates[0].Id && !_claimed.TryClaim(collection, id))
             {
                 continue;
             }
 
             try
             {
-                if (await writer.Patch(attempt, update.Try(id), reserve) is not WriteResult.NoMatch and var result)
+                if (await writer.Patch(attempt, update.Try(id, bound), reserve) is not WriteResult.NoMatch and var result)
                 {
                     return result;
                 }

@@ -12,6 +12,8 @@ public sealed class DocumentFilter(string collection, JsonFilter where)
     /// <inheritdoc cref="JsonFilter.Bytes"/>
     public long Bytes => where.Bytes;
 
+    public Filter Filter => where.Filter;
+
     /// <summary>The one id that the filter requires; null if there is none.</summary>
     public string? Id { get; } = where.Filter.Conjuncts.Select(IdOf).FirstOrDefault(id => id is not null);
 

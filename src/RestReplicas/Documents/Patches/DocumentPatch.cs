@@ -10,6 +10,8 @@ public sealed class DocumentPatch(TargetedPatch patch, DocumentPatcher patcher) 
 
     public DocumentName Name => DocumentName.Of(patch.Target);
 
+    public bool IsUpdate => patch.Patch is Patch.Update;
+
     /// <summary>Returns the document that was written at a position; null if an earlier request wrote it too long ago.</summary>
     public ReadOnlyMemory<byte>? WrittenDocument(Position at, bool isReplayed) =>
         isReplayed ? ReadWritten(Name, at)?.Body.AsMemory() : _computed?.Body;

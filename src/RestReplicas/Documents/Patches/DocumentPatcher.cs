@@ -69,9 +69,8 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return UpsertByValue(patch, created!, basis, work);
         }
 
-        return basis is null
-            ? Computation.Of([patch.Target with { Condition = new Condition.Unchanged(Version: null), Body = created }])
-            : Update(patch, basis, work);
+        var creation = patch.Target with { Condition = new Condition.Unchanged(Version: null), Body = created, Expiry = upsert.Expiry };
+        return basis is null ? Computation.Of([creation]) : Update(patch, basis, work);
     }
 
     /// <summary>
@@ -114,7 +113,8 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         var put = patch.Target;
         if (basis is not { Document: var document }
             || !Condition.Holds(put.Condition, document.Version)
-            || patch.Where?.Matches(document, reader, work) == false)
+            || patch.Where?.Matches(document, reader, work) == false
+            || patch.Bound?.Includes(document) == false)
         {
             return RefuseMismatch(patch, basis);
         }
@@ -126,7 +126,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         }
 
         var unchanged = new Condition.Unchanged(document.Version);
-        return Computation.Of([new Change.Put(put.Collection, put.Id, unchanged, body, put.Expiry ?? basis.Expiry)]);
+        return Computation.Of([new Change.Put(put.Collection, put.Id, unchanged, body, Expiry.Resolve(put.Expiry, basis.Expiry))]);
     }
 
     /// <summary>Updates the holder of the value under that document's lock, or creates a holder under the lock of the value.</summary>
@@ -155,8 +155,13 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return patch.TryAgainAt(value.LockId, waitsForQueued: true);
         }
 
+        if (new UnindexedArrays(value.Index, reader).Check(patch.Where!.Filter, work) is { } unseen)
+        {
+            return Computation.Of(unseen);
+        }
+
         var unclaimed = new Condition.Unclaimed(value.Claim.Constraint, value.Key.ToBytes());
-        return Computation.Of([put with { Id = patch.Upsert.NewId, Condition = unclaimed, Body = created }]);
+        return Computation.Of([put with { Id = patch.Upsert.NewId, Condition = unclaimed, Body = created, Expiry = patch.Upsert.Expiry }]);
     }
 
     /// <summary>The version from which a patch is computed. A queued one has only its id and its body.</summary>

@@ -14,14 +14,19 @@ public abstract record Patch
     /// <summary>An object of operators in MongoDB's language, such as <c>$set</c>.</summary>
     public sealed record Update : Patch
     {
-        internal Update(UpdateTree tree, JsonFilter? pulled)
+        internal Update(UpdateTree tree, JsonFilter? pulled, ArrayFilters arrayFilters)
         {
             Tree = tree;
-            Pulled = pulled;
+            ArrayFilters = arrayFilters;
+            Filters = [.. new[] { pulled, arrayFilters.Parsed }.OfType<JsonFilter>()];
         }
 
-        /// <summary>All conditions of <c>$pull</c>, whose memory and work the request accounts for; null if there are none.</summary>
-        public JsonFilter? Pulled { get; }
+        /// <summary>The conditions of <c>$pull</c> and the array filters, whose memory and work the request accounts for.</summary>
+        public IReadOnlyList<JsonFilter> Filters { get; }
+
+        public long FilterBytes => Filters.Sum(filter => filter.Bytes);
+
+        internal ArrayFilters ArrayFilters { get; }
 
         internal UpdateTree Tree { get; }
 
@@ -29,7 +34,8 @@ public abstract record Patch
         /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
         public (byte[]? Body, PatchError? Fault) Create(UpsertSeed seed, DocumentOptions limits, WorkBudget work)
         {
-            var (after, fault) = new UpdateApplier(EditableValue.Of(seed.Document), isNew: true, limits.MaxBytes, work).Apply(Tree);
+            var applier = new UpdateApplier(EditableValue.Of(seed.Document), ArrayFilters, isNew: true, limits.MaxBytes, work);
+            var (after, fault) = applier.Apply(Tree);
             return after is null ? (null, fault) : Write(after, limits);
         }
     }
@@ -51,12 +57,12 @@ public abstract record Patch
     /// <param name="path">JSON Pointer to the update in the request body; empty if the update is the whole body.</param>
     /// <param name="where">The request's filters, which say what <c>$</c> in a path stands for.</param>
     public static (Update? Update, ValidationError? Fault) ReadUpdate(
-        ReadOnlyMemory<byte> json, string path, DocumentOptions limits, IReadOnlyList<Filter> where)
+        ReadOnlyMemory<byte> json, string path, DocumentOptions limits, IReadOnlyList<Filter> where, ArrayFilters arrayFilters)
     {
         try
         {
-            var (tree, pulled) = new UpdateParser(limits, where).Parse(json, path);
-            return (new Update(tree, pulled), null);
+            var (tree, pulled) = new UpdateParser(limits, where, arrayFilters).Parse(json, path);
+            return (new Update(tree, pulled, arrayFilters), null);
         }
         catch (UpdateParser.RefusedException e)
         {
@@ -83,7 +89,7 @@ public abstract record Patch
         {
             Merge merge => (MergePatch.Apply(before, merge.Value, work), null),
             Operations patch => new JsonPatchApplier(limits.MaxBytes, limits.MaxDepth, work).Apply(before, patch.Made),
-            Update update => new UpdateApplier(before, isNew: false, limits.MaxBytes, work).Apply(update.Tree),
+            Update update => new UpdateApplier(before, update.ArrayFilters, isNew: false, limits.MaxBytes, work).Apply(update.Tree),
             _ => throw new InvalidOperationException("a patch of an unknown kind"),
         };
         return after is null ? (null, fault) : Write(after, limits);

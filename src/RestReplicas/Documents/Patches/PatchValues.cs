@@ -2,11 +2,14 @@ using RestReplicas.Json;
 
 namespace RestReplicas.Documents.Patches;
 
-/// <summary>Adds and compares values that are not edited. All methods throw <see cref="WorkBudgetException"/> for too much work.</summary>
+/// <summary>Adds, multiplies and compares values that are not edited. Too much work throws <see cref="WorkBudgetException"/>.</summary>
 internal static class PatchValues
 {
     /// <summary>The cost of a digit of a sum: as much as parsing this number of bytes.</summary>
     private const long BytesPerDigit = 4;
+
+    /// <summary>Each place of a factor may take a division of the product.</summary>
+    private const long BytesPerFactorDigit = 64;
 
     private static readonly EditableValue Zero = EditableValue.Of("0"u8.ToArray());
 
@@ -28,9 +31,17 @@ internal static class PatchValues
             return null;
         }
 
-        var text = Encoding.ASCII.GetBytes(sum.ToString());
-        work.Read(number.Size + amount.Size + (BytesPerDigit * text.Length));
-        return EditableValue.Of(new JsonSlice(text, Depth: 0));
+        work.Read(number.Size + amount.Size);
+        return Write(sum, work);
+    }
+
+    /// <summary>Like <see cref="Add"/>, for a product.</summary>
+    public static EditableValue? Multiply(EditableValue? number, EditableValue factor, WorkBudget work)
+    {
+        number ??= Zero;
+        var exactFactor = ExactSum.Parse(factor.Text.Span)!.Value;
+        work.Read(number.Size + factor.Size + (BytesPerFactorDigit * exactFactor.Length));
+        return ExactSum.Parse(number.Text.Span)?.MultiplyBy(exactFactor) is { } product ? Write(product, work) : null;
     }
 
     public static int Compare(EditableValue scalar, EditableValue other, WorkBudget work) => scalar.Kind == other.Kind
@@ -52,5 +63,12 @@ internal static class PatchValues
         using var canonical = new CanonicalWriter(tree, work);
         byte[] key = tree.TryParse(value.Text.Span, work) ? [(byte)ValueKey.Kind.Object, .. canonical.Write(JsonTree.Root)] : [];
         return work.IsSpent ? throw new WorkBudgetException() : key;
+    }
+
+    private static EditableValue Write(ExactSum number, WorkBudget work)
+    {
+        var text = Encoding.ASCII.GetBytes(number.ToString());
+        work.Read(BytesPerDigit * text.Length);
+        return EditableValue.Of(new JsonSlice(text, Depth: 0));
     }
 }

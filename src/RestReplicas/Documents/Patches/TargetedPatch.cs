@@ -25,16 +25,19 @@ public sealed class TargetedPatch(Change.Put put, Patch patch)
     /// <summary>Whether a search has found the document. If it no longer matches, that is no refusal for the log.</summary>
     public bool IsCandidate { get; init; }
 
+    /// <summary>The last place in the search's order at which a candidate is still taken; null for any.</summary>
+    public OrderBound? Bound { get; init; }
+
     public bool IsByValue { get; } = put.Id == UnknownId;
 
     /// <summary>The memory of the filters in the conditions and in the update.</summary>
-    public long FilterBytes => (Where?.Bytes ?? 0) + ((patch as Patch.Update)?.Pulled?.Bytes ?? 0);
+    public long FilterBytes => (Where?.Bytes ?? 0) + ((patch as Patch.Update)?.FilterBytes ?? 0);
 
     /// <summary>The id that the next try locks.</summary>
     internal string NextId { get; private set; } = put.Id;
 
     /// <summary>Whether the write may be computed from queued puts. Otherwise it holds its locks until it is applied.</summary>
-    internal bool CanFollowQueued => !_waitsForQueued && Where?.NeedsCommitted != true;
+    internal bool CanFollowQueued => !_waitsForQueued && Where?.NeedsCommitted != true && Bound?.NeedsCommitted != true;
 
     /// <summary>Ends a computation that has found another target, or that needs the outcome of the target's queued puts.</summary>
     internal Computation TryAgainAt(string id, bool waitsForQueued)

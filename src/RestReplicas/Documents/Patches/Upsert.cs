@@ -9,9 +9,12 @@ namespace RestReplicas.Documents.Patches;
 /// The document that an upsert would create, and the unique value that names it. Both are checked even if the document exists, so that a
 /// wrong request fails in a program's first test, and not at its first new document.
 /// </summary>
-public sealed class Upsert(UpsertSeed seed, Patch.Update update)
+public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
 {
     private const string Parameter = "upsert";
+
+    /// <summary>The expiry of a new document.</summary>
+    internal Expiry? Expiry => expiry;
 
     /// <summary>The id of a new document that is named by its value.</summary>
     internal string NewId { get; } = Guid.CreateVersion7().ToString();
@@ -35,7 +38,8 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update)
             var forCase = seed.IgnoresCase ? " With $ieq, the index needs ignoreCase." : "";
             return Refuse(
                 "An upsert needs a 'where' with one '.id', or with a value other than null for each path of a unique index, so that it "
-                + $"never creates two documents. PUT /v1/{collection}/_indexes/NAME with \"unique\": true creates one.{forCase}");
+                + $"never creates two documents. PUT /v1/{collection}/_indexes/NAME with \"unique\": true creates one.{forCase} "
+                + "$elemMatch, ranges and negations name no value. With those, leave 'upsert' out, and POST the document after a 404.");
         }
 
         if (named.Find(each => each.IsHeldBy(created)) is not { } value)

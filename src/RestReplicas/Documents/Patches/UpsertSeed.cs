@@ -29,7 +29,7 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
             }
         }
 
-        var (document, _) = new Patch.Update(tree, pulled: null).Create(Empty, limits, Unlimited);
+        var (document, _) = new Patch.Update(tree, pulled: null, ArrayFilters.None).Create(Empty, limits, Unlimited);
         return document is null
             ? Refuse("An upsert makes its document from the filter, whose values exceed Documents:MaxBytes or Documents:MaxDepth.")
             : (new(document, equalities.Exists(equality => equality.Operator == "$ieq")), null);

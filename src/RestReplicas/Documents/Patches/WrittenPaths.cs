@@ -16,7 +16,8 @@ internal static class WrittenPaths
         operation.Verb is not (PatchVerb.Remove or PatchVerb.Test) && IsSet(operation.Path.Tokens, operation.Value, names);
 
     public static bool IsSet(UpdateOperation operation, ReadOnlySpan<string> names) =>
-        operation.Verb is not (UpdateVerb.Unset or UpdateVerb.Pull or UpdateVerb.SetOnInsert)
+        operation.Verb is not (UpdateVerb.Unset or UpdateVerb.SetOnInsert)
+        && operation.Verb is not (UpdateVerb.Pull or UpdateVerb.PullAll or UpdateVerb.PopFirst or UpdateVerb.PopLast)
         && IsSet([.. operation.Path.Steps.Select(step => step.Name)], operation.Value, names);
 
     /// <param name="value">The value that is written at the path; null if it comes from the document.</param>
@@ -24,7 +25,7 @@ internal static class WrittenPaths
     {
         for (; !path.IsEmpty && !names.IsEmpty; path = path[1..])
         {
-            var isAnyPosition = path[0] is "-" or "$" or "$[]";
+            var isAnyPosition = path[0] is "-" or "$" or ['$', '[', ..];
             if (path[0] == names[0] || (isAnyPosition && IsPosition(names[0])))
             {
                 names = names[1..];

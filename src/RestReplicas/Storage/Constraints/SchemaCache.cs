@@ -62,4 +62,12 @@ internal sealed record StoredSchema(long Number, CompiledSchema Compiled, long B
 {
     /// <summary>A document whose check takes too much work cannot be written either, so it does not fit.</summary>
     public bool Fits(ReadOnlyMemory<byte> body) => Compiled.Validate(body, new(CompiledSchema.DefaultBudget)) is ValidationResult.Valid;
+
+    /// <summary>Returns null if the document fits.</summary>
+    public string? ExplainViolation(ReadOnlyMemory<byte> body) => Compiled.Validate(body, new(CompiledSchema.DefaultBudget)) switch
+    {
+        ValidationResult.Valid => null,
+        ValidationResult.Invalid([var first, ..]) => $"The result does not fit the schema at {first.Pointer}: {first.Detail}",
+        _ => "Checking the result against the schema takes too much work.",
+    };
 }

@@ -11,7 +11,10 @@ import type { components, paths } from "./restreplicas.js";
 
 type Book = { title: string; pages: number; lent?: boolean };
 
-const client = createClient<paths>({ baseUrl: process.argv[2] ?? "http://127.0.0.1:8081" });
+const client = createClient<paths>({
+  baseUrl: process.argv[2] ?? "http://127.0.0.1:8081",
+  querySerializer: { object: { style: "form", explode: true } },
+});
 const collection = `books-${Date.now()}`;
 
 const id = await add({ title: "Edda", pages: 300 });
@@ -176,7 +179,6 @@ async function all(limit: number): Promise<string[]> {
 async function removeShorter(pages: number): Promise<void> {
   const { error } = await client.DELETE("/v1/{collection}", {
     params: { path: { collection }, query: { filters: { "pages[lt]": `${pages}` } } },
-    querySerializer: { object: { style: "form", explode: true } },
   });
   assert.equal(error, undefined);
 }

@@ -59,7 +59,7 @@ test('The refusal of a long attempt is final, and a claim keeps its key', async 
 });
 
 test("A timeout that the node refuses is halved, and the program's own timeout stays", async () => {
-  const tooLong = json(400, { detail: "'timeout' is a whole number of milliseconds, from 1 to 30000." });
+  const tooLong = json(400, { parameter: 'timeout' });
   const { books, sent } = stubbed(inTurn(tooShort(), tooLong, page(), tooShort()), UNPROBED);
   await books.page();
   same((await refused(books.page('timeout=5'))).statusCode, 422);

@@ -60,7 +60,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
             (await _node.Put($"/v1/books/{id}", """{"even":true}""")).Is(201);
         }
 
-        Assert.Equal(first.Text, (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Text);
+        Assert.Equal(first.Counts, (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Counts);
         Assert.Equal("""{"deleted":10,"next":null}""", (await _node.Send("DELETE", rest, key)).Text);
         Assert.Equal(254, await Count());
         Assert.Equal("1", (await _node.Send("DELETE", "/v1/books?even=true&limit=1", key)).Field("deleted")); // with another limit it is another part
@@ -84,7 +84,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
             answer = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
         }
 
-        Assert.Equal("""{"patched":40,"unfit":1,"next":null}""", answer.Text);
+        Assert.Equal("""{"patched":40,"unfit":1,"next":null}""", answer.Counts);
         Assert.Equal("""{"n":1}""", (await _node.Get("/v1/books/b500")).Text);
 
         // Where it was in vain, too, the next part comes after what was looked at.
@@ -107,7 +107,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         IsUnclear(await _node.Send("DELETE", $"/v1/books?{filter}"));
         IsUnclear(await _node.Patch($"/v1/books?{filter}", """[{"op":"remove","path":"/n"}]"""));
 
-        Assert.Equal("""{"deleted":0,"next":null}""", (await _node.Send("DELETE", $"/v1/empty?{filter}")).Is(200).Text);
+        Assert.Equal("""{"deleted":0,"next":null}""", (await _node.Send("DELETE", $"/v1/empty?{filter}")).Is(200).Counts);
         var added = await _node.Patch($"/v1/books?{filter}", """[{"op":"add","path":"/evn","value":false}]"""); // it gives them the member
         Assert.Equal("""{"patched":500,"unfit":0,"next":null}""", added.Is(200).Text);
         (await _node.Patch("/v1/books?even[exists]=true", """[{"op":"remove","path":"/evn"}]""")).Is(200);

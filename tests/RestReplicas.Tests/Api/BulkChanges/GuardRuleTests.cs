@@ -30,6 +30,9 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"at":{"$lt":"Invalid Date"}}""", "has a time")]
     [InlineData("""{"n":{"$nin":["1",null]}}""", "has a number")]
     [InlineData("""{"at":{"$lt":"30"}}""", "has a time")]
+    [InlineData("""{"n":1,"at":{"$lt":"2026-38-04"}}""", "has a time")]
+    [InlineData("""{"n":{"$exists":true,"$ne":"1"}}""", "has a number")]
+    [InlineData("""{"n":1,"stauts":{"$ne":"paid"}}""", "has a field 'stauts'")]
     [InlineData("""{"at":{"$gt":"1/6/2030"}}""", "has a time")]
     [InlineData("""{"at":{"$lte":"2026-6-1"}}""", "has a time")]
     [InlineData("""{"at":{"$not":{"$gte":1700000000}}}""", "about a number")]
@@ -58,6 +61,9 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"at":{"$lt":"2026-12"}}""")]
     [InlineData("""{"at":{"$gt":"2026","$lte":"2026-11-01 10"}}""")]
     [InlineData("""{"zip":{"$lt":"2026"}}""")]
+    [InlineData("""{"at":{"$gt":"2026-02-31","$lt":"2026-13"}}""")]
+    [InlineData("""{"owner":"64b1","at":{"$ne":"never"}}""")]
+    [InlineData("""{"owner":"64b1","n":{"$nin":["system",{}]}}""")]
     [InlineData("""{"at":{"$ne":""}}""")]
     [InlineData("""{"n":{"$nin":[null,""]}}""")]
     [InlineData("""{"n":{"$nin":[2,"2",{}]}}""")]
@@ -73,6 +79,27 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     {
         Assert.Equal("1", (await Send("_delete", """{".id":"d0000","deletedAt":null}""")).Is(200).Field("deleted"));
         Assert.Equal("1", (await Node.Send("DELETE", $"/v1/{_c}?.id=d0001&deletedAt[exists]=false")).Is(200).Field("deleted"));
+    }
+
+    [Fact]
+    public async Task A_marker_is_excluded_in_a_URL_too_but_a_capital_Boolean_gets_its_spelling_as_advice()
+    {
+        var refused = await Node.Send("DELETE", $"/v1/{_c}?n=1&paid[ne]=True");
+        IsRefused(refused, "in small letters");
+        Assert.DoesNotContain("all=true", refused.Text, StringComparison.Ordinal);
+        Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?n=1&at[ne]=never")).Is(200).Field("deleted"));
+    }
+
+    [Theory]
+    [InlineData("?n=1", """{"where":{"paid":false}}""")]
+    [InlineData("?all=true", """{"reason":{"a":1},"filters":"paid=false"}""")]
+    [InlineData("/d0000", """{"where":{"paid":false}}""")]
+    public async Task A_DELETE_refuses_a_filter_in_its_body_and_ignores_other_bodies(string target, string body)
+    {
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}{target}", WebNode.Content(body)), "_delete");
+
+        (await Node.Send("DELETE", $"/v1/{_c}/d0000", WebNode.Content("""{"where":null,"note":{"where":1}}"""))).Is(204);
+        Assert.Equal("1", (await Node.Send("DELETE", $"/v1/{_c}?n=1", WebNode.Content("where", "text/plain"))).Field("deleted"));
     }
 
     [Fact]

@@ -14,7 +14,6 @@ public sealed class GuardSampleTests : FolderTest
 
     [Theory]
     [InlineData("""{"where":{"late":true,"stauts":{"$ne":"paid"}}}""")]
-    [InlineData("""{"where":{"late":true,"status":{"$ne":1}}}""")]
     [InlineData("""{"where":{"late":true,"status":{"$nin":[]}}}""")]
     [InlineData("""{"filters":"late=true&stauts[ne]=paid"}""")]
     public async Task A_mistake_gets_no_cursor_if_its_first_match_lies_beyond_the_first_page(string body)

@@ -21,10 +21,10 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
 
-        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).Text);
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).Counts);
         Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
 
-        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(2))).Text);
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(2))).Counts);
         Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
     }
 
@@ -34,7 +34,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 4);
 
-        Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).Text);
+        Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).Counts);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         await Node.FillNumbered(_c, 3);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":2}}}""")).Is(201);
 
-        Assert.Equal("""{"patched":2,"unfit":1,"next":null}""", (await Node.Patch(All, Increment)).Text);
+        Assert.Equal("""{"patched":2,"unfit":1,"next":null}""", (await Node.Patch(All, Increment)).Counts);
         Assert.Equal("d0000=1 d0001=2 d0002=2", await Node.Values(_c));
     }
 
@@ -55,7 +55,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
 
         Assert.Equal("""{"patched":11,"unfit":0,"next":null}""", (await Node.Merge(All, """{"m":1}""")).Text);
         var tooMany = await Node.Patch($"/v1/{_c}?.id=d0000", """[{"op":"add","path":"/n/-","value":-1}]""");
-        Assert.Equal("""{"patched":0,"unfit":1,"next":null}""", tooMany.Text);
+        Assert.Equal("""{"patched":0,"unfit":1,"next":null}""", tooMany.Counts);
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
 
         Assert.Equal(("300", "150"), (first.Field("restored"), first.Field("conflicts")));
         Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i * 3:D4} new{i}"), Conflicts(first));
-        Assert.Equal(first.Text, again.Text);
+        Assert.Equal(first.Counts, again.Counts);
         (await Node.Get($"/v1/{_c}/d0000")).Is(404);
     }
 

@@ -126,7 +126,7 @@ public sealed class FirstMatchTests(WebNodeFixture fixture) : IClassFixture<WebN
     [Theory]
     [InlineData("""{"update":{"$inc":{"n":1}}}""", "no 'where'")]
     [InlineData("""{"where":{}}""", "no 'update'")]
-    [InlineData("""{"where":{},"update":{"$mul":{"n":1}}}""", "$mul")]
+    [InlineData("""{"where":{},"update":{"$bit":{"n":1}}}""", "$bit")]
     [InlineData("""{"where":{".id":""},"update":{"$inc":{"n":1}}}""", "An id is")]
     [InlineData("""{"where":{},"update":{"$inc":{"n":1}},"limit":2}""", "only these fields")]
     public async Task A_wrong_request_is_refused(string body, string advice) =>

@@ -29,9 +29,10 @@ public sealed class GeneratedUpdateTests(WebNodeFixture fixture) : IClassFixture
         foreach (var sample in UpdateGenerator.Cases(seeds: 1, isPortable: false).Where(sample => sample.Document is not null).Take(200))
         {
             await node.Put(Url, sample.Document!);
-            var response = sample.Where == "{}"
+            var body = $$"""{"where":{{sample.Where}},"update":{{sample.Update}},"arrayFilters":{{sample.ArrayFilters}},"all":true}""";
+            var response = sample is { Where: "{}", ArrayFilters: "[]" }
                 ? await node.Send("PATCH", Url, WebNode.Content(sample.Update))
-                : await node.Post("/v1/updated/_patch", $$"""{"where":{{sample.Where}},"update":{{sample.Update}},"all":true}""");
+                : await node.Post("/v1/updated/_patch", body);
 
             var stored = (await node.Get(Url)).Text;
             var isRefused = response.Status is 400 or 409 || response.Is(200).Text.Contains("\"unfit\":1", StringComparison.Ordinal);

@@ -56,7 +56,7 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
         }
 
         var reply = await Send($$"""
-            {"findAndModify":"things","query":{{sample.Where}},"update":{{sample.Update}},
+            {"findAndModify":"things","query":{{sample.Where}},"update":{{sample.Update}},"arrayFilters":{{sample.ArrayFilters}},
              "upsert":true,"new":true,"fields":{"_id":0},"$db":"test"}
             """);
         return reply["value"]?.AsObject();

@@ -34,7 +34,7 @@ public sealed class MongoDbTests : FolderTest
     {
         var mongo = Own(await MongoDbServer.Start(Folder));
         var differences = new Differences();
-        foreach (var sample in UpdateGenerator.Cases(Seeds, isPortable: true))
+        foreach (var sample in UpdateGenerator.Cases(Seeds, isPortable: true).Where(sample => !IsRefusedInAnotherOrder(sample)))
         {
             var expected = UpdateCase.Describe(await mongo.Update(sample));
             differences.Compare($"{sample}", expected, UpdateCase.Describe(sample.ByService()));
@@ -43,6 +43,10 @@ public sealed class MongoDbTests : FolderTest
 
         differences.AssertNone();
     }
+
+    /// <summary>Whether these mistakes are noticed depends on the order of the work: $ behind a filter, and renaming an element.</summary>
+    private static bool IsRefusedInAnotherOrder(UpdateCase sample) =>
+        Regex.IsMatch($"{sample}", """\$\[\w\][^"]*\.\$[".]|"\$rename":\{[^}]*\.\d""");
 
     private static IndexSet IndexesOf(int seed) => IndexSet.All[seed % IndexSet.All.Length];
 

@@ -25,7 +25,9 @@ internal sealed partial class NaiveUpdate
 
     private static bool IsValid(Operation operation) => (operation.Name, operation.Operand) switch
     {
-        ("$inc", var amount) => NumberOf(amount) is not null,
+        ("$inc" or "$mul", var amount) => NumberOf(amount) is not null,
+        ("$pop", var end) => NumberOf(end) is 1 or -1,
+        ("$pullAll", var values) => values is JsonArray,
         ("$min" or "$max", var bound) => bound is not (JsonObject or JsonArray),
         ("$rename", _) => operation.Paths.SelectMany(path => path).All(name => name[0] != '$'),
         ("$push" or "$addToSet", JsonObject given) when IsOperators(given) =>
@@ -40,13 +42,16 @@ internal sealed partial class NaiveUpdate
         _ => AreEqual(element, condition),
     };
 
-    private static IEnumerable<JsonNode?> ChangeElements(string name, List<JsonNode?> elements, JsonNode? operand)
+    private static IEnumerable<JsonNode?> ChangeElements(string name, List<JsonNode?> elements, JsonNode? operand) => name switch
     {
-        if (name == "$pull")
-        {
-            return elements.Where(element => !IsPulled(element, operand));
-        }
+        "$pull" => elements.Where(element => !IsPulled(element, operand)),
+        "$pullAll" => elements.Where(element => !operand!.AsArray().Any(value => AreEqual(element, value))),
+        "$pop" => NumberOf(operand) == 1 ? elements.SkipLast(1) : elements.Skip(1),
+        _ => AddElements(name, elements, operand),
+    };
 
+    private static IEnumerable<JsonNode?> AddElements(string name, List<JsonNode?> elements, JsonNode? operand)
+    {
         foreach (var added in Child(operand, "$each")?.AsArray().ToList() ?? [operand])
         {
             if (name == "$push" || !elements.Exists(element => AreEqual(element, added)))
@@ -84,13 +89,17 @@ internal sealed partial class NaiveUpdate
                 Require(isMissing || NumberOf(old) is not null);
                 Set(path, (NumberOf(old) ?? 0) + NumberOf(operand));
                 break;
+            case "$mul":
+                Require(isMissing || NumberOf(old) is not null);
+                Set(path, (NumberOf(old) ?? 0) * NumberOf(operand));
+                break;
             case "$rename" when !isMissing:
                 Require(operation.Paths.All(one => CouldExist(one) && !IsInArray(one)));
                 Unset(path);
                 Set(operation.Paths[1], old);
                 break;
             case "$push" or "$addToSet":
-            case "$pull" when !isMissing:
+            case "$pull" or "$pullAll" or "$pop" when !isMissing:
                 Require(isMissing || old is JsonArray);
                 var elements = ChangeElements(name, [.. old?.AsArray() ?? []], operand);
                 Set(path, new JsonArray([.. elements.Select(element => element?.DeepClone())]));

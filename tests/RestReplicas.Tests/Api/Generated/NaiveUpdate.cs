@@ -4,20 +4,24 @@ namespace RestReplicas.Tests.Api.Generated;
 /// The plainest model of updates, for paths without backslashes. It shares no code with the service; <see cref="MongoDbTests"/> checks it.
 /// It replaces <c>$</c> and <c>$[]</c> by positions, and then changes a copy of the document, one path after another.
 /// </summary>
-internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, bool isNew)
+internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, JsonNode? arrayFilters, bool isNew)
 {
     private readonly JsonObject _result = document.DeepClone().AsObject();
 
+    /// <summary>The array filters by their steps. Their names have one letter.</summary>
+    private readonly Dictionary<string, JsonNode> _filters =
+        (arrayFilters?.AsArray() ?? []).ToDictionary(filter => $"$[{filter!.AsObject().First().Key[0]}]", filter => filter!);
+
     /// <summary>Returns the changed copy; null if the update is not valid or does not fit.</summary>
     /// <param name="where">The filter, for <c>$</c>.</param>
-    public static JsonObject? Apply(JsonNode document, JsonNode update, JsonNode? where = null) =>
-        new NaiveUpdate(document, where, isNew: false).TryRun(OperationsOf(update));
+    public static JsonObject? Apply(JsonNode document, JsonNode update, JsonNode? where = null, JsonNode? arrayFilters = null) =>
+        new NaiveUpdate(document, where, arrayFilters, isNew: false).TryRun(OperationsOf(update));
 
     /// <summary>Returns the new document of an upsert; null if it is refused.</summary>
-    public static JsonObject? Create(JsonNode where, JsonNode update)
+    public static JsonObject? Create(JsonNode where, JsonNode update, JsonNode? arrayFilters = null)
     {
-        var seed = new NaiveUpdate(new JsonObject(), where: null, isNew: true).TryRun([.. EqualitiesOf(where)]);
-        return seed is null ? null : new NaiveUpdate(seed, where: null, isNew: true).TryRun(OperationsOf(update));
+        var seed = new NaiveUpdate(new JsonObject(), where: null, arrayFilters: null, isNew: true).TryRun([.. EqualitiesOf(where)]);
+        return seed is null ? null : new NaiveUpdate(seed, where: null, arrayFilters, isNew: true).TryRun(OperationsOf(update));
     }
 
     public static JsonNode? Child(JsonNode? parent, string name) =>
@@ -53,7 +57,9 @@ internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, bo
     };
 
     private static bool Overlap(string[] one, string[] other) =>
-        one.Zip(other).Where(pair => pair.First != pair.Second).Take(1).All(pair => pair.First[0] == '$' || pair.Second[0] == '$');
+        one.Zip(other).Where(pair => pair.First != pair.Second).Take(1).All(pair => KindOf(pair.First) != KindOf(pair.Second));
+
+    private static string KindOf(string name) => name[0] == '$' ? name[..Math.Min(2, name.Length)] : "";
 
     private static void Require([System.Diagnostics.CodeAnalysis.DoesNotReturnIf(false)] bool holds)
     {
@@ -63,14 +69,27 @@ internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, bo
         }
     }
 
+    private static void RequireNoOverlap(List<Operation> operations)
+    {
+        var paths = operations.SelectMany(operation => operation.Paths).ToList();
+        Require(paths.TrueForAll(path => paths.Count(other => Overlap(path, other)) == 1));
+    }
+
     private JsonObject? TryRun(List<Operation> operations)
     {
         try
         {
             Require(operations.TrueForAll(IsValid));
-            var paths = operations.SelectMany(operation => operation.Paths).ToList();
-            Require(paths.TrueForAll(path => paths.Count(other => Overlap(path, other)) == 1));
-            operations.SelectMany(WithPositions).ToList().ForEach(Run);
+            var named = operations.SelectMany(operation => operation.Path).Where(name => name is ['$', '[', _, ']']);
+            Require(named.ToHashSet().SetEquals(_filters.Keys));
+            RequireNoOverlap(operations);
+            while (operations.Exists(operation => operation.Path.Any(name => name[0] == '$')))
+            {
+                operations = [.. operations.SelectMany(WithPositions)];
+                RequireNoOverlap(operations);
+            }
+
+            operations.ForEach(Run);
             return _result;
         }
         catch (InvalidDataException)
@@ -82,7 +101,7 @@ internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, bo
     private IEnumerable<Operation> WithPositions(Operation operation)
     {
         var path = operation.Path;
-        var at = Array.FindIndex(path, name => name is "$" or "$[]");
+        var at = Array.FindIndex(path, name => name[0] == '$');
         if (at < 0)
         {
             return [operation];
@@ -91,12 +110,15 @@ internal sealed partial class NaiveUpdate(JsonNode document, JsonNode? where, bo
         var array = Original(path[..at]) as JsonArray;
         Require(array is not null && !path.Skip(at + 1).Contains("$"));
         var positions = path[at] == "$" ? [FirstMatch(string.Join('.', path[..at]), array)] : Enumerable.Range(0, array.Count);
-        return positions.SelectMany(one => WithPositions(operation with { Path = [.. path[..at], $"{one}", .. path[(at + 1)..]] }));
+        return positions
+            .Where(one => !_filters.TryGetValue(path[at], out var filter) || Matches(Holding(path[at][2..^1], array[one]), filter))
+            .Select(one => operation with { Path = [.. path[..at], $"{one}", .. path[(at + 1)..]] });
     }
 
     private int FirstMatch(string path, JsonArray array)
     {
         var conditions = where?.AsObject().Where(one => $"{one.Key}.".StartsWith($"{path}.", StringComparison.Ordinal)).ToList();
+        conditions?.RemoveAll(one => Has(one.Value, "$ne"));
         Require(conditions is [_]);
         var filter = Holding($"v{conditions[0].Key[path.Length..]}", conditions[0].Value);
         var first = array.ToList().FindIndex(element => Matches(Holding("v", new JsonArray(element?.DeepClone())), filter));

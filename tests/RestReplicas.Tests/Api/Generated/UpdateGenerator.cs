@@ -9,7 +9,12 @@ internal sealed class UpdateGenerator(int seed, bool isPortable)
     private const int CasesPerSeed = 1000;
 
     private static readonly string[] Operators =
-        ["$set", "$unset", "$inc", "$min", "$max", "$rename", "$push", "$addToSet", "$pull", "$pull", "$setOnInsert"];
+    [
+        "$set", "$unset", "$inc", "$mul", "$min", "$max", "$rename", "$push", "$addToSet", "$pop", "$pull", "$pull", "$pullAll",
+        "$setOnInsert",
+    ];
+
+    private static readonly string[] FilterNames = ["x", "y"];
 
     private readonly Dice _dice = new(seed);
 
@@ -21,14 +26,28 @@ internal sealed class UpdateGenerator(int seed, bool isPortable)
     {
         if (_dice.Chance(15))
         {
-            return new(seed, Document: null, UpsertFilter(), Update(document: null, matched: null));
+            return WithArrayFilters(document: null, UpsertFilter(), Update(document: null, matched: null));
         }
 
         var document = ObjectOf(("a", Value(3)), ("b", Elements(3)), ("c", ObjectOf(("a", Elements(2)), ("b", Number()))));
         var array = _dice.Pick("b", "c.a");
-        var where = _dice.Repeat(0, 4, () => ConditionOn(array))
+        var where = _dice.Repeat(0, 4, () => WithNegation(ConditionOn(array), array))
             .Find(filter => NaiveFilter.Ours.Matches(new("", JsonElement.Parse(document)), JsonElement.Parse(filter)));
-        return new(seed, document, where ?? "{}", Update(JsonNode.Parse(document), where is null ? null : array));
+        return WithArrayFilters(document, where ?? "{}", Update(JsonNode.Parse(document), where is null ? null : array));
+    }
+
+    private UpdateCase WithArrayFilters(string? document, string where, string update)
+    {
+        var names = FilterNames.Where(name => update.Contains($"$[{name}]", StringComparison.Ordinal) != _dice.Chance(1));
+        var filters = names.Select(name => ObjectOf((_dice.Chance(60) ? name : $"{name}.{Name()}", _dice.Chance(20) ? Scalar() : Test())));
+        return new(seed, document, where, update, ArrayOf(filters));
+    }
+
+    private string WithNegation(string filter, string array)
+    {
+        var path = Quote($"{array}.{Name()}");
+        var isAdded = _dice.Chance(30) && !filter.Contains(path, StringComparison.Ordinal);
+        return isAdded ? $$$"""{{{filter[..^1]}}},{{{path}}}:{"$ne":{{{Scalar()}}}}}""" : filter;
     }
 
     private string Name() => _dice.Pick("a", "b", "c");
@@ -101,8 +120,8 @@ internal sealed class UpdateGenerator(int seed, bool isPortable)
 
     private static bool Fits(string name, JsonNode? value) => name switch
     {
-        "$inc" => value?.GetValueKind() == JsonValueKind.Number,
-        "$push" or "$addToSet" or "$pull" => value is JsonArray,
+        "$inc" or "$mul" => value?.GetValueKind() == JsonValueKind.Number,
+        "$push" or "$addToSet" or "$pop" or "$pull" or "$pullAll" => value is JsonArray,
         _ => true,
     };
 
@@ -115,7 +134,7 @@ internal sealed class UpdateGenerator(int seed, bool isPortable)
             {
                 _ when names is [] => _dice.Pick("a", "b", "b", "c", "c", "d"),
                 _ when string.Join('.', names) == matched && (isPortable || _dice.Chance(80)) => "$",
-                JsonArray => _dice.Pick("0", "0", "1", "2", "5", "10", "$[]", "$[]", "$[]", "a"),
+                JsonArray => _dice.Pick("0", "0", "1", "2", "5", "10", "$[]", "$[]", "$[x]", "$[x]", "$[y]", "a"),
                 _ => _dice.Chance(92) ? Name() : _dice.Pick("0", "$[]", matched is null ? "$" : "1"),
             };
             names.Add(name);
@@ -128,6 +147,9 @@ internal sealed class UpdateGenerator(int seed, bool isPortable)
     private string Operand(string name) => name switch
     {
         "$inc" => _dice.Chance(95) ? Number() : Value(1),
+        "$mul" => _dice.Pick("0", "2", "-3", "2.5", "1e1", "1.0", "\"2\""),
+        "$pop" => _dice.Pick("1", "-1", "1", "-1", "1.0", Scalar()),
+        "$pullAll" => _dice.Chance(95) ? ArrayOf(_dice.Repeat(0, 5, () => Value(1))) : Scalar(),
         "$min" or "$max" => isPortable ? Scalar() : Value(_dice.Pick(0, 0, 1)),
         "$push" or "$addToSet" when _dice.Chance(50) => ObjectOf(
             ("$each", _dice.Chance(95) ? Elements(2) : Scalar()),

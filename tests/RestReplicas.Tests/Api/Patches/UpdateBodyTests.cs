@@ -17,7 +17,7 @@ public sealed class UpdateBodyTests(WebNodeFixture fixture) : IClassFixture<WebN
     [InlineData("""{"$inc":{"n":1,"tags":1}}""", 409, "patch-conflict", "$inc cannot change 'tags'. The value is not a number: $set")]
     [InlineData("""{"$set":{"lines.sku":1}}""", 409, "patch-conflict", "without a position")]
     [InlineData("""{"$set":{"tags.999999999":1}}""", 422, "patch-unprocessable", "Documents:MaxBytes")]
-    [InlineData("""{"$pop":{"tags":1}}""", 400, "invalid-patch", "$pop is not supported")]
+    [InlineData("""{"$bit":{"tags":1}}""", 400, "invalid-patch", "$bit is not supported")]
     [InlineData("""{"$set":{"tags.$":1}}""", 400, "invalid-patch", "needs a filter")]
     public async Task A_refused_update_is_explained_and_changes_nothing(string update, int status, string type, string advice)
     {

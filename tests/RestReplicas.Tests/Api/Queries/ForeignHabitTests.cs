@@ -79,13 +79,29 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
         AssertHint(hint, (await Node.Post($"{_orders}/_find", $$"""{"where":{{where}}}""")).Is(200));
 
     [Theory]
-    [InlineData("DELETE", "to _delete: a DELETE ignores its body")]
+    [InlineData("DELETE", "to the collection's _delete")]
     [InlineData("PATCH", "to _patch")]
     public async Task A_change_with_its_filter_in_the_body_of_the_wrong_method_is_told_the_route(string method, string advice)
     {
         var answer = await Node.Send(method, _orders, WebNode.Content("""{"where":{"total":1}}""", "application/json"));
 
         answer.IsProblem(400, "invalid-request").AssertDetailContains(advice);
+    }
+
+    [Fact]
+    public async Task A_filter_in_the_body_of_a_DELETE_is_found_in_any_case()
+    {
+        var body = WebNode.Content("""{"Where":{"paid":false}}""", "application/json");
+
+        (await Node.Send("DELETE", $"{_orders}?total[gt]=0", body)).IsProblem(400, "invalid-request").AssertDetailContains("_delete");
+    }
+
+    [Fact]
+    public async Task A_stored_date_with_an_impossible_month_does_not_excuse_a_cutoff_that_is_no_time()
+    {
+        (await Node.Put($"{_orders}/odd", """{"due":"2026-38-04"}""")).Is(201);
+
+        (await Node.Post($"{_orders}/_delete", """{"where":{"due":{"$lt":"undefined"}}}""")).IsProblem(400, "invalid-request");
     }
 
     [Fact]

@@ -44,4 +44,9 @@ internal sealed class Description(JsonElement document)
 
         return element;
     }
+
+    /// <summary>Returns the example of a body, or the first of several.</summary>
+    public static string ExampleOf(JsonElement content) => content.TryGetProperty("examples", out var examples)
+        ? examples.EnumerateObject().First().Value.GetProperty("value").GetRawText()
+        : content.GetProperty("example").GetRawText();
 }

@@ -105,6 +105,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
         query += path.EndsWith("/_restore", StringComparison.Ordinal) ? "&.at=2026-12-22" : "";
         var needsBody = operation.TryGetProperty("requestBody", out var body) && body.TryGetProperty("required", out _);
         var examples = needsBody ? Description.Contents(body) : [];
-        return fixture.Node.Send(method, path + query, examples.Select(c => WebNode.Content(c.Value.GetProperty("example").GetRawText(), c.Name)).FirstOrDefault());
+        return fixture.Node.Send(
+            method, path + query, examples.Select(c => WebNode.Content(Description.ExampleOf(c.Value), c.Name)).FirstOrDefault());
     }
 }

@@ -28,7 +28,8 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
             if (operation.TryGetProperty("requestBody", out var body))
             {
                 Has(body, $"{route} body", "description", "content");
-                Assert.All(Description.Contents(body), content => Has(content.Value, $"{route} {content.Name}", "schema", "example"));
+                Assert.All(Description.Contents(body), content => Has(content.Value, $"{route} {content.Name}", "schema"));
+                Assert.All(Description.Contents(body), content => Assert.NotEmpty(Description.ExampleOf(content.Value)));
             }
 
             var answers = description.Responses(operation).ToList();

@@ -29,11 +29,17 @@ internal static class QueryHints
 
     /// <param name="advise">Returns what this route takes in place of a parameter of another API.</param>
     public static string? OfEmpty(
-        QueryRequest list, QueryResult.Page page, Func<string, string?> advise, DocumentReader reader, HttpContext context)
+        QueryRequest list, QueryResult.Page page, Func<string, string?> advise, DocumentReader reader, HttpContext context) =>
+        OfEmpty(list, page.Cost, isComplete: page.Next is null, advise, reader, context);
+
+    /// <param name="isComplete">Whether the search has reached the end of the collection.</param>
+    public static string? OfEmpty(
+        QueryRequest list, QueryCost cost, bool isComplete, Func<string, string?> advise, DocumentReader reader, HttpContext context)
     {
-        var sample = list.HasFilter ? DocumentSample.Read(reader, list.Query, page.Cost) : null;
+        var sample = list.HasFilter ? DocumentSample.Read(reader, list.Query, cost) : null;
         var ofFilters = sample is { Count: > 0 } ? OfFilters(list, sample, advise, reader) : null;
-        return ofFilters ?? OfCollection(list, page, reader, context);
+        var mayBeEmpty = cost.Rows == 0 && isComplete && list.Query.After is null;
+        return ofFilters ?? (mayBeEmpty ? OfCollection(list, reader, context) : null);
     }
 
     private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
@@ -45,7 +51,9 @@ internal static class QueryHints
     {
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
         var shown = new DocumentSample(page.Items);
-        return ExcludedValues.Find(list.Filters, shown)?.Hint ?? OfSortAndFields(list, shown, sample);
+        return ExcludedValues.Find(list.Filters, shown)?.Hint
+            ?? ValueHints.OfCapitalBoolean(list.Filters, shown)
+            ?? OfSortAndFields(list, shown, sample);
     }
 
     /// <summary>'fields' looks into arrays by itself, and a sort does not.</summary>
@@ -84,7 +92,8 @@ internal static class QueryHints
         }
 
         var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
-        return unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
+        return ValueHints.OfCapitalBoolean(list.Filters, sample)
+            ?? unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
             ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
     }
 
@@ -94,13 +103,8 @@ internal static class QueryHints
             + FieldHints.Suggest(given.Field.Path, sample, takesArrays: true, advise(given.Name));
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
-    private static string? OfCollection(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
+    private static string? OfCollection(QueryRequest list, DocumentReader reader, HttpContext context)
     {
-        if (page.Cost.Rows > 0 || page.Next is not null || list.Query.After is not null)
-        {
-            return null;
-        }
-
         var asked = list.Query.Collection;
         var key = ApiKey.Of(context);
         var names = reader.Collections().Collections.Take(MaxCollections)

@@ -5,6 +5,8 @@ namespace RestReplicas.Api.Queries.Hints;
 /// </summary>
 internal static partial class ValueHints
 {
+    public const string BooleanSpelling = "True and False are strings here. Write a Boolean as true or false, in small letters.";
+
     /// <summary>Longer values get no hint, because they are hardly ever misspelt.</summary>
     private const int MaxLength = 100;
 
@@ -27,6 +29,13 @@ internal static partial class ValueHints
             { } alike => Spelling.ComparedExactly(alike, path) + HowToFind(alike, given),
             null => OfForm(given, texts) ?? OfType(given, sample, texts),
         };
+    }
+
+    /// <summary>Returns a hint if a filter on Booleans has the spelling that Python and C# put into a URL.</summary>
+    public static string? OfCapitalBoolean(IEnumerable<GivenFilter> filters, DocumentSample sample)
+    {
+        var leaves = filters.Where(given => given.Value is "True" or "False").SelectMany(given => given.Filter.Leaves);
+        return leaves.OfType<Filter.Field>().Any(field => sample.Example(field.Path) is "true" or "false") ? BooleanSpelling : null;
     }
 
     private static string? OfArray(GivenFilter given, FieldPath path) => given.Operator switch

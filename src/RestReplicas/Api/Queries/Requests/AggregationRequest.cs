@@ -158,7 +158,9 @@ public sealed partial record AggregationRequest(
             var time = Time().Match(part);
             if (FieldPath.Parse(time.Success ? part[..time.Index] : part, out var error) is not { } path || path.Equals(FieldPath.Version))
             {
-                query.Refuse("group", error.Length > 0 ? error : "No two documents have the same '.version', so it makes no groups.");
+                var units = part.EndsWith(']') ? " Times are grouped by [year], [month], [week], [day] or [hour]." : "";
+                query.Refuse(
+                    "group", error.Length > 0 ? error + units : "No two documents have the same '.version', so it makes no groups.");
                 return groups;
             }
 

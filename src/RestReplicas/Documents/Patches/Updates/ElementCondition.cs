@@ -20,12 +20,12 @@ internal static class ElementCondition
         return alternatives.Count == only.Alternatives.Count ? Filter.Any(alternatives).WithInstants(InstantForms.ShortOffsets) : null;
     }
 
+    /// <summary>A negated condition does not count: it holds because no element meets its opposite, so it points to none.</summary>
     private static bool Mentions(Filter filter, IReadOnlyList<string> array) => filter switch
     {
         Filter.Field field => field.Path.Names.Take(array.Count).SequenceEqual(array),
         Filter.AllOf(var parts) => parts.Any(part => Mentions(part, array)),
         Filter.AnyOf(var parts) => parts.Any(part => Mentions(part, array)),
-        Filter.Negation(var part) => Mentions(part, array),
         _ => false,
     };
 

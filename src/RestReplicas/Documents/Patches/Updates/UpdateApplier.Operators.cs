@@ -10,14 +10,20 @@ internal sealed partial class UpdateApplier
         UpdateVerb.Rename => FindRenamed(operation with { Path = operation.From! }) is { } moved ? Move(operation, moved, way) : value,
         _ when way == Way.Blocked => Fail(operation, PatchErrorKind.NotAContainer),
         UpdateVerb.Set or UpdateVerb.SetOnInsert => operation.Value,
-        UpdateVerb.Increment when value is { Kind: not JsonValueKind.Number } => Fail(operation, PatchErrorKind.NotANumber),
+        UpdateVerb.Increment or UpdateVerb.Multiply when value is { Kind: not JsonValueKind.Number } =>
+            Fail(operation, PatchErrorKind.NotANumber),
         UpdateVerb.Increment => PatchValues.Add(value, operation.Value, work) ?? Fail(operation, PatchErrorKind.NumberTooLong),
+        UpdateVerb.Multiply => PatchValues.Multiply(value, operation.Value, work) ?? Fail(operation, PatchErrorKind.NumberTooLong),
         UpdateVerb.Min => value is null || PatchValues.Compare(operation.Value, value, work) < 0 ? operation.Value : value,
         UpdateVerb.Max => value is null || PatchValues.Compare(operation.Value, value, work) > 0 ? operation.Value : value,
         _ when value is { Kind: not JsonValueKind.Array } => Fail(operation, PatchErrorKind.NotAnArray),
         UpdateVerb.Push => Push(operation, value),
         UpdateVerb.AddToSet => AddToSet(operation, value),
-        UpdateVerb.Pull => value is null ? null : Pull(operation, value),
+        _ when value is null => null,
+        UpdateVerb.Pull => Pull(operation, value),
+        UpdateVerb.PullAll => PullAll(operation, value),
+        UpdateVerb.PopFirst => WithElements(value, [.. MembersOf(value).Skip(1)]),
+        UpdateVerb.PopLast => WithElements(value, [.. MembersOf(value).SkipLast(1)]),
         _ => throw new InvariantBrokenException("an update's operator is of a known kind"),
     };
 
@@ -46,6 +52,12 @@ internal sealed partial class UpdateApplier
     {
         var isPulled = Test(array, pull.Pulled!);
         return WithElements(array, [.. MembersOf(array).Where((_, position) => !isPulled[position])]);
+    }
+
+    private EditableValue PullAll(UpdateOperation pull, EditableValue array)
+    {
+        var pulled = MembersOf(pull.Value).Select(element => PatchValues.KeyOf(element.Value, work)).ToHashSet(ValueKey.Comparer);
+        return WithElements(array, [.. MembersOf(array).Where(element => !pulled.Contains(PatchValues.KeyOf(element.Value, work)))]);
     }
 
     /// <summary>Returns the value at the operation's path; null if it is missing, or cannot be moved.</summary>

@@ -7,7 +7,7 @@ namespace RestReplicas.Documents.Patches.Updates;
 /// missing one, and returns what replaces it: the same instance if nothing changes.
 /// </summary>
 /// <param name="isNew">Whether an upsert is creating the document.</param>
-internal sealed partial class UpdateApplier(EditableValue document, bool isNew, long maxBytes, WorkBudget work)
+internal sealed partial class UpdateApplier(EditableValue document, ArrayFilters arrayFilters, bool isNew, long maxBytes, WorkBudget work)
 {
     /// <summary>The cost of visiting or adding a field or an element: as much as parsing this number of bytes.</summary>
     private const long BytesPerMember = 32;
@@ -41,6 +41,7 @@ internal sealed partial class UpdateApplier(EditableValue document, bool isNew, 
         {
             _ when _fault is not null => value,
             { Operation: { } operation } => ApplyOperation(operation, value, way),
+            { Kind: StepKind.AllElements } when value is { Kind: JsonValueKind.Array } => ApplyToElements(tree, value),
             _ when value is { Kind: JsonValueKind.Array } => ApplyInArray(tree, value),
             { Kind: not StepKind.Name } => Fail(tree.First, PatchErrorKind.NotAnArray),
             _ => ApplyInObject(tree, value, value is { IsContainer: false } ? Way.Blocked : way),
@@ -84,14 +85,7 @@ internal sealed partial class UpdateApplier(EditableValue document, bool isNew, 
         List<EditableMember> after = [.. MembersOf(array)];
         foreach (var (step, branch) in tree.Branches)
         {
-            if (step.Kind == StepKind.AllElements)
-            {
-                for (var each = 0; each < after.Count; each++)
-                {
-                    ApplyAt(branch, each);
-                }
-            }
-            else if (step.Kind == StepKind.MatchedElement)
+            if (step.Kind == StepKind.MatchedElement)
             {
                 var matched = Test(array, branch.First.Matched!).IndexOf(true);
                 if (matched < 0)

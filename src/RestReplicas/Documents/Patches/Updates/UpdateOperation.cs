@@ -6,6 +6,7 @@ internal enum UpdateVerb
     SetOnInsert,
     Unset,
     Increment,
+    Multiply,
     Min,
     Max,
 
@@ -14,6 +15,9 @@ internal enum UpdateVerb
     Push,
     AddToSet,
     Pull,
+    PullAll,
+    PopFirst,
+    PopLast,
 }
 
 /// <summary>The change that an update makes at one path.</summary>

@@ -6,7 +6,7 @@ namespace RestReplicas.Documents.Patches.Updates;
 
 /// <summary>Parses one update.</summary>
 /// <param name="where">The request's filters, for <c>$</c>.</param>
-internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter> where)
+internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter> where, ArrayFilters arrayFilters)
 {
     private const string Rule = """An update is an object of operators: {"$set": {"status": "paid"}, "$inc": {"total": 1}}.""";
 
@@ -15,12 +15,15 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
         ["$set"] = UpdateVerb.Set,
         ["$unset"] = UpdateVerb.Unset,
         ["$inc"] = UpdateVerb.Increment,
+        ["$mul"] = UpdateVerb.Multiply,
         ["$min"] = UpdateVerb.Min,
         ["$max"] = UpdateVerb.Max,
         ["$rename"] = UpdateVerb.Rename,
         ["$push"] = UpdateVerb.Push,
         ["$addToSet"] = UpdateVerb.AddToSet,
         ["$pull"] = UpdateVerb.Pull,
+        ["$pullAll"] = UpdateVerb.PullAll,
+        ["$pop"] = UpdateVerb.PopLast,
         ["$setOnInsert"] = UpdateVerb.SetOnInsert,
     };
 
@@ -38,6 +41,12 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
         var operators = whole.Fields(most: Verbs.Count + 1);
         whole.Require(operators.Count > 0, Rule);
         operators.ForEach(ReadOperator);
+        var used = _tree.Operations.SelectMany(operation => operation.Path.FilterNames);
+        if (arrayFilters.ByName.Keys.Except(used).FirstOrDefault() is { } unused)
+        {
+            throw whole.Refusal($"No path uses the array filter '{unused}'. Write it as in lines.$[{unused}].count, or leave it out.");
+        }
+
         return (_tree, _pulled);
     }
 
@@ -69,6 +78,13 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
             ? (int)Math.Clamp(count, -int.MaxValue, int.MaxValue)
             : throw slice.Refusal("$slice takes a whole number: 10 keeps the first ten elements, and -10 the last ten.");
 
+    private static UpdateVerb ReadEnd(Part pop)
+    {
+        var isWhole = long.TryParse(pop.Value.Text.Span, NumberStyles.Float, CultureInfo.InvariantCulture, out var end);
+        pop.Require(isWhole && end is 1 or -1, "$pop takes 1 to remove the last element, or -1 to remove the first.");
+        return end == 1 ? UpdateVerb.PopLast : UpdateVerb.PopFirst;
+    }
+
     private void ReadOperator(Part group)
     {
         if (!Verbs.TryGetValue(group.Name, out var verb))
@@ -87,6 +103,13 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
         foreach (var (i, operand) in operands.Index())
         {
             var path = ReadPath(operand.Name, operand);
+            if (path.FilterNames.FirstOrDefault(name => !arrayFilters.ByName.ContainsKey(name)) is { } unknown)
+            {
+                throw operand.Refusal(
+                    $"$[{unknown}] needs 'arrayFilters' beside 'update', in the body of _update, _patch or a batch's operation: "
+                    + $$"""[{"{{unknown}}.count": 1}].""");
+            }
+
             var operation = new UpdateOperation(verb, group.Name, path, operand.Value) { Number = _operations++, Pulled = pulled?[i] };
             Add(ReadOperand(operation, operand) with { Matched = FindCondition(path, operand) }, operand);
         }
@@ -103,17 +126,22 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
     {
         switch (operation.Verb)
         {
-            case UpdateVerb.Increment:
-                operand.Require(operand.Value.Kind == JsonValueKind.Number, "$inc takes a number, without quotes: 1, or -0.5 to subtract.");
+            case UpdateVerb.Increment or UpdateVerb.Multiply:
+                operand.Require(operand.Value.Kind == JsonValueKind.Number, $"{operation.Operator} takes a number, without quotes: -0.5.");
                 operand.Require(
                     new ExactNumber(operand.Value.Text).CanBeAdded,
-                    $"$inc takes up to {ExactNumber.MaxAddedDigits} digits before and after the point, when written out.");
+                    $"{operation.Operator} takes up to {ExactNumber.MaxAddedDigits} digits before and after the point, when written out.");
                 return operation;
             case UpdateVerb.Min or UpdateVerb.Max:
                 operand.Require(!operand.Value.IsContainer, $"{operation.Operator} takes a number, a string, true, false or null.");
                 return operation;
             case UpdateVerb.Push or UpdateVerb.AddToSet:
                 return ReadElements(operation, operand);
+            case UpdateVerb.PullAll:
+                operand.Require(operand.Value.Kind == JsonValueKind.Array, """$pullAll takes an array of values: {"tags": ["a", "b"]}.""");
+                return operation;
+            case UpdateVerb.PopLast:
+                return operation with { Verb = ReadEnd(operand) };
             case UpdateVerb.Rename:
                 operand.Require(operand.Value.Kind == JsonValueKind.String, """$rename takes the new path as a string: {"zip": "code"}.""");
                 var target = ReadPath(JsonElement.Parse(operand.Value.Text.Span).GetString()!, operand);
@@ -136,8 +164,8 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
         var condition = _conditionsOfArrays.GetValueOrDefault(array) ?? ElementCondition.Find(where, names);
         operand.Require(
             condition is not null,
-            $"$ needs a filter with exactly one condition on '{array}', which an element meets, and which is not negated. "
-            + "Put several or negated conditions into one $elemMatch. Without a filter, write a position, or $[] for all elements.");
+            $"$ needs a filter with exactly one condition on '{array}' that is not negated. Put conditions that the same element must "
+            + "meet into one $elemMatch. Or write a position, $[] for all elements, or $[name] with 'arrayFilters'.");
         _conditionsOfArrays[array] = condition;
         return condition;
     }
@@ -148,7 +176,7 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
         {
             throw operand.Refusal(
                 $"{operation.Operator} of '{operation.Path.Text}' conflicts with {other.Operator} of '{other.Path.Text}'. An update "
-                + "changes each value once, and selects the elements of an array in one way: by position, with $, or with $[].");
+                + "changes each value once, and selects the elements of an array in one way: by position, with $, or with $[…].");
         }
     }
 

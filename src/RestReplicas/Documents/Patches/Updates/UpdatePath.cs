@@ -5,20 +5,26 @@ internal enum StepKind
     /// <summary>A field, or a position in an array.</summary>
     Name,
 
-    /// <summary><c>$[]</c>.</summary>
+    /// <summary><c>$[]</c>, or <c>$[name]</c> for all elements that meet an array filter.</summary>
     AllElements,
 
     /// <summary><c>$</c>.</summary>
     MatchedElement,
 }
 
-internal readonly record struct UpdateStep(string Name, StepKind Kind = StepKind.Name);
+internal readonly record struct UpdateStep(string Name, StepKind Kind = StepKind.Name)
+{
+    /// <summary>The name in <c>$[name]</c>; null for other steps.</summary>
+    public string? FilterName => Kind == StepKind.AllElements && Name != "$[]" ? Name[2..^1] : null;
+}
 
 /// <summary>A path as in filters, in which <c>$[]</c> and <c>$</c> may stand for elements.</summary>
 /// <param name="Text">The path as the client wrote it.</param>
 internal sealed record UpdatePath(string Text, IReadOnlyList<UpdateStep> Steps)
 {
     public bool HasOnlyNames => Steps.All(step => step.Kind == StepKind.Name);
+
+    public IEnumerable<string> FilterNames => Steps.Select(step => step.FilterName).OfType<string>();
 
     /// <summary>The names before <c>$</c>; null if the path has none.</summary>
     public IReadOnlyList<string>? MatchedArray => Steps.Any(step => step.Kind == StepKind.MatchedElement)
@@ -50,7 +56,7 @@ internal sealed record UpdatePath(string Text, IReadOnlyList<UpdateStep> Steps)
 
             if (step.Kind == StepKind.MatchedElement && steps.Exists(earlier => earlier.Kind != StepKind.Name))
             {
-                error = "A path has $ only once, and not after $[].";
+                error = "A path has $ only once, and not after $[] or $[name].";
                 return null;
             }
 
@@ -63,7 +69,7 @@ internal sealed record UpdatePath(string Text, IReadOnlyList<UpdateStep> Steps)
     private static UpdateStep? ParseStep(string part, out string error)
     {
         error = "";
-        if (part is "$" or "$[]")
+        if (part is "$" or ['$', '[', .., ']'])
         {
             return new(part, part == "$" ? StepKind.MatchedElement : StepKind.AllElements);
         }

@@ -4,7 +4,9 @@ namespace RestReplicas.Documents.Patches.Updates;
 /// The operations of an update, arranged by their paths. No two of them reach the same value. So their order does not matter, and one pass
 /// over a document applies them all.
 /// </summary>
-internal sealed class UpdateTree
+/// <remarks>Only paths with different array filters can meet. <see cref="Merge"/> finds that out for an element.</remarks>
+/// <param name="depth">The number of steps that lead here.</param>
+internal sealed class UpdateTree(int depth = 0)
 {
     public OrderedDictionary<UpdateStep, UpdateTree> Branches { get; } = [];
 
@@ -26,14 +28,14 @@ internal sealed class UpdateTree
     public UpdateOperation? Add(UpdateOperation operation)
     {
         var tree = this;
-        foreach (var step in operation.Path.Steps)
+        foreach (var (before, step) in operation.Path.Steps.Index().Skip(depth))
         {
             if (tree.Operation is not null || (!tree.IsEmpty && tree.Kind != step.Kind))
             {
                 return tree.First;
             }
 
-            tree.Branches.TryAdd(step, new());
+            tree.Branches.TryAdd(step, new UpdateTree(before + 1));
             tree = tree.Branches[step];
         }
 
@@ -44,5 +46,12 @@ internal sealed class UpdateTree
 
         tree.Operation = operation;
         return null;
+    }
+
+    /// <summary>Combines operations of several branches into one branch. Also returns one that reaches another's value.</summary>
+    public (UpdateTree Merged, UpdateOperation? Overlapping) Merge(IEnumerable<UpdateOperation> ofBranches)
+    {
+        var merged = new UpdateTree(depth + 1);
+        return (merged, ofBranches.Select(merged.Add).FirstOrDefault(earlier => earlier is not null));
     }
 }

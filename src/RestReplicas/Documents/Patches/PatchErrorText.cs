@@ -1,6 +1,6 @@
 using RestReplicas.Json;
 
-namespace RestReplicas.Api.Errors;
+namespace RestReplicas.Documents.Patches;
 
 /// <summary>Says why a patch or an update does not fit a document.</summary>
 internal static class PatchErrorText
@@ -16,6 +16,7 @@ internal static class PatchErrorText
         PatchErrorKind.NotAnArray => "The document has no array where the operator, $ or $[] needs one: $set it to an array first.",
         PatchErrorKind.NoMatchingElement => "No element of the array meets the filter's condition, so $ stands for none.",
         PatchErrorKind.InsideArray => "The path leads into an array. There, $set the new field and $unset the old one.",
+        PatchErrorKind.Overlap => "Another path changes the same value, because an element meets both of their array filters.",
         _ => OfPatch(kind),
     };
 
@@ -29,7 +30,7 @@ internal static class PatchErrorText
         PatchErrorKind.WholeDocument => "A patch cannot remove the document. DELETE does.",
         PatchErrorKind.NotANumber => "Only a number or a missing field can be incremented: 'replace' the value with a number first.",
         PatchErrorKind.NumberTooLong =>
-            $"The number or the sum has more than {ExactNumber.MaxAddedDigits} digits before or after the point, when written out.",
+            $"The number or the result has more than {ExactNumber.MaxAddedDigits} digits before or after the point, when written out.",
         PatchErrorKind.NotAnObject => "A document is a JSON object.",
         PatchErrorKind.TooLarge => "The document would exceed Documents:MaxBytes, or the batch Documents:MaxBatchBytes.",
         _ => "The document would have more levels than Documents:MaxDepth allows.",

@@ -1,0 +1,68 @@
+using RestReplicas.Documents.Patches;
+using RestReplicas.Documents.Patches.Updates;
+
+namespace RestReplicas.Api.Patches;
+
+/// <summary>Tells a client that its write has stored an update's operator as data. Such a write is valid.</summary>
+internal static class OperatorHint
+{
+    /// <summary>The search does not parse, and ends after so many strings with <c>$</c>, so that any thread may do it.</summary>
+    private const int MaxCandidates = 100;
+
+    private const int MaxNameLength = 20;
+
+    private const string Advice =
+        """An update has its operators at the top, such as {"$inc": {"points": 5}}. """
+        + "Send it in a PATCH with Content-Type: application/json, or to _update in the field 'update'.";
+
+    private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
+
+    private static ReadOnlySpan<byte> Space => " \t\r\n"u8;
+
+    public static string? Of(Patch patch) =>
+        ValuesOf(patch).Select(value => value is null ? null : Of(value.Text.Span)).FirstOrDefault(hint => hint is not null);
+
+    public static string? Of(ReadOnlySpan<byte> json)
+    {
+        var start = 0;
+        for (var tried = 0; tried < MaxCandidates && json[start..].IndexOf("\"$"u8) is >= 0 and var found; tried++)
+        {
+            var isFirstField = tried == 0 && json[..found].Trim(Space) is [(byte)'{'];
+            start += found + "\"$".Length;
+            if (OperatorAt(json[start..], isFirstField) is { } name)
+            {
+                var advice = MistakenPatches.UpdateOperators.Contains(name) ? Advice : "No operator has that name: check its spelling.";
+                return $"{name} was stored as the name of a field, and not applied. {advice}";
+            }
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<EditableValue?> ValuesOf(Patch patch) => patch switch
+    {
+        Patch.Merge merge => [merge.Value],
+        Patch.Operations list => list.Made.Where(operation => operation.Verb != PatchVerb.Test).Select(operation => operation.Value),
+        Patch.Update update => update.Tree.Operations.Where(each => each.Verb == UpdateVerb.Set).Select(each => each.Value),
+        _ => [],
+    };
+
+    /// <summary>Returns the name of a known operator, or of a misspelt one in the place where an update begins.</summary>
+    /// <param name="rest">The JSON after a quote and a <c>$</c>.</param>
+    private static string? OperatorAt(ReadOnlySpan<byte> rest, bool isFirstField)
+    {
+        var length = rest.IndexOfAnyExcept(Letters);
+        var isName = length is >= 1 and <= MaxNameLength && rest[length] == '"';
+        if (!isName || rest[(length + 1)..].TrimStart(Space) is not [(byte)':', .. var after])
+        {
+            return null;
+        }
+
+        var name = $"${Encoding.ASCII.GetString(rest[..length])}";
+        var value = after.TrimStart(Space);
+        var isOperator = MistakenPatches.UpdateOperators.Contains(name)
+            ? !value.StartsWith("null"u8)
+            : isFirstField && value.StartsWith("{"u8) && name != "$defs";
+        return isOperator ? name : null;
+    }
+}

@@ -1,0 +1,66 @@
+using RestReplicas.Json;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Constraints;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Reader;
+
+namespace RestReplicas.Documents.Patches;
+
+/// <summary>
+/// Keeps an upsert from creating a document although one matches. A filter looks into every array, but a unique index only into the array
+/// that its path marks with <c>[]</c>.
+/// </summary>
+internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
+{
+    private static readonly QueryLimits Quick = new(Documents: 1, Rows: 16, Bytes: 16 << 10) { Keys = 16 };
+    private static readonly QueryLimits Thorough = new(Documents: 1, Rows: 1000, Bytes: 4 << 20) { Keys = 1000 };
+    private static readonly ValueTest IsArray = new ValueTest.InRanges([KeyRange.OfType(ValueKey.Kind.Array)]);
+
+    /// <summary>Returns the refusal if a match has such an array, or if too many documents have one to tell.</summary>
+    /// <exception cref="WorkBudgetException">The search is too long for a quick budget.</exception>
+    public WriteResult.Unclear? Check(Filter where, WorkBudget work)
+    {
+        var candidates = index.Definition.Paths.Paths.Where(path => !path.IsEach).SelectMany(WithEachArray).ToList();
+        if (candidates is [])
+        {
+            return null;
+        }
+
+        var hasArray = Filter.Any(candidates.Select(HasArray));
+        var found = Search([.. where.Conjuncts, hasArray], work);
+        if (found is { Items: [], Next: not null })
+        {
+            if (work.IsQuick)
+            {
+                work.GiveUp();
+            }
+
+            found = Search([hasArray], work);
+        }
+
+        if (found is not { Items: [var document, ..] } || !index.Definition.Where.Holds(document.ToListed()))
+        {
+            return null;
+        }
+
+        var needed = candidates.First(path => FilterEvaluator.Holds([HasArray(path)], document.ToListed()));
+        return new WriteResult.Unclear(
+            "upsert",
+            $"Documents have an array in '{needed.Array}', which the unique index '{index.Row.Name}' does not look into. So the upsert "
+            + $"could create a second match, and nothing was changed. Create one with the path '{needed}', and delete the old index.");
+    }
+
+    /// <summary>Returns the path with <c>[]</c> after each name that no position follows.</summary>
+    private static IEnumerable<FieldPath> WithEachArray(FieldPath path) => Enumerable.Range(1, path.Names.Count)
+        .Where(names => names == path.Names.Count || path.PositionAt(names) is null)
+        .Select(path.WithArrayAt);
+
+    private static Filter HasArray(FieldPath path) => new Filter.Field(path.Array, IsArray);
+
+    private QueryResult.Page? Search(IReadOnlyList<Filter> filters, WorkBudget work)
+    {
+        var limits = work.IsQuick ? Quick : Thorough;
+        var query = new DocumentQuery(index.Row.Collection, filters, new QueryOrder([]), After: null) { Limits = limits };
+        return reader.List(query, CancellationToken.None).Result as QueryResult.Page;
+    }
+}
