@@ -77,7 +77,8 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         }
         else if (removed is null && outcome is { IsNew: false, Unconfirmed: [], WithOtherKeys: [] })
         {
-            throw new UserErrorException($"{revocation.DescribeMissing(editor)} The recorded revocation is in force on all nodes.");
+            Console.WriteLine($"The {revocation.Subject} of '{revocation.Name}' is revoked on all nodes already. Nothing was changed.");
+            return;
         }
 
         PrintCommitted(outcome);

@@ -181,7 +181,7 @@ internal static class KeyCommand
 
     private static void RevokeInFile(ParseResult parsed, KeyRevocation revocation, KeysEditor editor)
     {
-        if (revocation.RemoveFrom(editor) is null)
+        if (revocation.RemoveFrom(editor) is null && !editor.Revoked.Keys.Any(key => key.Name == revocation.Name))
         {
             throw new StartupException(revocation.DescribeMissing(editor));
         }

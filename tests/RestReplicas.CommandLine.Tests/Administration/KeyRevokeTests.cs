@@ -52,7 +52,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         Assert.Contains("stays valid", await RunIn(older, "key revoke shop"));
         Assert.False(await Refuses("n1", present));
         await WaitUntilWell();
-        Assert.Contains("has no previous key", await Run("key revoke shop --previous", code: 1));
+        Assert.Contains("revoked on all nodes already", await Run("key revoke shop --previous"));
         Assert.Contains("There is no key 'shpo'", await Run("key revoke shpo", code: 1));
 
         var connection = $"--nodes {UrlOf("n1")} --authority shop/authority.pem --key-file shop/admin.key";
