@@ -5,6 +5,7 @@ using RestReplicas.CommandLine;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.Backups;
 using RestReplicas.Local.Common;
+using RestReplicas.Local.Deployment;
 using RestReplicas.Local.Export;
 using RestReplicas.Local.Import;
 using RestReplicas.Local.LocalCluster;
@@ -136,7 +137,7 @@ internal static class ToolCommand
             Data,
             Fresh,
             StartCommand.Create(Data),
-            ClusterCommand.Create(),
+            ClusterCommand.Create(DeployCommand.Create()),
             ServiceCommand.Create(),
             BackupCommand.Create(),
             VerifyCommand.Create(),

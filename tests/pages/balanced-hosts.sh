@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 2400
 source tests/pages/lib.bash
-# The cluster of three-hosts.sh with Redis, behind HAProxy (machine 5) and nginx (6), and with Prometheus (6).
+# The cluster of manual-hosts.sh with Redis, behind HAProxy (machine 5) and nginx (6), and with Prometheus (6).
 # The clients are in the network of machine 7, which reaches no node.
 
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
@@ -21,8 +21,6 @@ cp "$clone/artifacts/linux-x64/restreplicas" .
 PATH=$PWD:$PATH
 urls=(https://db.example.org https://10.0.0.6)
 
-# run_on N: runs the commands of its input on that machine.
-run_on() { on "$1" bash -ec "$(sed 's/^sudo //')"; }
 as_client() { nsenter --target "$(<"$hosts/7/pid")" --net env "$@"; }
 deliver() { for i; do scp -r ../restreplicas "n$i" "10.0.0.$i:" && on "$i" ./restreplicas service install "n$i"; done; }
 request() { curl -sS --max-time 60 --cacert authority.pem -H "X-Api-Key: $(<admin.key)" "$@"; }
@@ -32,21 +30,6 @@ reads_from() { [[ $(request -o /tmp/read -w '%header{replica-node}\n' "$1/v1/boo
 
 # scrapes N: Prometheus has that many targets, and all are up.
 scrapes() { [[ $(curl -sf http://10.0.0.6:9090/api/v1/targets | grep -oP '"health":"\K\w+' | sort | uniq -c | xargs) == "$1 up" ]]; }
-
-# is_well: but for slow machines and networks, which may be true.
-is_well() {
-    sleep 2
-    restreplicas cluster status | tee /tmp/status || { grep -q ' is slow' /tmp/status && ! grep '^- ' /tmp/status | grep -qv ' is slow'; }
-}
-
-# start_package N NAME: starts Debian's service with its own configuration, as apt-get does. These machines have no syslog.
-start_package() {
-    grep -v '^BindReadOnlyPaths=/dev/log' "/lib/systemd/system/$2.service" >"$hosts/$1/etc/systemd/system/$2.service"
-    on "$1" mkdir -p {/run,/var/lib,/var/log}/"$2"
-    [[ $2 != prometheus ]] || on "$1" chown prometheus /var/lib/prometheus
-    on "$1" systemctl daemon-reload
-    on "$1" systemctl start "$2"
-}
 
 install_all() {
     page docs/load-balancing.md Setup 3
@@ -92,7 +75,7 @@ start_package 6 nginx
 start_package 6 prometheus
 page docs/load-balancing.md Setup 1
 cd shop
-here() { sed 's/org=10.0.0.5/&,10.0.0.6/; s/^curl/curl -sf/'; }
+here() { sed 's/org=10.0.0.5/&,10.0.0.6/; s/^curl/curl -sf/; s/ --voter//; /cluster deploy/d'; }
 page docs/load-balancing.md Setup 2
 deliver 1 2 3
 install_all

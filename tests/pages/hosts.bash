@@ -99,3 +99,27 @@ scp() {
     host=${host#10.0.0.}
     cp --remove-destination "${@:1:$#-1}" "$hosts/${host//[^0-9]/}/root/"
 }
+
+# is_well: but for slow machines and networks, which may be true.
+is_well() {
+    sleep 2
+    restreplicas cluster status | tee /tmp/status || { grep -q ' is slow' /tmp/status && ! grep '^- ' /tmp/status | grep -qv ' is slow'; }
+}
+
+# fails_with TEXT COMMAND...
+fails_with() { ! "${@:2}" 2>&1 | tee /tmp/refusal && grep -qF "$1" /tmp/refusal; }
+
+# prints TEXT COMMAND...
+prints() { "${@:2}" 2>&1 | tee /tmp/printed && grep -qF "$1" /tmp/printed; }
+
+# start_package N NAME: starts Debian's service with its own configuration, as apt-get does. These machines have no syslog.
+start_package() {
+    grep -v '^BindReadOnlyPaths=/dev/log' "/lib/systemd/system/$2.service" >"$hosts/$1/etc/systemd/system/$2.service"
+    on "$1" mkdir -p {/run,/var/lib,/var/log}/"$2"
+    [[ $2 != prometheus ]] || on "$1" chown prometheus /var/lib/prometheus
+    on "$1" systemctl daemon-reload
+    on "$1" systemctl start "$2"
+}
+
+# run_on N: runs the commands of its input on that machine.
+run_on() { on "$1" bash -ec "$(sed 's/^sudo //')"; }

@@ -117,12 +117,12 @@ stop() { kill "$@" && { wait "$@" || true; }; }
 # as_node N: turns what a page does on the first machine into what it does on the Nth, as a filter.
 as_node() { sed "s/=n1\b/=n$1/; s/Url=\(https\?\):\/\/10\.0\.0\.1:/Url=\1:\/\/10.0.0.$1:/g"; }
 
-# nodes: three, as docs/deployment.md starts them, with "secret" and "keys.json" of this folder. Their logs are /tmp/n1/log and so on.
+# nodes: three, as docs/manual-setup.md starts them, with "secret" and "keys.json" of this folder. Their logs are /tmp/n1/log and so on.
 nodes() {
     local i
     for i in 1 2 3; do
         mkdir "/tmp/n$i" && cp -p secret keys.json "/tmp/n$i"
-        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/deployment.md 'By hand' 2 >log 2>&1) &
+        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/manual-setup.md 'Without a folder' 2 >log 2>&1) &
     done
     until_true 180 curl -sfo /dev/null http://10.0.0.1:8081/health/ready
 }

@@ -8,7 +8,7 @@ installed
 redis
 
 step "docs/installation.md: the unit's command starts a node, as the service's user"
-page docs/deployment.md 'By hand' 1 >key
+page docs/manual-setup.md 'Without a folder' 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 leaver=$(restreplicas key create leaver --scopes read --file keys.json)
 page docs/installation.md 'One node as a service' 1

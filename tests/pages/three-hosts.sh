@@ -2,202 +2,137 @@
 # NOT IN CI
 # LIMIT 2400
 source tests/pages/lib.bash
-# The life of a cluster from 'cluster init', as docs/deployment.md tells it, on machines with a real systemd.
+# 'cluster deploy', as the README and docs/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
 
-[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
-[[ -e artifacts/newer ]] || dotnet publish src/RestReplicas.Local -p:Version=9.0.0 -o artifacts/newer
+[[ -x /usr/sbin/sshd && -x /usr/bin/sudo ]] || { echo "Install the packages openssh-server and sudo." && exit 1; }
+publish=$(block docs/installation.md 'Single file' | grep ^dotnet)
+[[ -e artifacts/linux-x64/restreplicas ]] || eval "$publish"
+[[ -e artifacts/newer-file ]] || eval "${publish% -o *} -p:Version=9.0.0 -o artifacts/newer-file"
 source tests/pages/hosts.bash
-mkdir ~/operator && cd ~/operator
+source tests/pages/ssh.bash
+echo '10.0.0.5 db.example.org' >>/etc/hosts
+mkdir ~/"the operator's" && cd ~/"the operator's"
 cp "$clone/artifacts/linux-x64/restreplicas" .
 PATH=$PWD:$PATH
 
-here() { sed 's,s3://bucket/shop,/mnt/backups,; s/^curl/curl -sf/'; }
-there() { on "$1" bash -ec "$(block docs/deployment.md "$2" "$3" | sed "s/^sudo //; s/ n1\b/ n$1/")"; }
-install_on() { on "$1" ./restreplicas service install "n$1"; }
-deliver() { for i; do scp -r ../restreplicas "n$i" "10.0.0.$i:" && install_on "$i"; done; }
-request() { curl -sSfL --max-time 60 --cacert authority.pem -H "X-Api-Key: ${key:-$(<admin.key)}" -H 'Content-Type: application/json' "$@"; }
-process_on() { on "$1" systemctl show --property MainPID restreplicas; }
+request() { curl -sSf --max-time 60 --cacert ../shop/authority.pem -H "X-Api-Key: ${key:-$(<../shop/admin.key)}" "$@"; }
+processes() { for i; do on "$i" systemctl show --property MainPID restreplicas; done; }
+accepted_by() { for host in "${@:2}"; do key=$(<"../$1.key") request "https://$host:8081/v1/orders" || return; done; }
+install_balancer() { page docs/load-balancing.md Setup 3 && block docs/load-balancing.md Setup 4 | run_on 5; }
+set_max_bytes() { sed -i "s/\"MaxBytes\": [0-9]*/\"MaxBytes\": $1/" cluster.json; }
+all=(10.0.0.1 10.0.0.2 n3.example.org)
 
-# is_well: but for slow machines and networks, which may be true.
-is_well() {
-    sleep 2
-    restreplicas cluster status | tee /tmp/status || { grep -q ' is slow' /tmp/status && ! grep '^- ' /tmp/status | grep -qv ' is slow'; }
+# exits_with CODE COMMAND...
+exits_with() {
+    local code=0
+    "${@:2}" || code=$?
+    ((code == $1))
 }
 
-# fails_with TEXT COMMAND...
-fails_with() { ! "${@:2}" 2>&1 | tee /tmp/refusal && grep -qF "$1" /tmp/refusal; }
-
-# prints TEXT COMMAND...
-prints() { "${@:2}" 2>&1 | tee /tmp/printed && grep -qF "$1" /tmp/printed; }
-
-# is_refused NAME: the key in ../NAME.key gets 401 from all nodes.
-addresses=(10.0.0.1 10.0.0.2 n3.example.org)
-is_refused() {
-    local host
-    for host in "${addresses[@]}"; do
-        key=$(<"../$1.key") fails_with 401 request --no-location "https://$host:8081/v1/orders" || return
+# write_until_enough: through the balancer, without retries.
+write_until_enough() {
+    until [[ -e /tmp/enough ]]; do
+        request -o /tmp/response https://db.example.org/v1/load --json '{}'
+        echo >>/tmp/written
+        sleep 0.1
     done
 }
 
-step "Three machines become a cluster, which takes a write with a key over TLS"
-for i in 1 2 3; do boot $i; done
-page docs/deployment.md Deployment 1
-fails_with "Name a node's folder" on 1 ./restreplicas service install
-for i in 1 2 3; do there $i Deployment 2; done
-(cd shop && until_true 60 is_well)
-page docs/deployment.md Deployment 3
-key=none fails_with 401 request https://10.0.0.1:8081/v1/books/edda
-[[ $(on 1 stat -c '%a %U:%G' /etc/restreplicas/secret /mnt/backups) == $'640 root:restreplicas\n700 restreplicas:restreplicas' ]]
-on 1 systemctl is-enabled restreplicas
-compgen -G "$hosts/shared/backups/*.db.gpg"
-
-step "Another node's folder is refused"
-scp -r n2 10.0.0.1:
-fails_with 'has another node' on 1 ./restreplicas service install n2
-
-step "A key is created and delivered, and one command revokes it"
-before=$(process_on 1)
-page docs/deployment.md 'API keys' 1
-fails_with 'changes that the node lacks' restreplicas cluster status
-for i in 1 2 3; do prints 'the folder adds: orders.' deliver $i; done
-key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
-on 1 cp -r n1 old-n1
-prints "$(block docs/deployment.md 'API keys' 3)" page docs/deployment.md 'API keys' 2
-is_refused orders
-until_true 30 is_well
-
-step "Certificates are renewed without a restart"
-page docs/deployment.md 'Settings and certificates' 2
-for i in 1 2 3; do prints 'the folder removes: orders.' deliver $i; done
-until_true 30 is_well
-[[ $(process_on 1) == "$before" ]]
-
-step "An old folder from a home folder is refused. With --replace, or without a revision, it is installed, and the key stays revoked"
-scp -r "$clone/artifacts/newer" 10.0.0.1:
-fails_with 'is older than' on 1 newer/RestReplicas.Local service install old-n1
-[[ $(process_on 1) == "$before" ]]
-prints 'stay revoked: orders.' on 1 newer/RestReplicas.Local service install old-n1 --replace
-is_refused orders
-fails_with 'The folder is newer' restreplicas cluster status
-on 1 rm old-n1/revision
-prints 'has no revision' on 1 ./restreplicas service install old-n1
-is_refused orders
-deliver 1
-
-step "A setting that was edited by hand needs --replace, and a file that the service cannot read stops no node"
-before=$(process_on 1)
-on 1 install -m 600 n1/tls.pem /etc/tls.pem
-for file in /root/n1/tls.pem /etc/tls.pem; do
-    scp -r n1 10.0.0.1:
-    on 1 sed -i "s,tls.pem,$file," n1/appsettings.json
-    fails_with 'differ in appsettings.json' install_on 1
-    fails_with "could not read $file" on 1 ./restreplicas service install n1 --replace
-done
-[[ $(process_on 1) == "$before" ]]
-on 1 chown restreplicas /etc/tls.pem
-on 1 ./restreplicas service install n1 --replace
-on 1 sed -i s,/etc/tls.pem,tls.pem, /etc/restreplicas/appsettings.json
-on 1 ./restreplicas service install
-until_true 30 is_well
-
-step "The cluster's folder is lost, and made again from the nodes"
-cd .. && mv shop/admin.key lost.key && rm -r shop && mkdir installed
-for i in 1 2 3; do cp -r "$hosts/$i/etc/restreplicas" "installed/n$i"; done
-eval "$(block docs/deployment.md Deployment 1 | here | grep 'cluster init')"
+step "The README's two commands make a cluster"
+redis
+for i in 1 2 3 4; do boot_with_ssh $i; done
+boot 5
+start_package 5 haproxy
+prints balancer/haproxy.cfg page README.md Production
 cd shop
-page docs/deployment.md 'If the folder is lost'
-deliver 1 2 3
-until_true 30 is_well
-restreplicas key revoke admin
-is_refused lost
-restreplicas cluster renew
-deliver 1 2 3
-until_true 30 is_well
-
-step "A node is added, and removed while it leads"
-boot 4
-page docs/deployment.md 'Adding and removing nodes' 1
-deliver 4
-page docs/deployment.md 'Adding and removing nodes' 2
-restreplicas cluster transfer n4
-page docs/deployment.md 'Adding and removing nodes' 3
-destroy 4
-deliver 1 2 3
+[[ ! -e n1/data/first-start ]]
+install_balancer
 until_true 60 is_well
-
-step "While a machine is lost, no other node restarts. Its replacement has an IPv6 address"
-restreplicas cluster transfer n3 # so n1 does not learn the new address by itself
-destroy 2
-before=$(process_on 1)
-page docs/deployment.md 'Replacing a machine'
-scp -r n1 10.0.0.1:
-fails_with 'would cost the majority' install_on 1
-[[ $(process_on 1) == "$before" ]]
-boot 2
-deliver 2 1 3
-addresses[1]='[fd00::2]'
-until_true 60 is_well
-
-step "An upgrade under load fails no write"
-# write N: at the next node only if a node accepts no connection (7, 35), so that no request is ever sent twice.
-write() {
-    local host code
-    for host in "${addresses[@]}"; do
-        request --no-show-error -o /dev/null -X PUT "https://$host:8081/v1/load/$1" -d '{}' && return || code=$?
-        ((code == 7 || code == 35)) || break
-    done
-    echo "Write $1 has failed with the exit code $code." && return 1
-}
-(for ((n = 1; ; n++)); do write $n && echo $n >/tmp/written || exit 1; [[ ! -e /tmp/upgraded ]] || exit 0; done) &
+until_true 30 request https://db.example.org/v1/load
+write_until_enough &
 load=$!
-for i in 1 2 3; do
-    scp -r "$clone/artifacts/newer" "10.0.0.$i:"
-    on $i ln -sf newer/RestReplicas.Local restreplicas
-    there $i Upgrading 1
-    ((i == 3)) || fails_with 'Install the same release' restreplicas cluster finish-upgrade
-done
-page docs/deployment.md Upgrading 2
-touch /tmp/upgraded
+
+step "Nothing to change, a new key and new certificates restart nothing"
+before=$(processes 1 2 3)
+prints 'n2: up to date.' restreplicas cluster deploy
+[[ $(</tmp/printed) != *Chang* ]]
+prints 'the folder adds: orders.' page docs/deployment.md 'API keys' 1
+accepted_by orders "${all[@]}"
+prints 'Certificates: tls.pem.' page docs/deployment.md Certificates
+cmp n1/tls.pem "$hosts/1/etc/restreplicas/tls.pem"
+[[ $(processes 1 2 3) == "$before" ]]
+
+step "A setting: the dry run changes no machine, and the leader is last"
+restreplicas cluster transfer n1
+sed -i "s/^  \"Settings\": {/& $(block docs/deployment.md Settings 1),/" cluster.json
+[[ $(page docs/deployment.md 'Deploying a change' 1) == "$(block docs/deployment.md 'Deploying a change' 2)"* ]]
+[[ $(processes 1 2 3) == "$before" ]]
+prints 'n1: up to date.' page docs/deployment.md Settings 2
+[[ $(grep ^Changing /tmp/printed | tail -1) == 'Changing n1.' ]]
+until_true 30 is_well
+
+step "Ctrl-C while the second node restarts. The next run restarts only the third"
+set_max_bytes 3000000
+setsid env --default-signal=INT restreplicas cluster deploy >/tmp/interrupted 2>&1 &
+has_begun_two() { [[ $(grep -c Installing /tmp/interrupted) == 2 ]]; }
+until_true 60 has_begun_two
+kill -INT -- -$!
+exits_with 1 wait $!
+[[ $(grep -cE '^n.: (up to date|begun, but not finished|not changed yet)' /tmp/interrupted) == 3 ]]
+prints 'up to date' restreplicas cluster deploy
+[[ $(grep -c Installing /tmp/printed) == 1 ]]
+
+step "Of two administrators at once, one is refused, although that copy has the higher revision"
+cp -a . ../copy
+restreplicas key create billing --scopes read >../billing.key
+(cd ../copy && restreplicas key create report --scopes read && restreplicas key create search --scopes read) >/dev/null
+restreplicas cluster deploy >/tmp/first 2>&1 &
+until_true 30 grep -q 'Connecting to n2' /tmp/first
+fails_with 'Nothing was changed' restreplicas cluster deploy ../copy
+wait $!
+fails_with 'the folder lacks them: billing.' restreplicas cluster deploy ../copy
+grep 'does not descend' /tmp/refusal
+accepted_by billing "${all[@]}"
+
+step "While a machine is down, the others get a key, but do not restart for a setting"
+on 3 systemctl stop sshd restreplicas
+before=$(processes 1 2)
+restreplicas key create urgent --scopes read >../urgent.key
+set_max_bytes 4000000
+exits_with 2 restreplicas cluster deploy
+accepted_by urgent 10.0.0.1 10.0.0.2
+[[ $(processes 1 2) == "$before" ]]
+on 3 systemctl start sshd
+
+step "A voter is added, and the machine that was down catches up"
+prints 'n4 is a voter.' page docs/deployment.md 'Adding and removing nodes' 1
+accepted_by urgent "${all[@]}" 10.0.0.4
+install_balancer
+until_true 60 is_well
+
+step "An upgrade. An older program, and one for another processor, are refused"
+cp ../restreplicas ../other
+printf '\267' | dd of=../other bs=1 seek=18 conv=notrunc
+fails_with 'is for aarch64' restreplicas cluster deploy --program ../other
+cp --remove-destination "$clone/artifacts/newer-file/restreplicas" ..
+prints 'Program: 9.0.0 in place of' page docs/deployment.md Upgrading 1
+prints 'all nodes have 9.0.0' page docs/deployment.md Upgrading 2
+fails_with 'this program is older' "$clone/artifacts/linux-x64/restreplicas" cluster deploy --replace
+
+step "Another address for SSH, with a password for sudo"
+sed -i 's,"n1": {,& "Ssh": "ssh://careful@10.0.0.1:22"\,,' cluster.json
+fails_with 'sudo asks for a password' restreplicas cluster deploy
+{ until_true 30 grep -qs 'Your password' /tmp/terminal && printf '%s\r' "$password" && until_true 30 grep -q 'n4: up' /tmp/terminal; } |
+    TERM=dumb script --quiet --flush --return --command 'restreplicas cluster deploy' /tmp/terminal
+
+step "No write has failed, and no secret is left behind"
+touch /tmp/enough
 wait $load
-has_all_writes() { [[ $(restreplicas export --collection load | grep -c '"id"') == "$(</tmp/written)" ]]; }
-until_true 10 has_all_writes
-step "  $(</tmp/written) writes"
+request https://db.example.org/v1/load/_summary | grep -E "\"count\":$(wc -l </tmp/written)\b"
+[[ $(ls "$hosts/1/var/cache") == restreplicas ]]
+step "  $(wc -l </tmp/written) writes"
 
-step "A key is revoked after the folder was copied to the safe"
-restreplicas key create leaver --scopes read >../leaver.key
-for i in 1 2 3; do scp -r "n$i" "10.0.0.$i:" && install_on $i; done
-key=$(<../leaver.key) request https://10.0.0.1:8081/v1/orders
-cp -a . ../safe
-restreplicas key revoke leaver
-cd ../safe
-fails_with 'The node is newer' restreplicas cluster status
-
-step "A new machine is not called ready while the old one answers under its name"
-boot 4
-scp -r ../restreplicas n3 10.0.0.4:
-fails_with 'another process answers' on 4 ./restreplicas service install n3
-destroy 4
-
-step "All machines are lost. New ones start no empty cluster, whether the backups are mounted or not"
-written_at=$(date -u +%FT%T.999)
-is_archived() { [[ $(request https://10.0.0.1:8081/cluster | grep -oP 'restorableUntil":"\K[^"]*' | sort | tail -1) > $written_at ]]; }
-until_true 60 is_archived
-for i in 1 2 3; do
-    destroy $i
-    boot $i
-    scp -r ../restreplicas "n$i" "10.0.0.$i:"
-done
-on 3 umount /mnt
-on 3 mount -t tmpfs none /mnt
-for i in 1 2; do fails_with 'has backups of' install_on $i; done
-fails_with 'has no backups of' install_on 3
-fails_with 'The cluster has not started' restreplicas cluster status
-
-step "One node restores the backups, and the others join it. The key in the safe's copy stays revoked"
-there 1 'After a disaster' 1
-until_true 60 has_all_writes
-request https://10.0.0.1:8081/v1/books/edda
-has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }
-until_true 90 has_three_voters
-is_refused leaver
-fails_with 'may have a cluster' on 1 restreplicas recover
+step "Unpacked files that a power cut has emptied are replaced"
+on 1 systemctl stop restreplicas
+find "$hosts/1/var/cache/restreplicas" -type f -exec truncate --size 0 {} +
+on 1 restreplicas service install

@@ -79,7 +79,7 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
             accessKey = Ask("The access key ID");
         }
 
-        var secret = secretPath is null ? AskSecret("The secret access key (not shown)") : SecretFile.Read(secretPath);
+        var secret = secretPath is null ? SecretPrompt.Ask("The secret access key (not shown)") : SecretFile.Read(secretPath);
         settings["S3Endpoint"] = endpoint;
         settings["S3Region"] = region ?? defaultRegion;
         settings["S3AccessKey"] = accessKey;
@@ -93,25 +93,5 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
     {
         Console.Error.Write($"{question}: ");
         return Console.ReadLine()?.Trim() is { Length: > 0 } answer ? answer : null;
-    }
-
-    private static string AskSecret(string question)
-    {
-        Console.Error.Write($"{question}: ");
-        var secret = new StringBuilder();
-        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } pressed)
-        {
-            if (pressed.Key == ConsoleKey.Backspace)
-            {
-                secret.Length = Math.Max(0, secret.Length - 1);
-            }
-            else if (!char.IsControl(pressed.KeyChar))
-            {
-                secret.Append(pressed.KeyChar);
-            }
-        }
-
-        Console.Error.WriteLine();
-        return secret.ToString();
     }
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 
@@ -24,6 +25,15 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             throw new UserErrorException($"This cluster has no node {name}. Add it first: restreplicas cluster add {name}=ADDRESS");
         }
 
+        await GrantVote(name);
+        api.Folder?.Description.Nodes[name].Voter = true;
+        api.Folder?.Description.Nodes[name].AwaitsVote = false;
+        SaveVoters();
+    }
+
+    /// <summary>Makes a node a voter when it has caught up. Changes no folder.</summary>
+    public async Task GrantVote(string name)
+    {
         var failure = $"{name} was not made a voter";
         var absent = $"The leader does not reach {name}. Start that node, and check that its peer port is open.";
         await Repeat(failure, ChangeLimit, state => Task.FromResult(state.Find(name) is { Reachable: true } ? null : absent));
@@ -34,8 +44,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
         await Repeat(failure, ChangeLimit, state => Change(state, HttpMethod.Put, VoterPath(name)));
         Console.WriteLine($"{name} is a voter.");
-        api.Folder?.Description.Nodes[name].Voter = true;
-        SaveVoters();
     }
 
     public async Task Remove(string name)
@@ -94,7 +102,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         var before = await api.Read(stop);
         if (before.Nodes.FirstOrDefault(node => !node.Reachable) is { } absent)
         {
-            throw new UserErrorException($"{Failure}: {absent.Name} does not answer. Start it, or remove it and deliver the folders.");
+            throw new UserErrorException($"{Failure}: {absent.Name} does not answer. Start it, or remove it and deploy.");
         }
 
         if (before.HasMixedReleases)
@@ -155,6 +163,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
         folder.Save();
         Console.WriteLine($"Cluster:Voters is {string.Join(", ", folder.Description.Voters)} in all nodes' folders.");
-        Console.WriteLine(folder.DeliveryAdvice());
+        Console.WriteLine(ClusterFolder.DeliveryAdvice);
     }
 }

@@ -9,21 +9,24 @@ namespace RestReplicas.Local.Administration;
 /// <summary>The command <c>cluster</c> with its subcommands.</summary>
 internal static class ClusterCommand
 {
+    private const string Description = "Sets up a cluster on several machines, and manages it.";
+
     private const string Examples = """
         Examples:
           restreplicas cluster init n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 --backups /mnt/backups --output shop
 
         In that folder:
+          restreplicas cluster deploy               brings the folder and this program to the machines
           restreplicas cluster status               exits with 0 only if all is well
-          restreplicas cluster add n4=10.0.0.4
-          restreplicas cluster promote n4
+          restreplicas cluster add n4=10.0.0.4 --voter
+          restreplicas cluster promote n4           if it was added without --voter
           restreplicas cluster remove n4
           restreplicas cluster transfer n2
           restreplicas cluster compact              after many documents were deleted
-          restreplicas cluster renew                after a change of cluster.json, or before certificates expire
+          restreplicas cluster renew                before certificates expire
           restreplicas cluster renew n3=10.0.0.5    n3 has a new address
           restreplicas cluster renew --balancer db.example.org=10.0.0.6
-          restreplicas cluster change-secret        then deliver the folders, and repeat both with --finish
+          restreplicas cluster change-secret        then deploy, and repeat both with --finish
           restreplicas cluster finish-upgrade
 
         Elsewhere:
@@ -33,6 +36,7 @@ internal static class ClusterCommand
     private static readonly Option<Uri[]> Nodes = CommandOption.Nodes("The public URL of a node, or several with commas");
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON instead of a table" };
     private static readonly Option<bool> Finish = new("--finish") { Description = "Lock out the old secret; all nodes need the new one" };
+    private static readonly Option<bool> Voter = new("--voter") { Description = "Let 'cluster deploy' make the node a voter" };
     private static readonly Argument<string> Node = new("NAME") { Description = "The node's name" };
 
     private static readonly Argument<string?> Successor =
@@ -43,9 +47,10 @@ internal static class ClusterCommand
 
     private static readonly Argument<string[]> Moved = new("NAME=ADDRESS") { Description = "Nodes whose addresses have changed" };
 
-    public static Command Create() => new CommandWithExamples("cluster", "Sets up a cluster on several machines, and manages it.", Examples)
+    public static Command Create(Command deploy) => new CommandWithExamples("cluster", Description, Examples)
     {
         InitCommand.Create(),
+        deploy,
         Status(),
         Add(),
         Change("promote", "Lets a node vote when it has caught up.", Node, (changes, parsed) => changes.Promote(parsed.GetValue(Node)!)),
@@ -73,8 +78,8 @@ internal static class ClusterCommand
 
     private static CommandWithExamples Add()
     {
-        var command = new CommandWithExamples("add", "Writes the folder of a new node.", Examples) { Added };
-        command.SetAction(parsed => FolderChanges.Add(NodeEndpoint.ParseNamed(parsed.GetValue(Added)!)));
+        var command = new CommandWithExamples("add", "Writes the folder of a new node.", Examples) { Added, Voter };
+        command.SetAction(parsed => FolderChanges.Add(NodeEndpoint.ParseNamed(parsed.GetValue(Added)!), parsed.GetValue(Voter)));
         return command;
     }
 

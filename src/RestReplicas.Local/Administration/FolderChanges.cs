@@ -6,10 +6,11 @@ namespace RestReplicas.Local.Administration;
 /// <summary>The changes that need only the cluster's folder, and no running node.</summary>
 internal static class FolderChanges
 {
-    public static void Add(Dictionary<string, NodeEndpoint> nodes)
+    public static void Add(Dictionary<string, NodeEndpoint> nodes, bool areVoters)
     {
         var folder = ClusterFolder.Required;
         using var folderLock = folder.Lock();
+        var isNewCluster = folder.NodeFolders.All(node => node.Permits.IsFirstStart);
         foreach (var (name, endpoint) in nodes)
         {
             if (folder.Description.Nodes.TryGetValue(name, out var known) && known.Endpoint != endpoint)
@@ -19,19 +20,23 @@ internal static class FolderChanges
             }
 
             folder.Description.Nodes.TryAdd(name, new NodeDescription { Address = endpoint.ToString() });
+            if (areVoters && folder.Description.Nodes[name] is { Voter: false } learner)
+            {
+                learner.Voter = true;
+                learner.AwaitsVote = true;
+            }
         }
 
         folder.Save();
-        Console.WriteLine("Copy the single file 'restreplicas' to the new machine, and beside it the node's folder:");
-        Console.WriteLine(folder.DeliveryCommands(nodes.Keys));
+        if (areVoters && isNewCluster)
+        {
+            folder.GrantFirstStart();
+        }
+
+        Console.WriteLine(ClusterFolder.DeliveryAdvice);
         foreach (var name in nodes.Keys.Except(folder.Description.Voters))
         {
             Console.WriteLine($"{name} joins as a learner, which serves reads. To make it a voter: restreplicas cluster promote {name}");
-        }
-
-        if (folder.Balancer is not null)
-        {
-            Console.WriteLine("Afterwards, deliver the other nodes' folders too: they list the nodes' IP addresses as trusted proxies.");
         }
 
         Console.WriteLine(folder.OtherDeliveryAdvice());
@@ -54,7 +59,7 @@ internal static class FolderChanges
         var renewed = folder.Save(renews: true);
         Console.WriteLine($"All nodes' folders have the settings of {FileNames.Description}.");
         Console.WriteLine(string.Join('\n', StatusWarnings.Group(DescribeCertificates(folder, renewed))));
-        Console.WriteLine(folder.DeliveryAdvice(first: moved.Keys));
+        Console.WriteLine(ClusterFolder.DeliveryAdvice);
         Console.WriteLine(folder.OtherDeliveryAdvice());
     }
 
@@ -82,7 +87,7 @@ internal static class FolderChanges
             return $"The new certificate is valid until {end:yyyy-MM-dd}.";
         }
 
-        var mismatch = certificate.MatchesHostname(host) ? "" : $" It is NOT valid for {host}: replace it before you deliver the folder.";
+        var mismatch = certificate.MatchesHostname(host) ? "" : $" It is NOT valid for {host}: replace it before you deploy.";
         return $"The certificate is kept, because this folder's authority did not issue it. It ends on {end:yyyy-MM-dd}.{mismatch} "
             + $"To get one from this folder, delete its {Path.GetFileName(file)}, and run this again.";
     }

@@ -15,7 +15,7 @@ namespace RestReplicas.Local.Administration;
 internal sealed class FolderComparison(ClusterFolder folder, NodeState node, NodeRevocations? revocations)
 {
     private const string Undelivered = "The node's folder here has changes that the node lacks";
-    private const string Deliver = "Copy it there, and run 'service install', or restart 'serve'.";
+    private const string Deliver = "Run 'cluster deploy', or install it by hand.";
 
     private readonly NodeFolder _own = folder.Node(node.Name);
     private readonly HashSet<string> _revoked = revocations is null ? [] : [.. revocations.Stored, .. revocations.Local];
@@ -87,8 +87,8 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
         {
             var alternative = RepeatCommand(name) is { } command ? $", or run '{command}'" : "";
             Warnings.Add(revocations is null
-                ? $"The node does not confirm the revocation of '{name}'. Deliver its folder. If it has an earlier release, upgrade it."
-                : $"The revocation of '{name}' is not in force. Deliver the node's folder{alternative}.");
+                ? $"The node does not confirm the revocation of '{name}'. Deploy the folder. If it has an earlier release, upgrade it."
+                : $"The revocation of '{name}' is not in force. Deploy the folder{alternative}.");
         }
 
         var unrecorded = _revoked.Except(record.Hashes()).ToHashSet();
@@ -127,7 +127,7 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
         }
         else if (Differences(afterRenewal, reported) is { } edited)
         {
-            Warnings.Add($"The node's folder here differs from the cluster's files: {edited}. Run 'cluster renew', and deliver it.");
+            Warnings.Add($"The node's folder here differs from the cluster's files: {edited}. Run 'cluster deploy'.");
         }
 
         if (deliverable?.Secret == reported.Secret
@@ -143,13 +143,13 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
 
     private string DescribeNewerSide(string parts, long here, long there) => here.CompareTo(there) switch
     {
-        > 0 when _lacksRevocation => $"This folder has been changed too, and differs in: {parts}. Do not deliver it: repeat its "
+        > 0 when _lacksRevocation => $"This folder has been changed too, and differs in: {parts}. Do not deploy it: repeat its "
             + "changes in the newest copy.",
         > 0 => $"{Undelivered}: {parts}. The folder is newer (revision {here}; the node has {there}). {Deliver}",
         < 0 => $"The node is newer (revision {there}) than this folder (revision {here}), and differs in: {parts}. "
-            + "Get the newest copy of the folder, and do not deliver this one.",
+            + "Get the newest copy of the folder, and do not deploy this one.",
         _ => $"The node and this folder both have revision {here}, but differ in: {parts}. Two copies were changed, a file was edited, "
-            + "or the node's environment overrides it. Bring all changes into one copy, run 'cluster renew' there, and deliver it.",
+            + "or the node's environment overrides it. Bring all changes into one copy, run 'cluster renew' there, and deploy it.",
     };
 
     /// <summary>Leaves out the keys that the node has revoked, because <see cref="CompareRevocations"/> reports those.</summary>

@@ -77,9 +77,9 @@ internal static class InitCommand
         Console.WriteLine($"""
             Wrote {output}: a cluster with TLS, API keys and encrypted backups. Of its nodes, {tolerated} may fail.
 
-            Copy the single file 'restreplicas' to each machine, and beside it that node's folder:
-            {folder.DeliveryCommands(nodes.Keys)}
-            Without systemd, run 'restreplicas serve' in the node's folder; a directory for backups must then exist.
+            Install it on the machines, over SSH:
+              restreplicas cluster deploy {ShellWord.Of(output)}
+            Without SSH or systemd, see docs/manual-setup.md.
 
             {folder.OtherDeliveryAdvice()}
 

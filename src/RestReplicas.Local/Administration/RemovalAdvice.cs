@@ -26,7 +26,7 @@ internal static class RemovalAdvice
               sudo rm -r {SystemdService.SettingsDirectory} {SystemdService.DataDirectory} /etc/systemd/system/restreplicas.service*
             Also delete all copies of its folder, which has the cluster's secrets: here, {name}/.
             Take it out of your balancer and your clients' settings now. Whenever it runs, it answers reads with the data that it has.
-            If you cannot reach the machine, or a copy may remain, change the secret. Deliver the nodes' folders after each command:
+            If you cannot reach the machine, or a copy may remain, change the secret. Run 'cluster deploy' after each command:
               {SecretChange.Command}
               {SecretChange.Command} --finish
 

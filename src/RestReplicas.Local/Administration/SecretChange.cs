@@ -41,7 +41,7 @@ internal sealed class SecretChange(ClusterFolder folder)
             Console.WriteLine("The nodes' folders have a new secret, and still accept the old one.");
         }
 
-        Console.WriteLine(folder.DeliveryAdvice());
+        Console.WriteLine(ClusterFolder.DeliveryAdvice);
         Console.WriteLine($"Then lock out the old secret: {Command} --finish");
     }
 
@@ -65,7 +65,7 @@ internal sealed class SecretChange(ClusterFolder folder)
         folder.Description.AcceptsPreviousSecret = false;
         folder.Save();
         Console.WriteLine("The nodes' folders no longer accept the old secret. Update your private copy of this folder.");
-        Console.WriteLine(folder.DeliveryAdvice());
+        Console.WriteLine(ClusterFolder.DeliveryAdvice);
     }
 
     private bool HasNewSecret() => FolderContent.ReadText(SecretFile) != FolderContent.ReadText(PreviousFile);
@@ -87,7 +87,7 @@ internal sealed class SecretChange(ClusterFolder folder)
         else if (node.Folder.Secret != expected?.Secret)
         {
             throw new UserErrorException(
-                $"{name} does not have the new secret yet. Nothing was changed. Deliver its folder:\n{folder.DeliveryCommands([name])}");
+                $"{name} does not have the new secret yet. Nothing was changed. Run 'restreplicas cluster deploy' first.");
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class StatusCollector(ClusterApi api)
 {
     private const string CurrentReadsAdvice =
         "Through the balancer, a read may miss a write that was just acknowledged. When all nodes have a release after 1.0.1931, add "
-        + "\"Reads\": { \"Current\": true } to Settings in cluster.json, run 'cluster renew', and deliver the folders. "
+        + "\"Reads\": { \"Current\": true } to Settings in cluster.json, and run 'cluster deploy'. "
         + "To keep the quicker reads without this note, set it to false.";
 
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);

@@ -12,7 +12,7 @@ internal static class AtomicFile
         Write(path, File.ReadAllBytes(source), setAccess);
 
     /// <param name="setAccess">Changes the new file's permissions before it gets its name.</param>
-    private static void Write(string path, byte[] content, Action<string>? setAccess)
+    public static void Write(string path, byte[] content, Action<string>? setAccess = null)
     {
         var unfinished = $"{path}.unfinished";
         using (var file = PrivateFile.Create(unfinished))

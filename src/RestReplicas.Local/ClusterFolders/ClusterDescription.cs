@@ -165,11 +165,22 @@ internal sealed class NodeDescription
 {
     public required string Address { get; set; }
 
+    /// <summary>The machine's destination for <c>ssh</c>; null for the host of <see cref="Address"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Ssh { get; init; }
+
     public bool Voter { get; set; }
+
+    /// <summary>True from <c>cluster add --voter</c> until the cluster has given the node its vote.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsVote { get; set; }
 
     /// <summary>The settings that only this node has.</summary>
     public JsonObject Settings { get; init; } = [];
 
     [JsonIgnore]
     public NodeEndpoint Endpoint => NodeEndpoint.Parse(Address);
+
+    [JsonIgnore]
+    public string SshDestination => Ssh ?? Endpoint.Host;
 }

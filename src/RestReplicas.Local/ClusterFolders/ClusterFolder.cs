@@ -8,9 +8,10 @@ namespace RestReplicas.Local.ClusterFolders;
 /// <summary>The folder that <c>cluster init</c> writes. Its subfolders can always be made again from its other files.</summary>
 internal sealed class ClusterFolder(string root, ClusterDescription? description = null)
 {
+    public const string DeliveryAdvice = "The machines get the change with: restreplicas cluster deploy";
+
     /// <summary>The working directory, if it is a cluster's folder; otherwise null.</summary>
-    public static ClusterFolder? Current =>
-        File.Exists(FileNames.Description) && File.Exists(FileNames.Authority) ? new ClusterFolder(Environment.CurrentDirectory) : null;
+    public static ClusterFolder? Current => Find(".");
 
     public static ClusterFolder Required => Current ?? throw new UserErrorException(
         $"Run this in the cluster's folder, which 'cluster init' has written. It has {FileNames.Description} and {FileNames.Authority}.");
@@ -29,7 +30,20 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
     public long? Revision => FolderRevision.Read(root);
 
+    public FolderHistory History => new(this);
+
     private FolderAuthority Authority => new(PathOf(FileNames.Authority), PathOf(FileNames.AuthorityKey));
+
+    public static ClusterFolder At(string path) => Find(path) ?? throw new UserErrorException(
+        $"'{path}' is neither an option nor a folder with {FileNames.Description} and {FileNames.Authority}. --help shows the options.");
+
+    /// <summary>Returns the files of a subfolder that are meant for its machine.</summary>
+    public static IEnumerable<FileInfo> ListFiles(string path) => (Directory.Exists(path) ? new DirectoryInfo(path).GetFiles() : [])
+        .Where(file => !file.Name.StartsWith('.'))
+        .OrderBy(file => file.Name, StringComparer.Ordinal);
+
+    public IEnumerable<(string Path, string Hash)> HashFiles(string subfolder) => ListFiles(PathOf(subfolder))
+        .Select(file => ($"{subfolder}/{file.Name}", Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file.FullName)))));
 
     public string PathOf(string file) => Path.Combine(root, file);
 
@@ -62,29 +76,37 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
     {
         Validate();
         var certificates = IssueCertificates(renews);
-        AtomicFile.Write(PathOf(FileNames.Description), Description.ToJson());
-        foreach (var name in Description.Nodes.Keys)
-        {
-            var node = Node(name);
-            DataFolders.Create(node.Root, isPrivate: true);
-            foreach (var file in FileNames.Shared.Where(file => File.Exists(PathOf(file))))
-            {
-                AtomicFile.Copy(PathOf(file), node.PathOf(file));
-            }
-
-            if (certificates.TryGetValue(name, out var certificate))
-            {
-                AtomicFile.Write(node.PathOf(FileNames.Certificate), certificate);
-            }
-
-            node.WriteSettings(Description.SettingsOf(name));
-        }
-
+        WriteDescription();
+        WriteNodeFolders(certificates);
         RaiseRevision();
         Balancer?.Write(certificates.GetValueOrDefault(FileNames.Balancer));
         Monitoring?.Write();
         return certificates.Keys;
     }
+
+    /// <summary>Brings the subfolders up to date, but issues no certificate. The revision rises only if a node's folder changes.</summary>
+    public void Refresh()
+    {
+        Validate();
+        if (string.Join(", ", FindDueCertificates(renews: false).Select(due => due.Name)) is { Length: > 0 } names)
+        {
+            throw new UserErrorException(
+                $"There is no certificate for the address of {names}. Nothing was changed. Run 'restreplicas cluster renew' first.");
+        }
+
+        var before = History.ComputeState();
+        WriteNodeFolders(certificates: []);
+        if (Revision is null || History.ComputeState() != before || History.HasUnrecordedChange)
+        {
+            RaiseRevision();
+        }
+
+        History.Record();
+        Balancer?.Write(certificate: null);
+        Monitoring?.Write();
+    }
+
+    public void WriteDescription() => AtomicFile.Write(PathOf(FileNames.Description), Description.ToJson());
 
     /// <summary>Refuses a file that is not a number, because counting from the start would make the newest folder the oldest.</summary>
     public void ValidateRevision()
@@ -103,6 +125,18 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         {
             AtomicFile.Write(Path.Combine(folder, FileNames.Revision), $"{revision}\n");
         }
+
+        History.Record();
+    }
+
+    /// <summary>Lets nodes from these folders start a cluster although the backup location is empty.</summary>
+    public void GrantFirstStart()
+    {
+        foreach (var node in NodeFolders)
+        {
+            DataFolders.Create(node.PathOf(FileNames.Data), isPrivate: true);
+            node.Permits.GrantFirstStart();
+        }
     }
 
     /// <summary>Records that the cluster has run: nodes from these folders now expect backups in the backup location.</summary>
@@ -114,41 +148,53 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         }
     }
 
-    /// <summary>Returns the commands that bring folders to their machines, a line for each.</summary>
-    public string DeliveryCommands(IEnumerable<string> names) => string.Join('\n', names.Select(name =>
-    {
-        var folder = ShellWord.Of(Path.GetRelativePath(Environment.CurrentDirectory, PathOf(name)));
-        var target = ShellWord.Of($"{Description.Nodes[name].Endpoint.UrlHost}:");
-        return $"  scp -r {folder} {target}    and there: sudo ./restreplicas service install {name}";
-    }));
-
-    /// <param name="first">The nodes that the others cannot reach until they have their folders.</param>
-    public string DeliveryAdvice(IEnumerable<string>? first = null) =>
-        "A node has the change only when its folder is delivered. On one machine after the other:\n"
-        + DeliveryCommands((first ?? []).Union(Description.Nodes.Keys));
-
     /// <summary>Says how the balancer and Prometheus get their files.</summary>
     public string OtherDeliveryAdvice() => $"{Balancer?.DeliveryAdvice()}\n{Monitoring?.DeliveryAdvice}".Trim();
 
-    /// <summary>Returns the new certificates by subfolder. Writes nothing, so a missing key of the authority changes no file.</summary>
-    private Dictionary<string, string> IssueCertificates(bool renews)
+    private static ClusterFolder? Find(string path) =>
+        File.Exists(Path.Combine(path, FileNames.Description)) && File.Exists(Path.Combine(path, FileNames.Authority))
+            ? new ClusterFolder(Path.GetFullPath(path, Environment.CurrentDirectory))
+            : null;
+
+    private void WriteNodeFolders(Dictionary<string, string> certificates)
     {
-        var certificates = new Dictionary<string, string>();
+        foreach (var name in Description.Nodes.Keys)
+        {
+            var node = Node(name);
+            DataFolders.Create(node.Root, isPrivate: true);
+            foreach (var file in FileNames.Shared.Where(file => File.Exists(PathOf(file))))
+            {
+                AtomicFile.Copy(PathOf(file), node.PathOf(file));
+            }
+
+            if (certificates.TryGetValue(name, out var certificate))
+            {
+                AtomicFile.Write(node.PathOf(FileNames.Certificate), certificate);
+            }
+
+            node.WriteSettings(Description.SettingsOf(name));
+        }
+    }
+
+    /// <summary>Returns the new certificates by subfolder. Writes nothing, so a missing key of the authority changes no file.</summary>
+    private Dictionary<string, string> IssueCertificates(bool renews) => FindDueCertificates(renews)
+        .ToDictionary(due => due.Name, due => Authority.Issue(due.Name, due.Hosts, isNode: Description.Nodes.ContainsKey(due.Name)));
+
+    private IEnumerable<(string Name, IEnumerable<string> Hosts)> FindDueCertificates(bool renews)
+    {
         foreach (var (name, node) in Description.Nodes)
         {
             string[] hosts = Balancer is null ? [node.Endpoint.Host] : [node.Endpoint.Host, BalancerFolder.SharedNodeName];
             if (NeedsCertificate(Node(name).PathOf(FileNames.Certificate), hosts, renews))
             {
-                certificates[name] = Authority.Issue(name, hosts, isNode: true);
+                yield return (name, hosts);
             }
         }
 
         if (Balancer is { } balancer && NeedsCertificate(balancer.CertificatePath, balancer.Description.Hosts, renews))
         {
-            certificates[FileNames.Balancer] = Authority.Issue(FileNames.Balancer, balancer.Description.Hosts, isNode: false);
+            yield return (FileNames.Balancer, balancer.Description.Hosts);
         }
-
-        return certificates;
     }
 
     private bool NeedsCertificate(string file, IEnumerable<string> hosts, bool renews)

@@ -67,11 +67,7 @@ internal static class ClusterFolderCreator
         }
 
         folder.Save();
-        foreach (var node in folder.NodeFolders)
-        {
-            DataFolders.Create(node.PathOf(FileNames.Data), isPrivate: true);
-            node.Permits.GrantFirstStart();
-        }
+        folder.GrantFirstStart();
 
         void Write(string file, string text) => AtomicFile.Write(folder.PathOf(file), text.TrimEnd() + "\n");
     }

@@ -17,11 +17,15 @@ internal static class FileNames
     public const string Keys = "keys.json";
     public const string RevokedKeys = Keys + ".revoked";
     public const string Revision = FolderRevision.FileName;
+    public const string History = Revision + ".history";
     public const string Settings = "appsettings.json";
     public const string Data = "data";
     public const string Lock = ".lock";
     public const string Balancer = "balancer";
     public const string Monitoring = "monitoring";
+
+    /// <summary>In an installed folder, the record of the last deployment.</summary>
+    public const string Deployed = ".deployed";
 
     /// <summary>The authority's file for other programs. Its name must not clash with the files in their directories.</summary>
     public const string AuthorityCopy = "restreplicas-authority.pem";
@@ -39,5 +43,5 @@ internal static class FileNames
     public static readonly IReadOnlyList<string> Shared =
         [Authority, BackupKey, S3Secret, PreviousSecret, Secret, RevokedKeys, Keys, MonitorKey];
 
-    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, Revision, .. Shared];
+    public static readonly IReadOnlyList<string> InClusterFolder = [Description, AuthorityKey, AdminKey, Revision, History, .. Shared];
 }

@@ -17,7 +17,7 @@ internal sealed class FolderKeysEditor : KeysEditor
         _lock = folder.Lock();
     }
 
-    public override string DeliveryAdvice => _folder.DeliveryAdvice();
+    public override string DeliveryAdvice => ClusterFolder.DeliveryAdvice;
 
     public override bool RevokesOldestKey => false;
 
@@ -70,7 +70,7 @@ internal sealed class FolderKeysEditor : KeysEditor
         {
             throw new UserErrorException(
                 $"The commands need the key in {keyFile}, with the scopes {string.Join(',', scopes)}. Nothing was changed. "
-                + $"First create another such key, deliver the folders, and put the new key in {keyFile}.");
+                + $"First create another such key, deploy it, and put the new key in {keyFile}.");
         }
     }
 }

@@ -2,7 +2,7 @@ using RestReplicas.Storage.Disk;
 
 namespace RestReplicas.Local.ClusterFolders;
 
-/// <summary>The folder with all that Prometheus needs. Its paths are relative, so the folder can be anywhere.</summary>
+/// <summary>The folder with all that Prometheus and Grafana need. Its paths are relative, so the folder can be anywhere.</summary>
 internal sealed class MonitoringFolder(ClusterFolder cluster)
 {
     private const string Key = "restreplicas.key";
@@ -31,6 +31,7 @@ internal sealed class MonitoringFolder(ClusterFolder cluster)
         AtomicFile.Copy(cluster.PathOf(FileNames.Authority), PathOf(FileNames.AuthorityCopy));
         GeneratedFile.Write(PathOf(Alerts), ComposeTemplate.Load("alerts.yml").Text);
         GeneratedFile.Write(PathOf("prometheus.yml"), CreateConfiguration());
+        AtomicFile.Write(PathOf("restreplicas-grafana.json"), ComposeTemplate.Load("grafana.json").Text);
     }
 
     public void CopyKey()

@@ -47,6 +47,23 @@ internal sealed class NodeFolder(string root)
 
     public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, WithHeader(json));
 
+    /// <summary>Returns the names of the settings that differ in another folder. All differ if its file is damaged.</summary>
+    public List<string> FindChangedSettings(NodeFolder other)
+    {
+        var settings = ReadValues().ToHashSet();
+        try
+        {
+            settings.SymmetricExceptWith(other.ReadValues());
+        }
+        catch (UserErrorException)
+        {
+            // This folder may be meant to repair that file.
+        }
+
+        var names = settings.Select(setting => Regex.Replace(setting.Key, @":\d+$", ""));
+        return [.. names.Distinct().Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>Returns null if the node has no certificate that can be read.</summary>
     public X509Certificate2? ReadCertificate() => CertificateFile.Read(PathOf(FileNames.Certificate));
 
@@ -100,8 +117,10 @@ internal sealed class NodeFolder(string root)
         || key.EndsWith("File", StringComparison.OrdinalIgnoreCase)
         || key.Equals("Node:DataDirectory", StringComparison.OrdinalIgnoreCase);
 
-    private Dictionary<string, string?> AbsolutePaths() => Explain(SettingsFile, () => Load(File.ReadAllText(SettingsFile)).Build())
-        .AsEnumerable()
+    private IEnumerable<KeyValuePair<string, string?>> ReadValues() =>
+        Explain(SettingsFile, () => Load(File.ReadAllText(SettingsFile)).Build()).AsEnumerable().Where(pair => pair.Value is not null);
+
+    private Dictionary<string, string?> AbsolutePaths() => ReadValues()
         .Where(setting => IsPath(setting.Key) && !string.IsNullOrEmpty(setting.Value))
         .ToDictionary(setting => setting.Key, string? (setting) => PathOf(setting.Value!), StringComparer.OrdinalIgnoreCase);
 }

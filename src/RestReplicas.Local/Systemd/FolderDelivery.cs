@@ -36,12 +36,7 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
     /// </summary>
     public void Copy(Action<string>? setAccess = null)
     {
-        MergeRevokedKeys(setAccess);
-        foreach (var name in Content)
-        {
-            AtomicFile.Copy(Source.PathOf(name), Installed.PathOf(name), setAccess);
-        }
-
+        CopyFiles(Content, setAccess);
         if (File.Exists(Source.PathOf(FileNames.Revision)))
         {
             AtomicFile.Copy(Source.PathOf(FileNames.Revision), Installed.PathOf(FileNames.Revision), setAccess);
@@ -52,10 +47,23 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
         }
     }
 
+    /// <summary>Copies only the API keys. The revision stays, because the node still lacks the other changes.</summary>
+    public void CopyKeys(Action<string>? setAccess = null) => CopyFiles([FileNames.Keys, FileNames.MonitorKey], setAccess);
+
+    /// <summary>A deployment's record precedes its files, so that an outdated folder cannot undo even a part of them.</summary>
+    private void CopyFiles(IEnumerable<string> names, Action<string>? setAccess)
+    {
+        MergeRevokedKeys(setAccess);
+        foreach (var name in File.Exists(Source.PathOf(FileNames.Deployed)) ? names.Prepend(FileNames.Deployed) : names)
+        {
+            AtomicFile.Copy(Source.PathOf(name), Installed.PathOf(name), setAccess);
+        }
+    }
+
     private string? FindCopied(string path) =>
         Content.FirstOrDefault(name => Installed.PathOf(name) == Path.GetFullPath(path, Installed.Root));
 
-    private bool IsChanged(string name) =>
+    public bool IsChanged(string name) =>
         !File.Exists(Installed.PathOf(name))
         || !File.ReadAllBytes(Installed.PathOf(name)).AsSpan().SequenceEqual(File.ReadAllBytes(Source.PathOf(name)));
 

@@ -82,7 +82,7 @@ internal static class InstallChecks
             throw Refusal(
                 $"The key in {source.PathOf(FileNames.MonitorKey)} is revoked, and this command needs it to see the node's status. Put a "
                 + $"valid key with the scope monitor into {FileNames.MonitorKey} in the cluster's folder, run 'cluster renew' there, and "
-                + "deliver the node's folder.");
+                + "deploy it.");
         }
     }
 

@@ -39,6 +39,13 @@ internal sealed class KeyChanges(FolderDelivery delivery, string dataDirectory)
         ];
     }
 
+    /// <summary>Returns the names of the keys that the delivery removes, although they are not revoked.</summary>
+    public IEnumerable<string> FindLost()
+    {
+        var delivered = Read(delivery.Source, delivery.Locate);
+        return (ReadInstalled() ?? []).Where(key => !delivered.Exists(key.IsSame) && !_revoked.Contains(key.Hash)).Select(key => key.Label);
+    }
+
     private static string[] Sentence(string subject, IEnumerable<Key> keys)
     {
         var names = string.Join(", ", keys.Select(key => key.Label).Order(StringComparer.Ordinal));

@@ -12,7 +12,24 @@ internal sealed class ProgramInstaller
 {
     private const string Command = "/usr/local/bin/restreplicas";
     private const string Builds = "/usr/local/lib/restreplicas";
-    private const string Unpacked = "/var/cache/restreplicas/restreplicas";
+    private const string Cache = "/var/cache/restreplicas";
+    private const string Unpacked = $"{Cache}/restreplicas";
+
+    /// <summary>
+    /// Unpacks the single file for the service, into the folder named by the argument. .NET would do that without a sync, and it takes
+    /// the empty files that a power cut leaves for complete ones.
+    /// </summary>
+    private const string Unpack = $"""
+        cd {Cache}
+        rm -rf unfinished
+        DOTNET_BUNDLE_EXTRACT_BASE_DIR={Cache}/unfinished {Command} --version
+        sync --file-system unfinished
+        mkdir -p {Unpacked}
+        rm -rf "{Unpacked}/$1"
+        mv "unfinished/restreplicas/$1" {Unpacked}
+        rm -r unfinished
+        sync {Unpacked} {Cache}
+        """;
 
     private readonly string _folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
     private readonly string _executable = Environment.ProcessPath!;
@@ -25,9 +42,15 @@ internal sealed class ProgramInstaller
 
     private bool IsSelfContained => File.Exists(Path.Combine(_folder, "System.Private.CoreLib.dll"));
 
-    private bool IsSingleFile => IsSelfContained && Path.GetDirectoryName(_executable) != _folder;
+    public bool IsSingleFile => IsSelfContained && Path.GetDirectoryName(_executable) != _folder;
 
     private string Target => Path.Combine(Builds, Fingerprint);
+
+    /// <summary>Returns the installed program's release; null if there is none, or if it is the running program.</summary>
+    public static string? ReadOtherVersion() =>
+        File.Exists(Command) && Environment.ProcessPath != Command ? SystemCommand.Read(Command, "--version") : null;
+
+    public bool DiffersFromInstalledFile() => IsSingleFile && !(File.Exists(Command) && HashOf(Command).SequenceEqual(HashOf(_executable)));
 
     public void Validate()
     {
@@ -44,6 +67,9 @@ internal sealed class ProgramInstaller
         if (IsSingleFile)
         {
             AtomicFile.Copy(_executable, Command, MakeExecutable);
+            SystemdService.CreateOwnDirectory(Cache);
+            SystemCommand.Run("runuser", "-u", SystemdService.Name, "--", "sh", "-ec", Unpack, "-", Path.GetFileName(_folder));
+            SystemCommand.Run("sync", "--file-system", _folder); // so that this command starts again, too
             return;
         }
 
@@ -85,14 +111,19 @@ internal sealed class ProgramInstaller
 
     private static void MakeExecutable(string file) => SystemCommand.Run("chmod", "755", file);
 
+    private static byte[] HashOf(string file)
+    {
+        using var content = File.OpenRead(file);
+        return SHA256.HashData(content);
+    }
+
     private string ComputeFingerprint()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var files = IsSingleFile ? [_executable] : Directory.GetFiles(_folder);
         foreach (var file in files.Order(StringComparer.Ordinal))
         {
-            using var content = File.OpenRead(file);
-            hash.AppendData(SHA256.HashData(content));
+            hash.AppendData(HashOf(file));
         }
 
         return $"{ProductVersion.Version}-{Convert.ToHexStringLower(hash.GetCurrentHash(), 0, 8)}";

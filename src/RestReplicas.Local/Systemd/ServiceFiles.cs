@@ -89,7 +89,7 @@ internal sealed class ServiceFiles(FolderDelivery delivery)
         var certificate = pair.Context.TargetCertificate;
         return IsValid(certificate, utcNow)
             ? null
-            : $"{ExplainDates(file, certificate, utcNow)} Then get a new one, from 'cluster renew' or your own authority, and deliver it.";
+            : $"{ExplainDates(file, certificate, utcNow)} Then get a new one, from 'cluster renew' or your own authority, and deploy it.";
     }
 
     /// <summary>One valid certificate is enough, because the file keeps the old authority while a new one replaces it.</summary>

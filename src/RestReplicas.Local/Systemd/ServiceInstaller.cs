@@ -32,6 +32,30 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
 
     private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile))}\n";
 
+    public bool IsRunning => _installed.Exists && SystemdService.IsRunning;
+
+    /// <summary>False if the node runs with this program and these settings.</summary>
+    public bool NeedsStart => !IsRunning || !File.Exists(StampFile) || File.ReadAllText(StampFile) != Stamp || WasChangedByHand;
+
+    /// <summary>The node may have been restarted with such a change, which the stamp does not show.</summary>
+    private bool WasChangedByHand => _delivery.IsChanged(FileNames.Settings) || _program.DiffersFromInstalledFile();
+
+    /// <summary>Makes the checks of <see cref="Run"/> that change nothing. Access to files is checked only if the user exists.</summary>
+    public void Check()
+    {
+        InstallChecks.CheckMachine();
+        InstallChecks.CheckFolder(_delivery);
+        InstallChecks.CheckFiles(_delivery, isForced: !_installed.Exists);
+        InstallChecks.CheckMonitorKey(source, new KeyChanges(_delivery, SystemdService.DataDirectory));
+    }
+
+    public async Task InstallKeys()
+    {
+        using var folderLock = FolderLock.Acquire(_installed.Root);
+        _delivery.CopyKeys(ShareWithService);
+        await Task.Delay(ReloadTime, stop);
+    }
+
     public async Task Run()
     {
         InstallChecks.CheckMachine();
@@ -51,8 +75,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         InstallChecks.CheckFiles(_delivery, isForced);
         InstallChecks.CheckMonitorKey(source, keys);
 
-        var isRunning = _installed.Exists && SystemdService.IsRunning;
-        if (isRunning && File.Exists(StampFile) && File.ReadAllText(StampFile) == Stamp)
+        if (!NeedsStart)
         {
             Console.WriteLine("The program and the settings are unchanged. The node takes its keys and certificates without a restart.");
             _delivery.Copy(ShareWithService);
@@ -60,7 +83,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         }
         else
         {
-            if (isRunning)
+            if (IsRunning)
             {
                 await WaitUntilDispensable(keys.HasRevokedMonitorKey(_installed) ? source : _installed);
             }

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Batches;
 using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
@@ -44,6 +45,8 @@ public static class ApiRegistration
             .AddSingleton<QueryHandler>()
             .AddSingleton<QueryWork>()
             .AddSingleton<QueryCosts>()
+            .AddSingleton<QueryStatistics>()
+            .AddSingleton<QueryStatisticsHandler>()
             .AddSingleton<AggregationHandler>()
             .AddSingleton<PositionHandler>()
             .AddSingleton<ClientIdentifier>()

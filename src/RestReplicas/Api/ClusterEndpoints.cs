@@ -49,6 +49,8 @@ public static class ClusterEndpoints
             .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin, new NoParameters());
         cluster.MapPost("/compact/{name}", (string name, HttpContext context, CompactionHandler handler) => handler.Post(name, context))
             .WithMetadata(ClusterDocs.Compact, KeyRequirement.Admin);
+        cluster.MapMethods("/queries", Read, (HttpContext context, QueryStatisticsHandler queries) => queries.Get(context))
+            .WithMetadata(ClusterDocs.Queries, KeyRequirement.Admin);
         cluster.MapMethods("/rolled-back", Read, RolledBackHandler.Get).WithMetadata(ClusterDocs.RolledBack, KeyRequirement.Admin);
     }
 

@@ -82,6 +82,11 @@ internal static class NodeMetrics
             _ => new FileInfo(directory.Database) is { Exists: true } file ? file.Length : null,
             "By");
         Gauge(
+            "storage.wal",
+            "The size of the database's write-ahead log.",
+            _ => new FileInfo($"{directory.Database}-wal") is { Exists: true } file ? file.Length : 0,
+            "By");
+        Gauge(
             "storage.free",
             "The free space on the data disk for this node's user.",
             _ => new DriveInfo(directory.Generation).AvailableFreeSpace,

@@ -89,6 +89,36 @@ public sealed class PrometheusTests : ClusterTest
         }
     }
 
+    [Theory]
+    [InlineData("Writes", "{instance=\"n1\"}", 1)]
+    [InlineData("Reads", "{instance=\"n1\"}", 6)]
+    [InlineData("Requests that were refused or failed", "{http_response_status_code=\"503\"}", 7)]
+    public async Task Grafana_counts_a_find_as_a_read_and_no_health_check_as_a_failure(string title, string labels, int rate)
+    {
+        const string Requests = "http_server_request_duration_seconds_count";
+        const string Series = $$"""{{Requests}}{job="restreplicas", instance="n1", http_response_status_code="503", http_request_method""";
+        var query = Panels().Single(panel => panel.Panel == title && panel.Query.Contains(Requests, StringComparison.Ordinal)).Query;
+        var file = Path.Combine(Folder, "panels.yml");
+        await File.WriteAllTextAsync(
+            file,
+            $$"""
+            tests:
+              - interval: 1s
+                input_series:
+                  - { series: '{{Series}}="POST", http_route="/v1/{collection}"}', values: '0+1x60' }
+                  - { series: '{{Series}}="GET", http_route="/v1/{collection}"}', values: '0+2x60' }
+                  - { series: '{{Series}}="POST", http_route="/v1/{collection}/_find"}', values: '0+4x60' }
+                  - { series: '{{Series}}="GET", http_route="/health/leader"}', values: '0+8x60' }
+                promql_expr_test:
+                  - { expr: 'round({{query}})', eval_time: 1m, exp_samples: [{ labels: '{{labels}}', value: {{rate}} }] }
+            """,
+            Cancelled);
+
+        await using var promtool = new ChildProcess(Needs.Program("promtool"), ["test", "rules", file]);
+
+        Assert.True(await promtool.WaitForExit() == 0, string.Join('\n', promtool.Output));
+    }
+
     /// <summary>At each scrape, the leader's time is 10 s old, and a follower's 110 s. One cluster's log stops after 5 minutes.</summary>
     [Theory]
     [InlineData(5)]

@@ -110,7 +110,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         await Run("key revoke shop --previous");
         Assert.DoesNotContain("PreviousHash", Read("n2/keys.json"));
 
-        Assert.Contains("scp -r n2 127.0.0.1:", await Run("key revoke shop"));
+        Assert.Contains("restreplicas cluster deploy", await Run("key revoke shop"));
         Assert.Contains("There is no key 'shop'", await Run("key revoke shop", code: 1));
         Assert.Contains("need the key in admin.key", await Run("key revoke admin", code: 1));
         Assert.Equal(["admin", "monitor"], JsonNode.Parse(Read("n1/keys.json"))!.AsObject().Select(key => key.Key));

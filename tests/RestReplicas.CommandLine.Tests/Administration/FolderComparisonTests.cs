@@ -18,7 +18,7 @@ public sealed class FolderComparisonTests : ClusterFolderTest
 
         EditDescription(cluster => cluster["Settings"]!["Backups"]!["To"] = Directory.CreateDirectory($"{BackupLocation}2").FullName);
         File.WriteAllText(PathOf("backup.key"), "another key for the backups\n");
-        Assert.Contains("settings, backup location, backup key. Run 'cluster renew'", await Run("cluster status", code: 1));
+        Assert.Contains("settings, backup location, backup key. Run 'cluster deploy'", await Run("cluster status", code: 1));
         await Run("cluster renew");
         Assert.Contains("certificates. The folder is newer (revision 1; the node has 0)", await Run("cluster status", code: 1));
         await node.Stop();

@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
 using RestReplicas.Telemetry;
 
 namespace RestReplicas.Api.Cluster;
@@ -169,6 +170,23 @@ public static class ClusterDocs
             Problems.Refused("Without n2, no majority of the voters is ready, so all writes would pause for about 6 seconds."),
             Problems.DamagedState(),
             Problems.StorageFull(),
+        ],
+    };
+
+    public static readonly RouteDocs Queries = new(
+        "getQueryShapes", "The costliest queries here",
+        "The queries that this node has run since its start, by their total time. Queries that differ only in values count together.")
+    {
+        Parameters = [new("limit", "query", "The maximum number of shapes.", "20") { Range = _ => (1, QueryStatistics.MaxShapes) }],
+        Responses =
+        [
+            new(
+                200,
+                "The query shapes, the costliest first.",
+                """{"node":"n1","since":"2026-11-21T20:00:00.000Z","items":[{"collection":"orders","filteredBy":["email"],"sortedBy":[],"""
+                + """ "groupedBy":[],"index":null,"key":"shop","count":412,"totalMs":9270.5,"documentsRead":12360000,"""
+                + """ "suggestedIndexes":[{"name":"by-email","paths":["email"]}]}]}""",
+                typeof(QueryShapesBody)),
         ],
     };
 

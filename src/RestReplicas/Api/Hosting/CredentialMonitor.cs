@@ -78,7 +78,7 @@ internal sealed class CredentialMonitor(
         };
         var renewal = name == "authority"
             ? "In a cluster's folder, replace the authority (docs/tls.md) before you run 'restreplicas cluster renew'."
-            : "In a cluster's folder, run 'restreplicas cluster renew', and deliver the nodes' folders.";
+            : "In a cluster's folder, run 'restreplicas cluster renew', and then 'cluster deploy'.";
         var end = CertificateErrors.At(expires);
         if (expires <= DateTime.UtcNow)
         {

@@ -5,7 +5,7 @@ using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Api.Queries;
 
-/// <summary>Explains why a list could not be sorted, and which index would sort it.</summary>
+/// <summary>Finds the index that would serve a query, and explains why a list could not be sorted without it.</summary>
 internal static class IndexAdvice
 {
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -16,6 +16,25 @@ internal static class IndexAdvice
         var stop = refusal.Stop ?? QueryStop.Time;
         var limit = StopHints.Of("The sort was not finished", stop);
         return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}", stop);
+    }
+
+    /// <summary>Returns the paths of indexes that would serve a query. It reads no document, so a path may lack its <c>[]</c>.</summary>
+    public static List<string[]> FindCandidates(DocumentQuery query)
+    {
+        if (query.At is not null || query.VersionsOf is not null)
+        {
+            return [];
+        }
+
+        var noSample = new DocumentSample([]);
+        var sorted = query.Order.ValuePaths.ToList();
+        var first = FixedPaths(query, sorted, OfferedLevel.Value, noSample).ToList();
+        var ranges = query.Filters.Where(filter => filter is not Filter.Field field || !first.Contains(field.Path)).ToList();
+        var last = sorted is [] ? new WantedIndexes(noSample).Missing(ranges, indexes: []) : [];
+        var indexes = last is [] ? [TextsOf([.. first, .. sorted])] : last.ConvertAll(path => TextsOf([.. first, path]));
+        return indexes.FindAll(paths => paths.Length > 0);
+
+        static string[] TextsOf(FieldPath[] paths) => [.. paths.Distinct().Take(IndexPaths.MaxPaths).Select(path => path.Text)];
     }
 
     private static string Remedy(DocumentQuery query, string? building, int level, DocumentSample sample)
@@ -51,7 +70,7 @@ internal static class IndexAdvice
     private static IEnumerable<FieldPath> FixedPaths(DocumentQuery query, List<FieldPath> sorted, int level, DocumentSample sample)
     {
         var paths = new WantedIndexes(sample).OfSingleValues(query.Filters).Except(sorted)
-            .Where(path => IndexPaths.Of([path], out _)!.Level <= level)
+            .Where(path => IndexPaths.Of([path], out _)?.Level <= level)
             .ToList();
         return paths.Where(path => !path.IsEach).Concat(paths.Where(path => path.IsEach).Take(1)).Take(IndexPaths.MaxPaths - sorted.Count);
     }

@@ -1,12 +1,13 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Api.Queries;
 
-/// <summary>Reports the cost of a query to its client, and that of a slow one to the log. Values are never logged.</summary>
+/// <summary>Reports the cost of a query to its client and the statistics, and that of a slow one to the log, without values.</summary>
 [LogCategory("RestReplicas.Api.Queries.SlowQueries")]
-public sealed partial class QueryCosts(ILogger<QueryCosts> log)
+public sealed partial class QueryCosts(ILogger<QueryCosts> log, QueryStatistics statistics)
 {
-    private const int MaxLoggedPaths = 8;
+    private const int MaxPaths = 8;
 
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(1);
@@ -21,12 +22,15 @@ public sealed partial class QueryCosts(ILogger<QueryCosts> log)
         var ofCount = cost.OfCount is { } count ? $", count;desc=\"{Describe(count)}\"" : "";
         context.Response.Headers["Server-Timing"] =
             string.Create(CultureInfo.InvariantCulture, $"list;dur={took.TotalMilliseconds:F1};desc=\"{Describe(cost)}\"{ofCount}");
+        var filtered = query.Leaves.OfType<Filter.Field>().Select(condition => condition.Path).Where(path => path.Text != "");
+        var sorted = query.Order.Paths.Select(by => by.Path);
+        var shape = new QueryShape(query.Collection, Join(filtered), Join(sorted), Join(groups), cost.Index, ApiKey.Of(context)?.Name);
+        statistics.Add(shape, query, took, cost.Rows + (cost.OfCount?.Rows ?? 0));
         if (took > SlowTime && TryBeginMessage() is { } unlogged)
         {
             var plan = cost.OfCount is null ? Describe(cost) : $"{Describe(cost)}; for its count {Describe(cost.OfCount)}";
-            var filtered = Join(query.Leaves.OfType<Filter.Field>().Select(condition => condition.Path));
-            var ordered = Join(query.Order.Paths.Select(by => by.Path).Concat(groups));
-            LogSlow(log, query.Collection, (long)took.TotalMilliseconds, plan, filtered, ordered, unlogged);
+            var ordered = Join(sorted.Concat(groups), ", ");
+            LogSlow(log, query.Collection, (long)took.TotalMilliseconds, plan, Join(filtered, ", "), ordered, unlogged);
         }
     }
 
@@ -34,7 +38,8 @@ public sealed partial class QueryCosts(ILogger<QueryCosts> log)
         string.Create(CultureInfo.InvariantCulture, $"{cost.Rows} documents read, ")
         + (cost.Index is { } index ? $"index {index}" : "without an index");
 
-    private static string Join(IEnumerable<FieldPath> paths) => string.Join(", ", paths.Distinct().Take(MaxLoggedPaths));
+    private static string Join(IEnumerable<FieldPath> paths, string separator = ",") =>
+        string.Join(separator, paths.Distinct().Take(MaxPaths));
 
     /// <summary>Returns the number of slow queries since the last message; null if that message is too recent.</summary>
     private int? TryBeginMessage()

@@ -71,13 +71,15 @@ public sealed class QueryHandler(
             var small = Read(list, smallLimits, context);
             if (small.Result is QueryResult.Page page && IsComplete(page, list.Query))
             {
+                costs.Report(context, list.Query, small.Time, page.Cost);
                 return (small.Applied, Answer(list, page, context));
             }
         }
 
         return await work.Run(context, list.Query.Limits, timed =>
         {
-            var (applied, result) = Read(list, timed with { PageBytes = admission.HoldPage(context, storage.MaxPageBytes) }, context);
+            var (applied, result, time) = Read(list, timed with { PageBytes = admission.HoldPage(context, storage.MaxPageBytes) }, context);
+            costs.Report(context, list.Query, time, result.Cost);
             return (applied, Answer(list, result, context));
         });
     }
@@ -112,12 +114,11 @@ public sealed class QueryHandler(
             && tests.OfType<ValueTest.InRanges>().Aggregate(1L, (product, test) => product * test.Ranges.Count) <= MaxSmallCombinations;
     }
 
-    private (Position Applied, QueryResult Result) Read(QueryRequest list, QueryLimits pageLimits, HttpContext context)
+    private (Position Applied, QueryResult Result, TimeSpan Time) Read(QueryRequest list, QueryLimits pageLimits, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
         var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, context.RequestAborted);
-        costs.Report(context, list.Query, Stopwatch.GetElapsedTime(started), result.Cost);
-        return (applied, result);
+        return (applied, result, Stopwatch.GetElapsedTime(started));
     }
 
     internal IResult Answer(QueryRequest list, QueryResult result, HttpContext context)

@@ -54,7 +54,7 @@ internal static class PageOutline
         new(
             "Administration",
             "Backups, voters and the leader. The last two examples really change the cluster. Ask a node directly, not a load balancer.",
-            ["getBackup", "getRolledBack", "getRevocations", "addVoter", "transferLeadership"]),
+            ["getBackup", "getQueryShapes", "getRolledBack", "getRevocations", "addVoter", "transferLeadership"]),
         new(
             "Use with care",
             "These weaken the cluster, or cannot be undone. A new cluster refuses the examples (409), but yours may execute them.",

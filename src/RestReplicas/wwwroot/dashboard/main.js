@@ -12,6 +12,7 @@ import { mayLeave } from './data/unsaved.js';
 import { showDocument } from './documents/document.js';
 import { showNew } from './documents/new.js';
 import { showList } from './list/list.js';
+import { showQueries } from './queries/queries.js';
 import { showIndexes } from './rules/indexes.js';
 import { showSchema } from './rules/schema.js';
 import { $, button, replace } from './shared/dom.js';
@@ -92,6 +93,7 @@ function explain(title, detail, action) {
 }
 
 addEventListener('hashchange', show);
+$('show-queries').addEventListener('click', showQueries);
 showButton();
 show();
 watchCluster();

@@ -32,6 +32,7 @@ public sealed class KeyTableTests : IDisposable
         ("GET /cluster", "monitor", "/cluster", null),
         ("GET /cluster/events", "monitor", "/cluster/events", null),
         ("GET /cluster/history", "monitor", "/cluster/history", null),
+        ("GET /cluster/queries", "admin", "/cluster/queries", null),
         ("GET /cluster/rolled-back", "admin", "/cluster/rolled-back", null),
         ("GET /cluster/backup", "admin", "/cluster/backup", null),
         ("POST /cluster/transfer", "admin", "/cluster/transfer?to=n9", null),

@@ -60,6 +60,7 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
     [
         // They read what is in memory, one row, or a small sample.
         "GET /metrics", "GET /cluster", "GET /cluster/history", "GET /cluster/rolled-back", "GET /v1/_positions/{position}",
+        "GET /cluster/queries",
         "GET /v1/{collection}/_indexes", "GET /v1/{collection}/_indexes/{name}",
 
         // One runs at a time, and the others are refused.

@@ -13,7 +13,7 @@ public sealed class SlowQueryLogTests
     {
         using var log = new RecordingLogger();
         using var logs = new LoggerFactory([log]);
-        var costs = new QueryCosts(logs.CreateLogger<QueryCosts>());
+        var costs = new QueryCosts(logs.CreateLogger<QueryCosts>(), new QueryStatistics());
         var order = new QueryOrder([new SortPath(FieldPath.Of("total"), Descending: true)]);
         var query = new DocumentQuery("orders", [UrlFilter.Parse("email", "secret", out _)!], order, null) { Limits = new(1, null, null) };
 

@@ -18,6 +18,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         "GET /v1/{collection}/_schema", "HEAD /v1/{collection}/_schema", "PUT /v1/{collection}/_schema", "DELETE /v1/{collection}/_schema",
         "GET /cluster/revocations", "HEAD /cluster/revocations", "POST /cluster/revocations", "POST /cluster/compact/{name}",
         "GET /cluster", "HEAD /cluster", "GET /cluster/events", "HEAD /cluster/events", "GET /cluster/history", "HEAD /cluster/history", "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}", "GET /cluster/backup", "GET /cluster/rolled-back", "HEAD /cluster/rolled-back",
+        "GET /cluster/queries", "HEAD /cluster/queries",
         "GET /metrics", "HEAD /metrics",
         .. new[] { "live", "ready", "leader", "follower" }.SelectMany(check => new[] { $"GET /health/{check}", $"HEAD /health/{check}", $"OPTIONS /health/{check}" }),
     ];

@@ -172,6 +172,8 @@ public class OpenApiTruthTests
         await Ask(node, "GET", "/cluster/history?event=process&limit=1");
         await Ask(node, "GET", "/cluster/history?event=none");
         await Ask(node, "GET", "/cluster/backup");
+        await Ask(node, "GET", "/cluster/queries");
+        await Ask(node, "GET", "/cluster/queries?limit=0");
         await Ask(node, "GET", "/cluster/rolled-back");
         await Ask(node, "GET", "/cluster/rolled-back?limit=0");
         await Ask(node, "POST", "/cluster/transfer?to=n9");

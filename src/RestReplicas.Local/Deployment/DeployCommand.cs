@@ -1,0 +1,71 @@
+using System.CommandLine;
+using RestReplicas.CommandLine;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Connections;
+
+namespace RestReplicas.Local.Deployment;
+
+/// <summary>The command <c>cluster deploy</c> with its options.</summary>
+internal static class DeployCommand
+{
+    private const string Examples = """
+        Examples:
+          restreplicas cluster deploy shop          after 'cluster init --output shop'
+          restreplicas cluster deploy               in that folder, after any change, or with a newer program
+          restreplicas cluster deploy --dry-run     shows what would change
+          restreplicas cluster deploy --program linux-arm64/restreplicas
+
+        It connects with your ssh and its configuration, and runs 'service install' with sudo, on one machine after the other.
+        If a machine has another address or user for SSH, add "Ssh": "admin@203.0.113.7" to its node in cluster.json.
+
+        Exit codes: 0, all machines match the folder; 1, a failure; 2, a machine was not reached, and the others have what is safe.
+        """;
+
+    private static readonly Argument<string?> Folder =
+        new("FOLDER") { Description = "The cluster's folder; by default, the current one", Arity = ArgumentArity.ZeroOrOne };
+
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the changes, and make none on the machines" };
+
+    private static readonly Option<bool> Replace =
+        new("--replace") { Description = "Deploy the folder even if it lacks changes or API keys that the machines have" };
+
+    private static readonly Option<string?> Program =
+        new("--program") { Description = "The single file for the machines; by default, this program", HelpName = "FILE" };
+
+    public static Command Create()
+    {
+        const string Description = "Makes the machines match the cluster's folder, over SSH.";
+        var command = new CommandWithExamples("deploy", Description, Examples) { Folder, DryRun, Replace, Program };
+        ClusterConnection.AddOptions(command);
+        command.SetAction(Run);
+        return command;
+    }
+
+    private static async Task<int> Run(ParseResult parsed, CancellationToken stop)
+    {
+        var folder = parsed.GetValue(Folder) is { } path ? ClusterFolder.At(path) : ClusterFolder.Required;
+        var program = ProgramFile.Read(parsed.GetValue(Program));
+        using var folderLock = folder.Lock();
+        folder.Refresh();
+
+        using var machines = new Machines();
+        await machines.Connect(folder, program, stop);
+        var plan = new DeploymentPlan(machines.Reached, machines.Missing.Keys, folder.Description);
+        var report = new DeploymentReport(plan, folder);
+        report.PrintPlan();
+        DeploymentChecks.Run(plan.Nodes, folder.History.Read(), parsed.GetValue(Replace));
+        if (parsed.GetValue(DryRun))
+        {
+            Console.WriteLine("This was a dry run. No machine was changed.");
+        }
+        else
+        {
+            await new Rollout(plan, machines, folder, Connect, stop).Run();
+            report.PrintAdvice();
+        }
+
+        return machines.Missing.Count == 0 ? 0 : 2;
+
+        ClusterApi Connect() => new(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+    }
+}
