@@ -62,7 +62,7 @@ export class SubscriptionWriter {
    * @param {{ isReplay: boolean }} origin
    */
   async handle({ document, ...change }, progress, { isReplay }) {
-    const { lease, signal, interrupted, failures } = this.#tenure;
+    const { lease, signal, failures } = this.#tenure;
     lease.signal.throwIfAborted();
     signal.throwIfAborted();
     const delivered = { ...change, value: document, position: progress.position };
@@ -73,7 +73,9 @@ export class SubscriptionWriter {
       lease.signal.throwIfAborted();
       signal.throwIfAborted();
       const error = failures.record(cause, delivered, canSkip);
-      if (!await failures.report(error, interrupted)) {
+
+      // A stop does not wait for onError, which may itself be waiting for that stop.
+      if (!await failures.report(error, signal)) {
         throw error;
       }
 

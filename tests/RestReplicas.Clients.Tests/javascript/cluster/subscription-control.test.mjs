@@ -131,3 +131,18 @@ test('A stop that the handler awaits ends, and the next instance gets the change
   journal.subscribe();
   await journal.has('created a 1');
 }));
+
+test('A stop in onError does not wait for itself', async () => {
+  const items = newCollection();
+  await items.put('a', {});
+  let hasStopped = false;
+  const subscription = items.subscribe('failing', () => Promise.reject(new Error('fatal')), {
+    stopTimeout: 3_600_000,
+    async onError() {
+      const start = performance.now();
+      await subscription.stop();
+      hasStopped = performance.now() - start < 29_000; // after 30 seconds, nothing waits for onError anyway
+    },
+  });
+  await until(() => hasStopped);
+});
