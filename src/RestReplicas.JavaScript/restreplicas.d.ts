@@ -592,8 +592,8 @@ export interface TypedBatch {
   /** If the id is taken, the whole batch fails with the status 412. */
   add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
   /** Without upsert, the whole batch fails with the status 404 if there is no document. */
-  modify<T>(collection: Typed<T>, id: Id, update: UpdateArgument<Fixed<T>>, options?: OperationOptions & Upsert): this;
-  modify(collection: Untyped, id: Id, update: Update<any>, options?: OperationOptions & Upsert): this;
+  modify<T>(collection: Typed<T>, id: Id, update: UpdateArgument<Fixed<T>>, options?: OperationOptions & Upsert & OperationFilter<FilterArgument<Fixed<T>>>): this;
+  modify(collection: Untyped, id: Id, update: Update<any>, options?: OperationOptions & Upsert & OperationFilter<Filter<any>>): this;
   /** Updates the document that the filter names by the values of a unique index, or creates it. */
   upsert<T>(collection: Typed<T>, filter: FilterArgument<Fixed<T>>, update: UpdateArgument<Fixed<T>>, options?: Expiry): this;
   upsert(collection: Untyped, filter: Filter<any>, update: Update<any>, options?: Expiry): this;
@@ -622,6 +622,11 @@ interface RestoreCounts extends RestoreResult {
 
 interface Expiry {
   expires?: string | Date;
+}
+
+interface OperationFilter<F> {
+  /** If the document does not meet this filter, the whole batch fails with the status 412: { stock: gte(2) }. */
+  where?: F;
 }
 
 interface Upsert {
@@ -745,7 +750,8 @@ export interface TotalsOptions<By, Sum, Min, Max, Avg> extends ReadOptions {
   max?: Max | readonly Max[];
   avg?: Avg | readonly Avg[];
   /** The order of the groups: '-count', '-sum.total', 'by.status'. */
-  sort?: GroupOrder<By, Sum, Min, Max, Avg> | readonly GroupOrder<By, Sum, Min, Max, Avg>[];
+  sort?: GroupOrder<By, Sum, Min, Max, Avg> | readonly GroupOrder<By, Sum, Min, Max, Avg>[]
+    | (string extends By ? string | readonly string[] : never);
   /** The number of groups, at most 1,000. */
   limit?: number;
   /** The time zone whose days, months and years group times: 'Europe/Berlin'. */

@@ -87,8 +87,13 @@ export class ReplicaBatch {
 
   /** @param {OperationArguments} given */
   modify(...[collection, id, update, options]) {
-    const checked = forModification(checkOptions(options, [...OPERATION_OPTIONS, 'expires', 'upsert']));
-    return this.#append(operationText('patch', collection, id, checked, `"update":${updateText(update)}`));
+    const checked = forModification(checkOptions(options, [...OPERATION_OPTIONS, 'expires', 'upsert', 'where']));
+    if (checked.upsert && checked.where !== undefined) {
+      throw new TypeError("An upsert would create a document whatever 'where' says. Leave out one of the two.");
+    }
+
+    const condition = checked.where === undefined ? '' : `"where":${filterText(checked.where)},`;
+    return this.#append(operationText('patch', collection, id, checked, `${condition}"update":${updateText(update)}`));
   }
 
   /** @param {[collection: unknown, filter: unknown, update: unknown, options?: unknown]} given */

@@ -45,6 +45,7 @@ export interface Options {
   preview?: boolean;
   all?: boolean;
   upsert?: boolean;
+  where?: unknown;
   undoable?: boolean;
   since?: string;
   include?: string;

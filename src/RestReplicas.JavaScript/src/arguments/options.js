@@ -54,6 +54,7 @@ const OPTION_CHECKS = {
   preview: among(true, false),
   all: among(true, false),
   upsert: among(true, false),
+  where: filter => filter, // filterText checks it
   undoable: among(true, false),
   since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
   include: checkText,

@@ -90,3 +90,19 @@ test("A query's modify changes the matched element, and needs a filter", async (
   same(value.lines, [{ sku: 'cup', n: 11 }, { sku: 'tea', n: 12 }]);
   same((await refused(carts.where({}).modify({ n: 1 }))).name, 'TypeError');
 });
+
+test('A filter is the condition of a whole batch', async () => {
+  const store = connect();
+  const shop = newCollection(store);
+  await shop.put('tea', { stock: 3 });
+  const orders = await Promise.all(['a', 'b', 'c', 'd'].map(id => store.typedBatch()
+    .add(shop, id, {})
+    .modify(shop, 'tea', { stock: inc(-1) }, { where: { stock: gt(0) } })
+    .execute()
+    .then(() => 'sold', (/** @type {any} */ error) => `${error.statusCode} ${error.id}`)));
+  same(orders.sort(), ['412 tea', 'sold', 'sold', 'sold']);
+  same([(await shop.get('tea'))?.value, await shop.where({}).count()], [{ stock: 0 }, 4]);
+
+  const both = async () => store.typedBatch().modify(shop, 'jam', { n: 1 }, { where: { n: gt(0) }, upsert: true });
+  same(await both().catch(error => error.name), 'TypeError');
+});
