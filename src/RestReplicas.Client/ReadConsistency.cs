@@ -3,7 +3,8 @@ using RestReplicas.Client.Json;
 namespace RestReplicas.Client;
 
 /// <summary>How fresh the data of a read must be. <c>default</c> stands for <see cref="ReplicaStoreOptions.Consistency"/>.</summary>
-public readonly struct ReadConsistency
+[System.ComponentModel.TypeConverter(typeof(Hosting.ConsistencyConverter))]
+public readonly struct ReadConsistency : IEquatable<ReadConsistency>
 {
     /// <summary>Null if no consistency is chosen, and empty for <see cref="Session"/>.</summary>
     private readonly string? _query;
@@ -45,6 +46,21 @@ public readonly struct ReadConsistency
     /// </summary>
     /// <param name="time">A time that is not later than the cluster's clock.</param>
     public static ReadConsistency AsOf(DateTimeOffset time) => AsOf(WireFormat.Write(time));
+
+    /// <inheritdoc cref="Equals(ReadConsistency)"/>
+    public static bool operator ==(ReadConsistency left, ReadConsistency right) => left.Equals(right);
+
+    /// <summary>Whether the two ask for different data.</summary>
+    public static bool operator !=(ReadConsistency left, ReadConsistency right) => !left.Equals(right);
+
+    /// <summary>Whether both ask for the same data. <c>default</c> equals <see cref="Session"/>, which is a store's default.</summary>
+    public bool Equals(ReadConsistency other) => Or(Session)._query == other.Or(Session)._query;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => obj is ReadConsistency other && Equals(other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Or(Session)._query);
 
     /// <param name="at">A time or a position, in the format of the nodes.</param>
     internal static ReadConsistency AsOf(string at) => new($".at={Uri.EscapeDataString(at)}");
