@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 namespace RestReplicas.Client.Hosting;
 
 /// <summary>Runs a subscription for as long as the host runs.</summary>
-internal sealed class SubscriptionService(Func<ReplicaSubscription> subscribe) : IHostedService
+internal sealed class SubscriptionService(Func<ReplicaSubscription?> subscribe) : IHostedService
 {
     private ReplicaSubscription? _subscription;
 

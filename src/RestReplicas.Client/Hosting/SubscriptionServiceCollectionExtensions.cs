@@ -68,11 +68,11 @@ public static class RestReplicasSubscriptionExtensions
         // AddHostedService would keep only the first service of a type.
         return services.AddSingleton<IHostedService>(provider => new SubscriptionService(() => Subscribe(provider)));
 
-        ReplicaSubscription Subscribe(IServiceProvider provider)
+        ReplicaSubscription? Subscribe(IServiceProvider provider)
         {
             var source = collection(provider);
-            provider.GetRequiredService<SubscriptionRegistry>().Add(source, name, options ?? new(), registration);
-            return source.Subscribe(name, InScope(provider, handler), options);
+            var isFirst = provider.GetRequiredService<SubscriptionRegistry>().TryAdd(source, name, options ?? new(), handler, registration);
+            return isFirst ? source.Subscribe(name, InScope(provider, handler), options) : null;
         }
     }
 
