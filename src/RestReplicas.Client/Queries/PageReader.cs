@@ -17,6 +17,9 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
     /// <summary>The matches beyond a node's largest offset that are still to be skipped, by reading their ids.</summary>
     private long _unskipped = Math.Max(0, offset - MaxOffset);
 
+    private long _nodeOffset = Math.Min(offset, MaxOffset);
+    private long _maxLimit = MaxPageSize;
+
     /// <summary>Null at the beginning and at the end.</summary>
     public string? Cursor { get; set; }
 
@@ -26,8 +29,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
     /// <param name="wanted">Null for the node's usual page.</param>
     public async Task<(ListPage Page, Response Answer)> Read(long? wanted, bool wantsCount = false)
     {
-        var request = query with { Query = FilterText.Query(Parameters(wanted).Append(query.Query)), WantsCount = wantsCount };
-        var answer = await send(request.After(Cursor) ?? request).ConfigureAwait(false);
+        var answer = await Send(wanted, wantsCount).ConfigureAwait(false);
         var page = answer.Read(WireFormat.Default.ListPage);
         log.HintOf(query, page.Hint);
         Cursor = page.Next;
@@ -41,16 +43,39 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
         return (page with { Items = [] }, answer);
     }
 
-    private IEnumerable<string> Parameters(long? wanted)
+    /// <summary>Asks again for less if the node has a smaller page size, or a release without offsets.</summary>
+    private async Task<Response> Send(long? wanted, bool wantsCount)
     {
-        if ((_unskipped > 0 ? _unskipped : wanted) is { } limit)
+        while (true)
         {
-            yield return string.Create(CultureInfo.InvariantCulture, $"limit={Math.Min(limit, MaxPageSize)}");
+            long? limit = (_unskipped > 0 ? _unskipped : wanted) is { } needed ? Math.Min(needed, _maxLimit) : null;
+            var request = query with { Query = FilterText.Query(Parameters(limit).Append(query.Query)), WantsCount = wantsCount };
+            try
+            {
+                return await send(request.After(Cursor) ?? request).ConfigureAwait(false);
+            }
+            catch (ReplicaStoreException refusal) when (limit > 1 && refusal.Details is { Parameter: "limit" } or { Path: "/limit" })
+            {
+                _maxLimit = limit.Value / 2;
+            }
+            catch (ReplicaStoreException refusal) when (request.Has(".offset") && refusal.StatusCode == HttpStatusCode.BadRequest)
+            {
+                _unskipped += _nodeOffset;
+                _nodeOffset = 0;
+            }
+        }
+    }
+
+    private IEnumerable<string> Parameters(long? limit)
+    {
+        if (limit is not null)
+        {
+            yield return string.Create(CultureInfo.InvariantCulture, $"limit={limit}");
         }
 
-        if (Cursor is null && offset > 0)
+        if (Cursor is null && _nodeOffset > 0)
         {
-            yield return string.Create(CultureInfo.InvariantCulture, $".offset={Math.Min(offset, MaxOffset)}");
+            yield return string.Create(CultureInfo.InvariantCulture, $".offset={_nodeOffset}");
         }
 
         if (_unskipped > 0)
