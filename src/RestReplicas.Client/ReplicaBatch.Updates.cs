@@ -42,6 +42,6 @@ public sealed partial class ReplicaBatch
         return AddUpdate(collection, single);
     }
 
-    private ReplicaBatch AddUpdate<T>(ReplicaCollection<T> collection, SingleUpdate update)
+    internal ReplicaBatch AddUpdate<T>(ReplicaCollection<T> collection, SingleUpdate update)
         where T : notnull => AddPatch(collection.Name, () => new UpdateAttempt<T>(collection, update, mayBeRepeated: true));
 }

@@ -1,8 +1,11 @@
+using System.Linq.Expressions;
+using RestReplicas.Client.Filters;
 using RestReplicas.Client.Patches;
+using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client;
 
-/// <summary>Adds patches that the compiler checks to a <see cref="ReplicaBatch"/>.</summary>
+/// <summary>Adds patches and conditions that the compiler checks to a <see cref="ReplicaBatch"/>.</summary>
 public static class ReplicaBatchExtensions
 {
     /// <summary>Changes properties of a document.</summary>
@@ -19,5 +22,34 @@ public static class ReplicaBatchExtensions
         ArgumentNullException.ThrowIfNull(collection);
         var steps = PatchBuilder<T>.Build(patch, collection.Format);
         return batch.AddPatch(collection.Name, () => new PatchAttempt(id, steps, ifVersion));
+    }
+
+    /// <summary>
+    /// Changes properties of a document that meets a condition. If it does not, the whole batch fails with
+    /// <see cref="HttpStatusCode.PreconditionFailed"/>.
+    /// </summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="collection">The document's collection.</param>
+    /// <param name="id">The document's id.</param>
+    /// <param name="condition">As in a query: <c>p =&gt; p.Stock &gt;= count</c>.</param>
+    /// <param name="update">The changes: <c>u =&gt; u.Increment(p =&gt; p.Stock, -count)</c>.</param>
+    public static ReplicaBatch ModifyIf<T>(
+        this ReplicaBatch batch,
+        ReplicaCollection<T> collection,
+        string id,
+        Expression<Func<T, bool>> condition,
+        Action<UpdateBuilder<T>> update)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        ArgumentNullException.ThrowIfNull(collection);
+        ArgumentNullException.ThrowIfNull(condition);
+        var query = new QueryParts(collection.Format.Document).Where(condition);
+        new ComputedConditions(query.Predicate).RefuseForPatch();
+
+        // A constant false would replace the whole filter, with its id.
+        var filter = query.IsEmpty ? new FieldTest(".version", "$in", "[]") : query.Filter;
+        var single = collection.UpdateOfId(id, update, upsert: false, ifVersion: null);
+        return batch.AddUpdate(collection, single with { Precondition = filter });
     }
 }

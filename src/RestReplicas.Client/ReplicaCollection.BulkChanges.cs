@@ -68,6 +68,14 @@ public sealed partial class ReplicaCollection<T>
             return !query.IsEmpty;
         }
 
+        foreach (var (documents, reason) in FormGuard.FindSuspects(query))
+        {
+            if (await Exists(query.Where(documents)).ConfigureAwait(false))
+            {
+                throw ChangeGuard.Refusal(reason);
+            }
+        }
+
         var refusal = await ChangeGuard.FindUnknownFields(query, written, Exists).ConfigureAwait(false);
         if (refusal is not null && await Exists(query).ConfigureAwait(false))
         {

@@ -14,14 +14,22 @@ public sealed partial class ReplicaCollection<T>
             yield break;
         }
 
-        var reader = ReaderOf(query, window.Offset, cancelled);
-        var wanted = window.Length;
+        // A node would count the unreadable documents that it skips, so that one page would overlap the next.
+        var unskipped = _store.OnUnreadable is null ? 0 : window.Offset;
+        var reader = ReaderOf(query, window.Offset - unskipped, cancelled);
+        var wanted = window.Length + unskipped;
         while (reader.HasMore && wanted is null or > 0)
         {
             var (page, answer) = await reader.Read(wanted).ConfigureAwait(false);
             foreach (var document in DocumentsOf(page, answer, id: null))
             {
                 wanted--;
+                if (unskipped > 0)
+                {
+                    unskipped--;
+                    continue;
+                }
+
                 yield return document;
             }
         }

@@ -48,8 +48,12 @@ public sealed partial class ReplicaCollection<T>
         return documents;
     }
 
-    internal Aggregation Aggregate(QueryParts query) =>
-        new(query.WithoutOrder() with { Omitted = [] }, query.Document, Summarize, ReadValues);
+    internal Aggregation Aggregate(QueryParts query) => new(
+        query.WithoutOrder() with { Omitted = [] },
+        query.Document,
+        Summarize,
+        ReadValues,
+        path => _store.TypeLog.WarnOfDownload(Name, path));
 
     private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, string parameters, CancellationToken cancelled)
     {

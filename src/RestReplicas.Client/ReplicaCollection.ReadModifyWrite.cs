@@ -90,16 +90,4 @@ public sealed partial class ReplicaCollection<T>
     private async Task<Document<T>> GetNewest(string id, List<JsonProperty> unknown, Deadline deadline, CancellationToken cancelled) =>
         await Get(id, ReadConsistency.Linearizable, unknown, deadline, cancelled).ConfigureAwait(false)
         ?? throw NoDocument(id, ifVersion: null);
-
-    private void ThrowIfValueIsDropped(string id, ReadOnlySpan<byte> json)
-    {
-        if (Format.Document.Contract is { } contract && DroppedValues.Find(JsonText.Parse(json), contract) is { } path)
-        {
-            throw new InvalidOperationException(
-                $"The update would erase '{path}' of the document '{id}' in '{Name}', because the serializer does not read that "
-                + "property. Nothing was changed. Give the property a setter and [JsonInclude]; for source-generated JSON, the setter "
-                + "must be at least internal. A get-only List can have [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)] "
-                + "instead. If the value is computed or constant, write the property with => and without a field.");
-        }
-    }
 }

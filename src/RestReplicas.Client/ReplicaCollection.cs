@@ -230,7 +230,7 @@ public sealed partial class ReplicaCollection<T>
         var value = Read(item.Id, item.Version, position: null, json);
         if (unknown is not null)
         {
-            ThrowIfValueIsDropped(item.Id, json);
+            RefuseToErase(item.Id, json, value);
             unknown.Clear();
             unknown.AddRange(Format.FindUnknown(value, json));
         }
@@ -249,7 +249,9 @@ public sealed partial class ReplicaCollection<T>
     {
         try
         {
-            return Format.Read(json);
+            var value = Format.Read(json);
+            ReportDroppedValues(id, json, value);
+            return value;
         }
         catch (Exception cause) when (cause is not OutOfMemoryException) // whatever the type's constructor or converter throws
         {

@@ -45,6 +45,9 @@ public sealed class ReplicaGroups<TKey, TRow>
         return Run(_aggregation.Of(number) with { Top = count }, totals => totals.Sum, cancellationToken);
     }
 
+    internal ReplicaGroups<TKey, TElement> WithElementsOf<TElement>(LambdaExpression list) =>
+        new(_aggregation.SelectMany(list, typeof(TElement)));
+
     private static async Task<IReadOnlyList<KeyValuePair<TKey, TValue>>> Run<TValue>(
         Aggregation aggregation, Func<Totals, TValue> select, CancellationToken cancelled)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Hosting;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client;
@@ -7,7 +9,7 @@ namespace RestReplicas.Client;
 /// cluster sends only the documents that they need.
 /// </summary>
 /// <remarks>No method takes a predicate. LINQ's overloads test a <see cref="Document{T}"/> in the program; prefer <c>Where</c>.</remarks>
-public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>
+public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>, IJsonSequence
     where T : notnull
 {
     private readonly ReplicaCollection<T> _collection;
@@ -95,4 +97,7 @@ public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public IAsyncEnumerator<Document<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         _collection.List(_parts, _window, cancellationToken).GetAsyncEnumerator(cancellationToken);
+
+    JsonTypeInfo IJsonSequence.CreateContract(JsonSerializerOptions options) =>
+        JsonMetadataServices.CreateIAsyncEnumerableInfo<ReplicaSequence<T>, Document<T>>(options, new());
 }

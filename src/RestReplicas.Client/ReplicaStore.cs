@@ -54,6 +54,7 @@ public sealed partial class ReplicaStore : IDisposable
         _disposal = new();
         Disposed = _disposal.Token;
         Updates = new();
+        TypeLog = new(Logger);
     }
 
     private ReplicaStore(ReplicaStore original, string actor)
@@ -64,6 +65,7 @@ public sealed partial class ReplicaStore : IDisposable
         Logger = original.Logger;
         Disposed = original.Disposed;
         Updates = original.Updates;
+        TypeLog = original.TypeLog;
         Subscriptions = original.Subscriptions;
     }
 
@@ -175,6 +177,12 @@ public sealed partial class ReplicaStore : IDisposable
     internal UpdateQueue Updates { get; }
 
     internal ILogger Logger { get; }
+
+    internal TypeLog TypeLog { get; }
+
+    internal bool ThrowsOnDroppedValues => _options.ThrowOnDroppedValues;
+
+    internal bool Discards(DroppedValue dropped) => _options.DiscardedProperties.Overlaps([dropped.Name, dropped.Property.Name]);
 
     internal CancellationToken Disposed { get; }
 

@@ -52,6 +52,18 @@ public sealed class ReplicaStoreOptions
     public Action<UnreadableDocumentException>? OnUnreadable { get; set; }
 
     /// <summary>
+    /// Whether a read throws an <see cref="UnreadableDocumentException"/> if the serializer drops a stored value, such as a get-only
+    /// list. By default, it logs a warning, once for each property.
+    /// </summary>
+    public bool ThrowOnDroppedValues { get; set; }
+
+    /// <summary>
+    /// The properties whose stored values may be dropped and erased, by their names in C#: <c>DomainEvents</c> in all types, or
+    /// <c>Entity.DomainEvents</c> in the type that declares it.
+    /// </summary>
+    public ISet<string> DiscardedProperties { get; } = new HashSet<string>();
+
+    /// <summary>
     /// How documents are written and read: in camelCase by default. With native AOT or trimming, add your context here
     /// (<c>TypeInfoResolverChain.Insert(0, MyContext.Default)</c>), or pass its types to
     /// <see cref="ReplicaStore.Collection{T}(string, JsonTypeInfo{T})"/>.
@@ -72,5 +84,5 @@ public sealed class ReplicaStoreOptions
         "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
     [UnconditionalSuppressMessage(
         "AOT", "IL3050", Justification = "Only called where reflection is enabled, which it is not in native programs.")]
-    private static DefaultJsonTypeInfoResolver Reflection() => new();
+    private static DefaultJsonTypeInfoResolver Reflection() => new() { Modifiers = { Members.PrivateSetters.Add } };
 }

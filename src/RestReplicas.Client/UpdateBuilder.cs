@@ -123,10 +123,27 @@ public sealed class UpdateBuilder<T>
         return this;
     }
 
-    internal static TypedUpdate Build(Action<UpdateBuilder<T>> update, DocumentFormat<T> format)
+    internal static TypedUpdate Build(Action<UpdateBuilder<T>> update, DocumentFormat<T> format) => Build(update, format.Document);
+
+    internal UpdateBuilder<T> AddElementUpdate<TElement>(
+        LambdaExpression list, LambdaExpression predicate, Action<UpdateBuilder<TElement>> update)
+        where TElement : notnull
+    {
+        var end = Targets.FindEnd(list, _document, typeof(TElement));
+        var element = end.Parent!.Element(end.Type);
+        if (element.Kind != JsonTypeInfoKind.Object)
+        {
+            throw Unsupported.Because(list, "Its elements are not objects. Use RemoveAll and Append, or UpdateAsync.");
+        }
+
+        var changes = UpdateBuilder<TElement>.Build(update, element with { IsElement = false });
+        return Add(new ElementUpdate(PredicateTranslator.Translate(predicate, element), changes).On(end.Parent, list));
+    }
+
+    private static TypedUpdate Build(Action<UpdateBuilder<T>> update, StoredMember document)
     {
         ArgumentNullException.ThrowIfNull(update);
-        var builder = new UpdateBuilder<T>(format.Document);
+        var builder = new UpdateBuilder<T>(document);
         update(builder);
         return builder._update;
     }

@@ -27,6 +27,8 @@ keeps_working() {
     step "A program that was compiled against $1 runs with the new assembly, and again with its own"
     dotnet new web --name earlier --output "$program" --no-restore
     cp tests/pages/released-program.cs "$program/Program.cs"
+    [[ $1 == 5edd1175 ]] || cp tests/pages/released-breaks.cs "$program"
+    sed -i "s|<PropertyGroup>|&<DefineConstants>R$1</DefineConstants>|" "$program/earlier.csproj"
     sed -i "s|</Project>|<ItemGroup><Reference Include=\"$release/$assembly\" /></ItemGroup>&|" "$program/earlier.csproj"
     dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
     for folder in "$release" . "$release"; do
@@ -34,8 +36,13 @@ keeps_working() {
         [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
     done
 
-    step "Its source compiles against the new assembly, and does the same"
+    step "Its source compiles against the new assembly, but for the listed breaks, and does the same"
     sed -i "s|$release/|$PWD/|" "$program/earlier.csproj"
+    if [[ -e $program/released-breaks.cs ]]; then
+        diff <(dotnet build "$program" | grep -oP 'released-breaks.cs\(\K\d+' | sort -nu) \
+            <(grep -n '// breaks$' "$program/released-breaks.cs" | cut -d: -f1)
+        rm "$program/released-breaks.cs"
+    fi
     dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
     [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
 }

@@ -13,11 +13,13 @@ namespace RestReplicas.Client.Aggregations;
 /// <param name="Row">The document, or an element of <see cref="List"/>.</param>
 /// <param name="Summarize">Returns the cluster's groups for a query, and the parameters of an aggregation.</param>
 /// <param name="Read">Returns the content of a query's documents.</param>
+/// <param name="WarnOfDownload">Gets the path of a computed property, for which all documents are read.</param>
 internal sealed record Aggregation(
     QueryParts Query,
     StoredMember Row,
     Func<QueryParts, string, CancellationToken, Task<IReadOnlyList<DocumentGroup>>> Summarize,
-    Func<QueryParts, CancellationToken, IAsyncEnumerable<object>> Read)
+    Func<QueryParts, CancellationToken, IAsyncEnumerable<object>> Read,
+    Action<string> WarnOfDownload)
 {
     /// <summary>The most top groups that a node returns.</summary>
     private const int MaxTop = 1000;
@@ -33,11 +35,16 @@ internal sealed record Aggregation(
     /// <summary>Null if the rows are only counted.</summary>
     private StoredMember? Number { get; init; }
 
+    /// <summary>Whether the elements of <see cref="List"/> are grouped by a key of their document.</summary>
+    private bool IsKeyOfDocument { get; init; }
+
     public Aggregation SelectMany(LambdaExpression list, Type element)
     {
         ArgumentNullException.ThrowIfNull(list);
         var array = new MemberFinder(list, Row).FindArray(list.Body);
-        return this with { List = array, Row = array.Element(element) };
+        return List is null
+            ? this with { List = array, Row = array.Element(element), IsKeyOfDocument = Key.Parts is not [] }
+            : throw Unsupported.Because(list, "The cluster adds up the elements of one list, but not those of a list inside it.");
     }
 
     public Aggregation GroupBy(LambdaExpression key)
@@ -63,7 +70,7 @@ internal sealed record Aggregation(
         {
             foreach (var row in List is null ? [document] : StoredMember.ElementsOf(List.ValueIn(outer: null, document)))
             {
-                Add([.. Key.Parts.Select(part => part.ValueIn(row))], TotalsOfRow(row));
+                Add([.. Key.Parts.Select(part => part.ValueIn(IsKeyOfDocument ? document : row))], TotalsOfRow(row));
             }
         }
 
@@ -71,7 +78,7 @@ internal sealed record Aggregation(
         var parameters = FilterText.Query(Parameters(), groups.Count == 0 ? TopParameters() : null);
         foreach (var group in await Summarize(ofCluster, parameters, cancelled).ConfigureAwait(false))
         {
-            Add([.. Key.Parts.Select(part => part.Read(group.By[PathOf(part.Member)]))], TotalsOfGroup(group));
+            Add([.. Key.Parts.Select(part => part.Read(group.By[PathOf(part)]))], TotalsOfGroup(group));
         }
 
         var all = groups.Select(group => (group.Key, Totals: group.Value));
@@ -80,10 +87,11 @@ internal sealed record Aggregation(
         void Add(object?[] key, Totals totals) => groups[key] = groups.GetValueOrDefault(key, Totals.None).Add(totals);
     }
 
-    private static Condition NeedsReading(StoredMember member)
+    private Condition NeedsReading(StoredMember member)
     {
         if (member.Fields.Any(field => field.IsComputed))
         {
+            WarnOfDownload(member.Path);
             return True; // a patch may have outdated the stored value
         }
 
@@ -95,21 +103,25 @@ internal sealed record Aggregation(
 
     private Condition NeedsReading()
     {
-        var members = Key.Parts.Select(part => part.Member).Append(Number).OfType<StoredMember>();
-        var ofRow = Or(members.Select(NeedsReading));
-        return List is null ? ofRow : Or(NeedsReading(List), new AnyElement(List.Path, ofRow));
+        var ofKey = Or(Key.Parts.Select(part => NeedsReading(part.Member)));
+        var ofNumber = Number is null ? False : NeedsReading(Number);
+        return IsKeyOfDocument ? Or(ofKey, InRows(ofNumber)) : InRows(Or(ofKey, ofNumber));
+
+        Condition InRows(Condition ofRow) => List is null ? ofRow : Or(NeedsReading(List), new AnyElement(List.Path, ofRow));
     }
+
+    private string PathOf(KeyPart part) => IsKeyOfDocument ? part.Member.Path : PathOf(part.Member);
 
     private string PathOf(StoredMember member) => List is null ? member.Path : FilterText.Join($"{List.Path}[]", member.Path);
 
     private string Parameters()
     {
-        var paths = Key.Parts.Select(part => FilterText.Encode(PathOf(part.Member)) + (part.Date is null ? "" : "[day]"));
+        var paths = Key.Parts.Select(part => FilterText.Encode(PathOf(part)) + (part.Date is null ? "" : "[day]"));
         var group = Key.Parts is [] ? null : $"group={string.Join(',', paths.Distinct())}";
 
         // The cluster counts elements only if a path leads into their array.
         var number = FilterText.Encode(PathOf(Number ?? Row));
-        var isNeeded = Number is not null || (List is not null && group is null);
+        var isNeeded = Number is not null || IsKeyOfDocument || (List is not null && group is null);
         return FilterText.Query(group, isNeeded ? $"sum={number}&min={number}&max={number}" : null);
     }
 

@@ -10,6 +10,7 @@ internal static class ConfigurationReader
     [
         nameof(ReplicaStoreOptions.Nodes), nameof(ReplicaStoreOptions.ApiKey), nameof(ReplicaStoreOptions.Actor),
         nameof(ReplicaStoreOptions.Timeout), nameof(ReplicaStoreOptions.NodeTimeout), nameof(ReplicaStoreOptions.Consistency),
+        nameof(ReplicaStoreOptions.ThrowOnDroppedValues),
     ];
 
     /// <summary>Reads the store's section, and then its connection string, which wins as in Aspire's integrations.</summary>
@@ -30,6 +31,13 @@ internal static class ConfigurationReader
         if (section.GetSection(nameof(options.Consistency)) is { Value: { Length: > 0 } consistency, Path: var path })
         {
             options.Consistency = ReadConsistency.Parse(consistency, path);
+        }
+
+        if (section.GetSection(nameof(options.ThrowOnDroppedValues)) is { Value.Length: > 0 } strictness)
+        {
+            options.ThrowOnDroppedValues = bool.TryParse(strictness.Value, out var throws)
+                ? throws
+                : throw new FormatException($"{strictness.Path} must be true or false.");
         }
 
         if (connectionName is null && !string.IsNullOrWhiteSpace(options.Nodes))

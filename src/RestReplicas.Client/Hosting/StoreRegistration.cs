@@ -15,6 +15,7 @@ internal sealed class StoreRegistration(IServiceCollection services, StoreName n
             ? ServiceDescriptor.Singleton(CreateStore)
             : ServiceDescriptor.KeyedSingleton(name.Key, (provider, _) => CreateStore(provider));
         services.TryAdd(store);
+        services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IPostConfigureOptions<>), typeof(SequenceJson<>)));
         ValidateOnStart(store);
         return AddHttpClient();
     }

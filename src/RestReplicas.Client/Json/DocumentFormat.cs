@@ -86,6 +86,8 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         return (T)WholeNumbers.Deserialize(json, type!)!;
     }
 
+    public IEnumerable<DroppedValue> FindDropped(ReadOnlySpan<byte> json, T document) => DroppedValues.Find(json, document, type);
+
     /// <summary>
     /// Returns the members that the document's type neither has nor keeps as extension data: another version of the program may have
     /// written them. None if the type has a converter.

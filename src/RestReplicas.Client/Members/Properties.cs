@@ -84,7 +84,10 @@ internal static class Properties
         var handling = property.ObjectCreationHandling
             ?? contract.PreferredPropertyObjectCreationHandling
             ?? contract.Options.PreferredObjectCreationHandling;
-        return handling == JsonObjectCreationHandling.Populate && StoredMember.Of(property).Kind != JsonTypeInfoKind.None;
+
+        // A preference for populating silently skips read-only collections.
+        return handling == JsonObjectCreationHandling.Populate
+            && StoredMember.Of(property).Contract is { Kind: JsonTypeInfoKind.Object } or { CreateObject: not null };
     }
 
 #if NET9_0_OR_GREATER

@@ -25,15 +25,6 @@ internal static class Samples
         return fresh is null ? [] : [.. samples.Append(fresh).Select(sample => sample.Value)];
     }
 
-    /// <summary>Whether a single value is the same for equal samples, and differs between other samples.</summary>
-    public static bool FollowsOtherFields(JsonTypeInfo contract, JsonPropertyInfo property)
-    {
-        var others = contract.Properties.Where(other => other != property);
-        var samples = SampleWriter.All.Select(writer => TryRead(contract, () => writer.WriteObject(others), property)).OfType<Sample>();
-        var distinct = samples.DistinctBy(sample => sample.Value).ToList();
-        return distinct.Count > 1 && distinct.TrueForAll(sample => sample == TryRead(contract, () => sample.Json, property));
-    }
-
     /// <summary>The samples with all other fields satisfy constructors that refuse null, and reveal values that depend on them.</summary>
     private static List<Sample> Create(StoredMember field)
     {

@@ -69,11 +69,11 @@ internal static class ChangeGuard
             written.Any(field => FilterText.IsWithin(path, field, comparison) || FilterText.IsWithin(field, path, comparison));
     }
 
-    private static ReplicaStoreException Refusal(IEnumerable<string> paths)
-    {
-        var message = $"No document has '{string.Join("' or '", paths)}', so the condition holds for all of them. {Confirm}";
-        return new(message, WriteOutcome.NotApplied) { StatusCode = HttpStatusCode.BadRequest, Problem = "invalid-request" };
-    }
+    public static ReplicaStoreException Refusal(string reason) =>
+        new($"{reason} {Confirm}", WriteOutcome.NotApplied) { StatusCode = HttpStatusCode.BadRequest, Problem = "invalid-request" };
+
+    private static ReplicaStoreException Refusal(IEnumerable<string> paths) =>
+        Refusal($"No document has '{string.Join("' or '", paths)}', so the condition holds for all of them.");
 
     private static string PathOf(Condition leaf) => ((FieldTest)leaf).Path;
 

@@ -56,6 +56,12 @@ internal sealed class EarlierForms
             AddPreparation(target, fills: false);
         }
 
+        if (operation.Elements is not null)
+        {
+            AddContainer(target);
+            Refuse(operation.Undecided, $"has an element in '{target.Path}' with a null or an earlier form. Change it with UpdateAsync.");
+        }
+
         if (!operation.ReadsValue)
         {
             return;

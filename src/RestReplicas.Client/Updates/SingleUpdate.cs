@@ -5,7 +5,7 @@ using RestReplicas.Client.Queries;
 namespace RestReplicas.Client.Updates;
 
 /// <summary>An update of one document: the one with an id, or a query's first match.</summary>
-internal sealed class SingleUpdate
+internal sealed record SingleUpdate
 {
     private SingleUpdate(QueryParts query, TypedUpdate changes, bool isUpsert)
     {
@@ -28,6 +28,9 @@ internal sealed class SingleUpdate
     public string? Id { get; private init; }
 
     public string? IfVersion { get; private init; }
+
+    /// <summary>The filter that the document must meet, or else its batch fails.</summary>
+    public Condition Precondition { get; init; } = Condition.True;
 
     /// <summary>Whether the cluster searches, so that it would skip a first match in an earlier form.</summary>
     public bool IsSearch => Id is null && Upsert is null;

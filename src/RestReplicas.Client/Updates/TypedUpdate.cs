@@ -20,14 +20,15 @@ internal sealed class TypedUpdate
         var message = $"A node cannot read this update. Upgrade all nodes before the programs that use them. It says: {refusal.Message}";
         return isUnknown ? refusal.With(message, refusal.Operation) : null;
 
-        static bool IsUpdateField(string path) => path.Split('/') is ["", "update"] or ["", "operations", _, "update" or "patch"];
+        static bool IsUpdateField(string path) =>
+            path.Split('/') is ["", "update" or "arrayFilters"] or ["", "operations", _, "update" or "patch" or "arrayFilters"];
     }
 
     public void Add(UpdateOperation operation)
     {
         var path = operation.Target.Path;
         var index = _operations.FindIndex(other => Overlap(other.Target.Path, path));
-        if (index < 0)
+        if (index < 0 || (operation.Elements is not null && _operations[index].Elements is not null))
         {
             _operations.Add(operation);
             return;
@@ -44,21 +45,34 @@ internal sealed class TypedUpdate
         _operations[index] = earlier with { Operand = $"{earlier.Operand},{operation.Operand}" };
     }
 
-    /// <summary>Writes the fields <c>update</c> and <c>expires</c>.</summary>
+    /// <summary>Writes the fields <c>update</c>, <c>arrayFilters</c> and <c>expires</c>.</summary>
     /// <param name="onInsert">The other fields of an upsert's new document.</param>
     public void Write(Utf8JsonWriter json, IEnumerable<UpdateField> onInsert)
     {
-        var fields = _operations.SelectMany(operation => operation.Fields).Concat(onInsert);
-        var operators = fields.GroupBy(field => field.Operator, field => $"{UpdateField.Quote(field.Path)}:{field.Json}")
+        var fields = _operations.SelectMany(FieldsOf).Concat(onInsert);
+        var operators = fields.GroupBy(field => field.Operator, field => $"{field.QuotedPath}:{field.Json}")
             .Select(group => $"\"{group.Key}\":{{{string.Join(',', group)}}}")
             .DefaultIfEmpty("\"$set\":{}");
         json.WritePropertyName("update");
         json.WriteRawValue($"{{{string.Join(',', operators)}}}", skipInputValidation: true);
+        var filters = _operations.Select((operation, index) => operation.Elements?.WriteFilter(FilterName(index))).OfType<string>();
+        if (string.Join(',', filters) is { Length: > 0 } list)
+        {
+            json.WritePropertyName("arrayFilters");
+            json.WriteRawValue($"[{list}]", skipInputValidation: true);
+        }
+
         if (Expires is not null)
         {
             json.WriteString("expires", Expires);
         }
     }
+
+    private static string FilterName(int operation) => $"e{operation}";
+
+    private static IEnumerable<UpdateField> FieldsOf(UpdateOperation operation, int index) => operation.Elements is { } elements
+        ? elements.Changes.Operations.SelectMany(FieldsOf).Select(field => field.InElements(operation.Target.Path, FilterName(index)))
+        : operation.Fields;
 
     private static bool Overlap(string one, string other) =>
         FilterText.IsWithin(one, other, StringComparison.Ordinal) || FilterText.IsWithin(other, one, StringComparison.Ordinal);

@@ -31,7 +31,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
 
     public void WriteOperation(Utf8JsonWriter json)
     {
-        WriteUpdate(json, True);
+        WriteUpdate(json, update.Precondition);
         if (update.IfVersion is not null)
         {
             json.WriteString("ifMatch", _version ?? "*");
@@ -62,7 +62,9 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
         var isMissing = refusal is { Operation: not null, CurrentVersion: null };
         if (isMissing && !HasSeeds)
         {
-            return refusal;
+            // The node advises an upsert, which would ignore the condition.
+            var message = $"There is no document '{update.Id}' in '{collection.Name}', so the batch was not applied.";
+            return update.Precondition.IsTrue ? refusal : refusal.With(message, refusal.Operation);
         }
 
         _misses++;
@@ -113,6 +115,11 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
         var reason = isOutdated
             ? $"has the version {match.Version}, and not {update.IfVersion}."
             : await collection.FindObstacle(update, match, cancelled).ConfigureAwait(false);
+        if (reason is null && !update.Precondition.IsTrue)
+        {
+            return collection.RefuseUpdate(match, "does not meet the condition.", HttpStatusCode.PreconditionFailed, refusal);
+        }
+
         var status = isOutdated ? HttpStatusCode.PreconditionFailed : HttpStatusCode.Conflict;
         reason ??= "did not fit the update, and has changed since. Repeat the call with a new idempotency key.";
         return collection.RefuseUpdate(match, reason, status, refusal);

@@ -9,8 +9,11 @@ namespace RestReplicas.Client.Updates;
 /// <param name="Operand">JSON. New elements are separated by commas, and <c>$rename</c> has the old path without quotes.</param>
 internal sealed record UpdateOperation(string Operator, StoredMember Target, string Operand)
 {
-    /// <summary>The documents with an element for which the condition of <c>$pull</c> has no known result.</summary>
+    /// <summary>The documents with an element for which the condition or the change has no known result.</summary>
     public Condition Undecided { get; init; } = Condition.False;
+
+    /// <summary>For the operator <c>$[]</c>, the changes inside the list.</summary>
+    public ElementUpdate? Elements { get; init; }
 
     public bool AddsElements => Operator is "$push" or "$addToSet";
 
@@ -38,8 +41,17 @@ internal sealed record UpdateOperation(string Operator, StoredMember Target, str
 
 internal sealed partial record UpdateField(string Operator, string Path, string Json)
 {
+    /// <summary>The path to the elements at which <see cref="Path"/> begins, with its last dot; empty for the document.</summary>
+    private string Prefix { get; init; } = "";
+
+    public string QuotedPath => JsonText.Quote(Prefix + Escape(Path));
+
+    public static string Quote(string path) => JsonText.Quote(Escape(path));
+
+    public UpdateField InElements(string list, string filter) => this with { Prefix = $"{Escape(list)}.$[{filter}]." };
+
     /// <summary>Escapes each name that begins with <c>$</c>, so that a dictionary's key never stands for an array's elements.</summary>
-    public static string Quote(string path) => JsonText.Quote(BeforeDollar().Replace(path, @"\"));
+    private static string Escape(string path) => BeforeDollar().Replace(path, @"\");
 
     [GeneratedRegex(@"(?<=^|\.)(?=\$)")]
     private static partial Regex BeforeDollar();

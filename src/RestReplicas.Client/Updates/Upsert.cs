@@ -18,9 +18,10 @@ internal sealed class Upsert
 
     public Upsert(QueryParts query, TypedUpdate update)
     {
-        if (update.Operations.Any(operation => operation.Operator == "$rename"))
+        if (update.Operations.Any(operation => operation.Operator is "$rename" or "$[]"))
         {
-            throw new NotSupportedException("An upsert cannot rename a field. Nothing was changed. Rename it with an update of its own.");
+            throw new NotSupportedException(
+                "An upsert cannot rename a field, or modify elements. Nothing was changed. Do that with an update of its own.");
         }
 
         Filter = Condition.And(query.Predicate.Conjuncts().Select(AddCondition));
@@ -82,6 +83,7 @@ internal sealed class Upsert
 
     private static bool NeedsSeed(UpdateOperation operation, string initial) => operation.Operator switch
     {
+        "$min" or "$max" when initial == operation.Target.Write(operation.Target.Default) => false, // a default of 0 is no lowest price
         "$unset" or "$pull" => initial != "null", // these create neither the field nor its parents
         _ => operation.ReadsValue && !operation.TakesMissingFor(initial),
     };

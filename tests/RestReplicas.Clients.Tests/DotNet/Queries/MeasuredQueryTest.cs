@@ -11,8 +11,10 @@ public abstract class MeasuredQueryTest : IDisposable
     protected MeasuredQueryTest(KeyedNode node) => _intercepted = new(node, Measure, options =>
     {
         options.NodeTimeout = Eventually.Limit;
-        options.OnUnreadable = _ => { };
+        Options = options;
     });
+
+    protected ReplicaStoreOptions Options { get; private set; } = new();
 
     /// <summary>The responses to queries, each with its <c>Server-Timing</c>.</summary>
     protected List<(int Bytes, string Cost)> Responses { get; } = [];

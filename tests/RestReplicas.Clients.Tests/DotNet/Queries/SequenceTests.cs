@@ -122,6 +122,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
     {
         var query = (await Fill(4, number => new Post(number))).Query();
         await Put("00000", """{"number":"none"}""");
+        Options.OnUnreadable = _ => { };
 
         Assert.Equal([1, 2], await Numbers(query.Take(2)));
         Assert.Equal("00001", Assert.Single((await query.GetNumberedPageAsync(1, 2, Cancelled)).Items).Id);

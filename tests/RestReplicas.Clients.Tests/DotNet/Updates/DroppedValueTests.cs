@@ -1,3 +1,4 @@
+using RestReplicas.Client;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
 namespace RestReplicas.Clients.Tests.DotNet.Updates;
@@ -6,22 +7,48 @@ namespace RestReplicas.Clients.Tests.DotNet.Updates;
 public sealed partial class DroppedValueTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
     [Theory]
-    [InlineData("""{"status":"closed"}""", "status")]
-    [InlineData("""{"Revision":3}""", "Revision")]
     [InlineData("""{"tags":["a"]}""", "tags")]
     [InlineData("""{"effort":5}""", "effort")]
     [InlineData("""{"scores":[1]}""", "scores")]
     [InlineData("""{"parent":{"replies":[{},{"tags":["a"]}]}}""", "parent.replies.1.tags")]
-    [InlineData("""{"links":{"a":{"$type":"ticket","status":"closed"}}}""", "links.a.status")]
+    [InlineData("""{"links":{"a":{"$type":"ticket","tags":["a"]}}}""", "links.a.tags")]
     public async Task UpdateAsync_refuses_to_erase_a_value_that_reading_drops(string json, string path)
     {
         foreach (var tickets in new[] { await Given<Ticket>(json), Store.Collection(Name, TicketJson.Default.Ticket) })
         {
             var error = await Assert.ThrowsAsync<InvalidOperationException>(() => tickets.UpdateAsync("0", ticket => ticket, Cancelled));
 
-            Assert.Matches($"'{path}'.*JsonInclude.*Populate", error.Message);
+            Assert.Matches($"'{path}'.*JsonInclude.*DiscardedProperties", error.Message);
             Assert.Equal([json], await Stored());
         }
+    }
+
+    [Fact]
+    public async Task Only_the_default_serializer_uses_private_setters()
+    {
+        var tickets = await Given<Ticket>("""{"status":"closed","Revision":3}""");
+        var generated = Store.Collection(Name, TicketJson.Default.Ticket);
+
+        var updated = (await tickets.UpdateAsync("0", ticket => ticket, Cancelled)).Value;
+
+        Assert.Equal(("closed", 3), (updated.Status, updated.Revision));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => generated.UpdateAsync("0", ticket => ticket, Cancelled));
+    }
+
+    [Fact]
+    public async Task A_read_warns_once_or_throws_unless_the_property_is_discarded()
+    {
+        var tickets = await Given<Ticket>("""{"tags":["a"]}""", """{"tags":["b"]}""");
+        await tickets.Query().ToListAsync(Cancelled);
+        Assert.Contains("Ticket.Tags. Add [JsonInclude]", Assert.Single(Warnings), StringComparison.Ordinal);
+
+        var options = new ReplicaStoreOptions { Nodes = Nodes, ThrowOnDroppedValues = true, Timeout = Eventually.Limit };
+        using var strict = new ReplicaStore(options);
+        tickets = strict.Collection<Ticket>(Name);
+        await Assert.ThrowsAsync<UnreadableDocumentException>(() => tickets.GetAsync("0", ReadConsistency.Linearizable, Cancelled));
+
+        options.DiscardedProperties.Add("Tags");
+        Assert.Empty((await tickets.UpdateAsync("0", ticket => ticket, Cancelled)).Value.Tags);
     }
 
     [Fact]
@@ -46,6 +73,52 @@ public sealed partial class DroppedValueTests(ServedCluster cluster) : OlderDocu
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => boards.UpdateAsync("0", board => board, Cancelled));
 
         Assert.Contains("'closed'", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"roles":["admin"]}""")]
+    [InlineData("""{"plan":"gold"}""")]
+    [InlineData("""{"events":[{}]}""")]
+    public async Task A_value_that_is_reset_or_cannot_be_created_leaves_the_document_readable_and_is_not_erased(string json)
+    {
+        var accounts = await Given<Member>(json, """{"tags":["a"]}""");
+
+        Assert.Equal(["a"], (await accounts.Query().ToListAsync(Cancelled))[1].Value.Tags);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => accounts.UpdateAsync("0", account => account, Cancelled));
+    }
+
+    [Fact]
+    public async Task Derived_types_and_comparers_are_read_and_an_unrelated_field_holds_no_computed_value()
+    {
+        var members = await Given<Member>("""{"tags":["a"],"last":{"$type":"ticket","revision":2},"isNew":true}""");
+
+        var member = (await members.UpdateAsync("0", same => same, Cancelled)).Value;
+
+        Assert.Equal((2, true, false), (member.Last!.Revision, member.Tags.Contains("A"), member.IsNew));
+    }
+
+    internal sealed class Member
+    {
+        private readonly HashSet<string> _tags = new(StringComparer.OrdinalIgnoreCase);
+        private bool _isDirty;
+        private string _plan = "free";
+
+        [JsonInclude]
+        public IReadOnlyCollection<string> Tags => _tags;
+
+        public List<string> Roles { get; } = ["user"];
+
+        public string Plan => _plan.Trim();
+
+        public List<ICloneable> Events { get; private set; } = [];
+
+        public Entity? Last { get; private set; }
+
+        public bool IsNew => _tags.Count == 0;
+
+        public void Toggle() => _isDirty = !_isDirty;
+
+        public void Upgrade() => _plan = "gold";
     }
 
     [JsonDerivedType(typeof(Ticket), "ticket")]

@@ -47,6 +47,11 @@ public sealed class UpdateProperties(ServedCluster cluster)
             }
 
             var changes = Draw(random, random.Next(1, 6), isUpsert);
+            if (stored is null && changes.Exists(change => change.Text.Contains("Min(p => p.Logins", StringComparison.Ordinal)))
+            {
+                before.Value.Logins = int.MaxValue; // a new minimum starts with the given value
+            }
+
             changes.ForEach(change => change.InMemory(before.Value));
             void Update(UpdateBuilder<Profile> update) => changes.ForEach(change => change.InCluster(update));
 

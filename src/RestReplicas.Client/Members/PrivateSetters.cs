@@ -1,0 +1,90 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
+
+namespace RestReplicas.Client.Members;
+
+/// <summary>Lets the serializer use non-public setters, and the field of a get-only property with <c>[JsonInclude]</c>.</summary>
+[RequiresUnreferencedCode(WithReflection)]
+[RequiresDynamicCode(WithReflection)]
+internal static class PrivateSetters
+{
+    private const string WithReflection = "Only the default resolver adds setters, and trimmed programs do not have it.";
+
+    /// <summary>With <c>IgnoreReadOnlyProperties</c>, it adds none, because that would store values that the program leaves out.</summary>
+    public static void Add(JsonTypeInfo contract)
+    {
+        foreach (var property in contract.Properties.Where(property => property is { Set: null, Get: not null, IsExtensionData: false }))
+        {
+            if (!contract.Options.IgnoreReadOnlyProperties
+                && PrivateState.DeclarationOf(contract, property) is PropertyInfo declared
+                && FindSetter(declared) is { } setter
+                && (property.CustomConverter is not null || CanCreate(property.PropertyType, contract.Options)))
+            {
+                property.Set = setter;
+            }
+        }
+    }
+
+    private static Action<object, object?>? FindSetter(PropertyInfo property)
+    {
+        var field = PrivateState.FieldOf(property);
+        if (property.SetMethod is { IsPublic: false } setter)
+        {
+            // An automatic property beside a field of its name is a view of that field, and setting it would detach it.
+            var isView = PrivateState.IsGenerated(setter) && field is not null && !PrivateState.IsGenerated(field);
+            return isView ? null : (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+        }
+
+        return property.IsDefined(typeof(JsonIncludeAttribute)) && field is not null && Accepts(field.FieldType, property.PropertyType)
+            ? (owner, value) => field.SetValue(owner, Convert(value, field.FieldType, field.GetValue(owner)))
+            : null;
+    }
+
+    /// <summary>A type that the serializer can only write, such as an interface, must not make the whole document unreadable.</summary>
+    private static bool CanCreate(Type type, JsonSerializerOptions options)
+    {
+        var plain = new JsonSerializerOptions(options) { TypeInfoResolver = JsonSerializerOptions.Default.TypeInfoResolver };
+        try
+        {
+            var contract = StoredMember.ContractOf(type, plain)!;
+            if (contract.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary)
+            {
+                JsonSerializer.Deserialize(contract.Kind == JsonTypeInfoKind.Enumerable ? "[]" : "{}", contract);
+                return StoredMember.ItemTypeOf(type) is not { } item || CanCreate(item, options);
+            }
+
+            return contract is { Kind: JsonTypeInfoKind.None } or { PolymorphismOptions: not null } or { CreateObject: not null }
+                || HasConstructor(contract.Type);
+        }
+        catch (Exception error) when (error is NotSupportedException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    private static bool HasConstructor(Type type) =>
+        type.GetConstructors() is [_]
+        || type.GetTypeInfo().DeclaredConstructors.Any(constructor => constructor.IsDefined(typeof(JsonConstructorAttribute)));
+
+    /// <summary>The serializer reads the read-only interfaces as a list or a dictionary.</summary>
+    private static bool Accepts(Type field, Type property)
+    {
+        Type[] usual = [typeof(List<>), typeof(IList<>), typeof(ICollection<>), typeof(HashSet<>), typeof(Dictionary<,>)];
+        var isUsual = field.IsGenericType && usual.Contains(field.GetGenericTypeDefinition());
+        return field.IsAssignableFrom(property)
+            || (isUsual && property.IsInterface && property.GenericTypeArguments.SequenceEqual(field.GenericTypeArguments));
+    }
+
+    /// <summary>A set or a dictionary keeps the comparer of the field's initial value.</summary>
+    private static object? Convert(object? value, Type field, object? initial)
+    {
+        if (value is IEnumerable && initial?.GetType().GetProperty("Comparer")?.GetValue(initial) is { } comparer)
+        {
+            return Activator.CreateInstance(initial.GetType(), [value, comparer]);
+        }
+
+        return value is null || field.IsInstanceOfType(value) ? value : Activator.CreateInstance(field, [value]);
+    }
+}

@@ -1,0 +1,44 @@
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
+using static RestReplicas.Client.Filters.Condition;
+
+namespace RestReplicas.Client.Queries;
+
+/// <summary>Finds the matches of a bulk change that may match only because their values have another form than the query's.</summary>
+internal static partial class FormGuard
+{
+    public static IEnumerable<(Condition Documents, string Reason)> FindSuspects(QueryParts query) =>
+        FindCutoffs(query.Given).Concat(FindEnums(query.Predicate)).Distinct();
+
+    private static IEnumerable<(Condition, string)> FindCutoffs(IEnumerable<string> filters) =>
+        from filter in filters
+        let name = FilterText.NameOf(filter)
+        let value = FilterText.ValueOf(filter)
+        where FilterText.OperatorOf(name) is "lt" or "lte" or "gt" or "gte" && name[0] is not ('.' or '[')
+        where !BeginningOfTime().IsMatch(value.Trim('"'))
+        let path = name[..name.LastIndexOf('[')].Replace("[]", "", StringComparison.Ordinal)
+        select (
+            (Condition)Patterns.Test(path, @"^\d{4}-\d\d-\d\d"),
+            $"Documents have times at '{path}', but '{value}' is no time. Interpolate a DateTimeOffset, or write it as 2026-06-01.");
+
+    private static IEnumerable<(Condition Documents, string Reason)> FindEnums(Condition condition) =>
+        condition.Leaves().SelectMany(leaf => leaf switch
+        {
+            Comparison { Member.ValueType.IsEnum: true, Test.Values: not [null] } comparison => FindOtherForm(comparison.Member),
+            Comparison comparison => FindEnums(comparison.Meaning),
+            AnyElement any => FindEnums(any.Element).Select(inner => inner with { Documents = any with { Element = inner.Documents } }),
+            _ => [],
+        });
+
+    private static IEnumerable<(Condition Documents, string Reason)> FindOtherForm(StoredMember member) =>
+        from value in member.AllValues.Take(1)
+        let other = member.Write(value) is ['"', ..] ? "number" : "string"
+        select (
+            (Condition)FieldTest.HasType(member.Path, other),
+            $"Matches store a {member.ValueType.Name} as a {other}, but this program writes it as {member.Write(value)}. "
+            + "Use the same JsonConverter as the program that has stored them.");
+
+    /// <summary>The month 13 is a common upper bound for a year.</summary>
+    [GeneratedRegex(@"\A(\d{4}(-((0\d|1[0-3])(-\d\d.*)?)?)?)?\z")]
+    private static partial Regex BeginningOfTime();
+}

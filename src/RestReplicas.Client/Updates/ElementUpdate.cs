@@ -1,0 +1,35 @@
+using System.Linq.Expressions;
+using RestReplicas.Client.Filters;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
+using static RestReplicas.Client.Filters.Condition;
+
+namespace RestReplicas.Client.Updates;
+
+/// <summary>Changes of a list's matching elements, which the cluster finds with an array filter. Paths begin at the element.</summary>
+internal sealed record ElementUpdate(Condition Match, TypedUpdate Changes)
+{
+    /// <summary>No patch can convert an element of an earlier form, so its document is refused.</summary>
+    public UpdateOperation On(StoredMember list, Expression source)
+    {
+        new ComputedConditions(Match).RefuseForPatch();
+        if (Changes is { Operations: [] } or { Expires: not null } || Changes.Operations.Any(IsOnlyForDocuments))
+        {
+            throw Unsupported.Because(source, "An element needs a change, other than Rename, SetOnInsert, ExpireAfter and ModifyElements.");
+        }
+
+        var unfit = And(Match, Or(Not(Match), new EarlierForms(Changes, compared: []).Unfit));
+        return new UpdateOperation("$[]", list, "") { Elements = this, Undecided = Matches.Possible(new AnyElement(list.Path, unfit)) };
+
+        static bool IsOnlyForDocuments(UpdateOperation change) => change.Operator is "$rename" or "$setOnInsert" or "$[]";
+    }
+
+    /// <param name="name">The name for which the filter stands in the update's paths.</param>
+    public string WriteFilter(string name)
+    {
+        var filter = And(FieldTest.HasType(name, "object"), Matches.Certain(Match).Replace(leaf => InElement((FieldTest)leaf)));
+        return WhereJson.Write(filter.IsFalse ? new FieldTest(name, "$in", "[]") : filter);
+
+        FieldTest InElement(FieldTest test) => test with { Path = FilterText.Join(name, test.Path) };
+    }
+}
