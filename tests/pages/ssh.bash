@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Lets ssh into the machines of hosts.bash. The user 'deployer' may use sudo without a password, and 'careful' with one.
 # shellcheck disable=SC2154 # hosts.bash sets $hosts.
+[[ -x /usr/sbin/sshd && -x /usr/bin/sudo ]] || { echo "Install the packages openssh-server and sudo." && exit 1; }
 password="it's a \$ecret"
 ssh-keygen -q -t ed25519 -N '' -f /tmp/user-key
 ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/test-host-key

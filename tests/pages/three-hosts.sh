@@ -4,7 +4,6 @@
 source tests/pages/lib.bash
 # 'cluster deploy', as the README and docs/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
 
-[[ -x /usr/sbin/sshd && -x /usr/bin/sudo ]] || { echo "Install the packages openssh-server and sudo." && exit 1; }
 publish=$(block docs/installation.md 'Single file' | grep ^dotnet)
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$publish"
 [[ -e artifacts/newer-file ]] || eval "${publish% -o *} -p:Version=9.0.0 -o artifacts/newer-file"
