@@ -12,6 +12,8 @@ namespace RestReplicas.Storage.Indexes;
 /// </summary>
 internal sealed partial class IndexContents(SqliteConnection connection)
 {
+    private static readonly List<Content> NoIndexes = [];
+
     private readonly IndexEntryTable _entries = new(connection);
     private readonly RowFinder _rows = RowFinder.Prepare(connection);
     private readonly SqliteStatement _save = connection.Prepare(
@@ -113,12 +115,12 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     }
 
     /// <summary>The indexes of the collection that have entries for the document, or must get them.</summary>
-    private IReadOnlyList<Content> Covering(string collection, string id)
+    private List<Content> Covering(string collection, string id)
     {
         Load();
         if (!_contents.TryGetValue(collection, out var contents))
         {
-            return [];
+            return NoIndexes;
         }
 
         return contents.FindAll(content => content.Covers(id));
