@@ -137,7 +137,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
         var second = await Node.Send(method, url, ("Idempotency-Key", _c));
 
         Assert.InRange(first.Status, 200, 204);
-        Assert.Equal((null, "true", first.Counts), (first["Idempotency-Replayed"], second["Idempotency-Replayed"], second.Counts));
+        Assert.Equal((null, "true", first.Text), (first["Idempotency-Replayed"], second["Idempotency-Replayed"], second.Text));
     }
 
     /// <summary>Reads the entries of a request from the feed.</summary>

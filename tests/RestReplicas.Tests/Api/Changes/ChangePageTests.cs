@@ -98,7 +98,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Fact]
     public async Task HEAD_on_the_feed_returns_the_headers_without_waiting()
     {
-        foreach (var accept in new[] { "application/json", "text/event-stream" })
+        foreach (var accept in new[] { "application/json", "text/event-stream; charset=utf-8" })
         {
             var answer = (await Node.Send("HEAD", "/v1/_changes", ("Accept", accept))).Is(200);
             Assert.Equal((accept, "no-store", 0), (answer["Content-Type"], answer["Cache-Control"], answer.Bytes.Length));
