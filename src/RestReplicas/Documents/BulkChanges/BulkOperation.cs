@@ -36,7 +36,7 @@ public abstract class BulkOperation
         /// <summary>The stored row that the change replaces or deletes, even if it is hidden; null if there is none.</summary>
         public StoredDocument? Replaced { get; private init; }
 
-        /// <summary>Why the document is skipped, for the client; null if it is not told.</summary>
+        /// <summary>Why the document is skipped, for the client; null if the response omits it.</summary>
         public string? Reason { get; init; }
 
         public static Decision NothingToDo => new(Change: null, IsSkipped: false);
