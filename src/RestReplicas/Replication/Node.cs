@@ -261,21 +261,11 @@ public sealed partial class Node : IHostedService, IDisposable
     /// Like <see cref="HandlePeerRequest"/>, but for batches that share one sync, which this thread makes if the store is idle. It blocks
     /// while the disk hangs, so only the thread of a stream may call it. Returns null unless all batches get a response.
     /// </summary>
-    internal List<Response>? SaveBatches(List<AppendRequest> batches, CancellationToken cancellationToken)
-    {
-        var pending = Store is null ? null : _storage.CommitOnThisThread(PostAll);
-        var responses = pending?.Select(response => response.GetAwaiter().GetResult()).OfType<Response>().ToList();
-        return responses?.Count == batches.Count ? responses : null;
+    internal List<Response>? SaveBatches(List<AppendRequest> batches, CancellationToken cancellationToken) =>
+        Store is null ? null : _peerRequests.WaitOnThisThread(batches, PostAndCommit, cancellationToken);
 
-        List<Task<Response?>> PostAll()
-        {
-            var waits = batches.ConvertAll(batch => _peerRequests.Wait(batch, Enqueue, cancellationToken));
-            RunIterations();
-            return waits;
-        }
-
-        bool Enqueue(RequestReceived received) => _inbox.Post(() => OnPeerRequest(received));
-    }
+    private bool PostAndCommit(RequestReceived[] batches) =>
+        _storage.CommitOnThisThread(() => Post(() => Array.ForEach(batches, OnPeerRequest)));
 
     private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));
 

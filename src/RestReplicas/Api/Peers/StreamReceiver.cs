@@ -71,8 +71,8 @@ internal sealed class StreamReceiver(
 
         try
         {
-            // Half of the queue is left to heartbeats and votes.
-            while (Answer(stream.ReadArrived(options.PeerQueue / 2, options.MessageBytes), ended.Token) is { } responses)
+            // Half of the queue is left to heartbeats and votes, even while a replaced stream still waits for the disk.
+            while (Answer(stream.ReadArrived(options.PeerQueue / 4, options.MessageBytes), ended.Token) is { } responses)
             {
                 stream.Write(responses);
             }

@@ -11,27 +11,46 @@ internal sealed class PendingPeerRequests(int most)
     /// <param name="post">Passes the request to the loop. Returns false if the node is stopping.</param>
     public async Task<Response?> Wait(Request request, Func<RequestReceived, bool> post, CancellationToken cancellationToken)
     {
-        var correlation = Interlocked.Increment(ref _lastCorrelation);
+        var received = Add(request, out var answer);
         try
         {
-            if (Interlocked.Increment(ref _count) > most)
-            {
-                return null;
-            }
-
-            var pending = new PendingPeerRequest(request.Header.From);
-            _waiting.TryAdd(correlation, pending);
-            if (!post(new RequestReceived(correlation, request)))
-            {
-                return null;
-            }
-
-            return await pending.Answer.Task.WaitAsync(cancellationToken);
+            return !answer.IsCompleted && post(received) ? await answer.WaitAsync(cancellationToken) : null;
         }
         finally
         {
-            _waiting.TryRemove(correlation, out _);
-            Interlocked.Decrement(ref _count);
+            Remove(received);
+        }
+    }
+
+    /// <summary>
+    /// Blocks until all requests have a reply, and returns null if one gets none. The replies do not pass through the thread pool, where
+    /// they would wait for a thread to wake up, and behind clients' requests.
+    /// </summary>
+    /// <param name="post">Passes the requests to the loop. Returns false if the node is stopping.</param>
+    public List<Response>? WaitOnThisThread(
+        IReadOnlyList<Request> requests, Func<RequestReceived[], bool> post, CancellationToken cancellationToken)
+    {
+        var received = new RequestReceived[requests.Count];
+        var answers = new Task<Response?>[requests.Count];
+        for (var i = 0; i < requests.Count; i++)
+        {
+            received[i] = Add(requests[i], out answers[i]);
+        }
+
+        try
+        {
+            if (Array.Exists(answers, answer => answer.IsCompleted) || !post(received))
+            {
+                return null;
+            }
+
+            Task.WaitAll(answers, cancellationToken);
+            var responses = answers.Select(answer => answer.Result).OfType<Response>().ToList();
+            return responses.Count == requests.Count ? responses : null;
+        }
+        finally
+        {
+            Array.ForEach(received, Remove);
         }
     }
 
@@ -54,6 +73,27 @@ internal sealed class PendingPeerRequests(int most)
         {
             pending.Answer.TrySetResult(null);
         }
+    }
+
+    /// <param name="answer">Already completed with null if too many requests wait.</param>
+    private RequestReceived Add(Request request, out Task<Response?> answer)
+    {
+        var received = new RequestReceived(Interlocked.Increment(ref _lastCorrelation), request);
+        var pending = new PendingPeerRequest(request.Header.From);
+        answer = pending.Answer.Task;
+        _waiting.TryAdd(received.Correlation, pending);
+        if (Interlocked.Increment(ref _count) > most)
+        {
+            pending.Answer.TrySetResult(null);
+        }
+
+        return received;
+    }
+
+    private void Remove(RequestReceived received)
+    {
+        _waiting.TryRemove(received.Correlation, out _);
+        Interlocked.Decrement(ref _count);
     }
 
     private sealed record PendingPeerRequest(NodeName From)
