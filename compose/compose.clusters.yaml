@@ -4,7 +4,7 @@
 #
 # HAProxy, on port 8080 as before, sends each collection to the cluster that clusters.map names. Ports 8181 to 8183 are the replicas of
 # restreplicas-2, and 8281 to 8283 those of restreplicas-3. Port 8070 takes HAProxy's commands. n1, n2 and n3 stand for machines here. In
-# production, each machine has one replica of every cluster: docs/multiple-clusters.md.
+# production, each machine has one replica of every cluster: docs/operate/multiple-clusters.md.
 
 x-replica: &replica
   image: restreplicas

@@ -1,4 +1,4 @@
-# Three replicas in Kubernetes, the Redis for their lease, and one address for clients: docs/kubernetes.md.
+# Three replicas in Kubernetes, the Redis for their lease, and one address for clients: docs/operate/containers.md.
 
 apiVersion: v1
 kind: Service
@@ -39,7 +39,7 @@ metadata:
 spec:
   serviceName: restreplicas
   replicas: 3
-  # The first start needs all replicas at the same time. Begin an upgrade only while all are ready: docs/kubernetes.md.
+  # The first start needs all replicas at the same time. Begin an upgrade only while all are ready: docs/operate/containers.md.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: restreplicas }

@@ -387,7 +387,7 @@ export class ReplicaStoreError extends Error {
   readonly outcome: 'notApplied' | 'unknown';
   /** The status of the response, such as 412; undefined if there was none in time. */
   readonly statusCode?: number;
-  /** The problem's type, as listed in docs/problem-types.md: 'precondition-failed'. isProblem() checks the spelling. */
+  /** The problem's type, as listed in docs/reference/problem-types.md: 'precondition-failed'. isProblem() checks the spelling. */
   readonly problem?: string;
   /** With 412, the version that was found; null if there is no document. */
   readonly currentVersion?: string | null;
@@ -413,7 +413,7 @@ export class ReplicaStoreError extends Error {
   readonly lease?: string;
 }
 
-/** The types of docs/problem-types.md. */
+/** The types of docs/reference/problem-types.md. */
 export type ProblemType =
   | 'acks-incomplete' | 'damaged-state' | 'foreign-host' | 'foreign-page' | 'history-gone' | 'idempotency-mismatch'
   | 'internal-error' | 'invalid-batch' | 'invalid-document' | 'invalid-patch' | 'invalid-request' | 'invalid-schema'
@@ -822,7 +822,7 @@ export function some<C = any>(element: Fixed<C>): ElementTest<C>;
 export function hasAll<V extends Value>(elements: readonly V[] | ReadonlySet<V>): ArrayTest<V>;
 export function hasLength(length: number): ArrayTest<never>;
 
-/** A filter in the nodes' language (docs/queries-in-json.md), or its JSON text, as it is. Never pass a stranger's input. */
+/** A filter in the nodes' language (docs/build/queries-in-json.md), or its JSON text, as it is. Never pass a stranger's input. */
 export function jsonFilter(filter: object | string): JsonFilter;
 
 // The results of operators. Their fields exist only for the compiler.

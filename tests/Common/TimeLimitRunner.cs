@@ -31,7 +31,7 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
 
     public static readonly TimeSpan Campaign = TimeSpan.FromDays(1);
 
-    /// <summary>The variables with which docs/campaigns.md makes tests longer.</summary>
+    /// <summary>The variables with which docs/contribute/campaigns.md makes tests longer.</summary>
     private static readonly string[] CampaignVariables = ["SEEDS", "STEPS", "WEEKS", "STRESS", "ROUNDS", "FAILOVERS", "DOCUMENTS"];
 
     /// <summary>Replaces xUnit's runner, however the tests are started. It reads the variables before the quick run sets any.</summary>

@@ -9,7 +9,7 @@ public sealed class JavaScriptCallTests(ServedCluster served)
     [Fact]
     public async Task The_hotel_example_in_the_docs_prints_its_documented_output_on_repeated_runs()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/build/recipes.md"), Cancelled);
         var parts = page[page.IndexOf("## A hotel", StringComparison.Ordinal)..].Split("```");
         const string NodesOfPage = "'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083'";
         var program = parts[1]["js".Length..].Replace(NodesOfPage, $"'{Nodes}', {{ timeout: 300_000 }}", StringComparison.Ordinal);

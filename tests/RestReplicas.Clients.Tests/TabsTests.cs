@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace RestReplicas.Clients.Tests;
 
-/// <summary>The example of docs/change-feed.md, as it stands there.</summary>
+/// <summary>The example of docs/build/change-feed.md, as it stands there.</summary>
 [Collection(OutsideClients.Name)]
 public sealed partial class TabsTests(ServedCluster cluster)
 {
@@ -16,7 +16,7 @@ public sealed partial class TabsTests(ServedCluster cluster)
     public async Task The_SharedWorker_example_lets_many_browser_tabs_share_one_change_stream()
     {
         var node = cluster.Urls[0].GetLeftPart(UriPartial.Authority);
-        var examples = Example().Matches(await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "change-feed.md"), Cancelled)).Select(m => m.Groups[1].Value).ToList();
+        var examples = Example().Matches(await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/build/change-feed.md"), Cancelled)).Select(m => m.Groups[1].Value).ToList();
         var worker = examples.Single(e => e.Contains("onconnect", StringComparison.Ordinal)).Replace("http://127.0.0.1:8082", node, StringComparison.Ordinal);
         var page = examples.Single(e => e.Contains("new SharedWorker", StringComparison.Ordinal)).Replace("console.log(event.data)", "(window.seen ??= []).push(...event.data)", StringComparison.Ordinal);
 

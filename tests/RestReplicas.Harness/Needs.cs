@@ -34,7 +34,7 @@ internal static class Needs
     public static string Shared(string name)
     {
         var path = Path.GetFullPath(Path.Combine(Harness.Programs.Repository, "..", "shared", name));
-        Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there. docs/testing.md says where to get it.");
+        Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there. docs/contribute/testing.md says where to get it.");
         return path;
     }
 

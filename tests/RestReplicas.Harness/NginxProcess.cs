@@ -25,7 +25,7 @@ internal sealed partial class NginxProcess : Balancer
 
         await File.WriteAllTextAsync(Path.Combine(proxy._folder, "restreplicas.conf"), site);
         var main = Path.Combine(proxy._folder, "nginx.conf");
-        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "load-balancing.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/operate/load-balancing.md"));
         await File.WriteAllTextAsync(main, proxy.Main(PrefixedSite().Match(page).Groups[1].Value, settings));
         await proxy.Start(new ChildProcess(Needs.Program("nginx"), ["-p", proxy._folder, "-c", main, "-e", "stderr"]));
         return proxy;

@@ -5,12 +5,12 @@ using ArchUnitNET.Loader;
 namespace RestReplicas.Tests;
 
 /// <summary>
-/// docs/development.md has the order of the folders in the service and in the tool, with a line for each folder whose parts use each other.
+/// docs/contribute/development.md has the order of the folders in the service and in the tool, with a line for each folder whose parts use each other.
 /// A <c>*</c> stands for the files that lie directly in the folder, unless the line names them, as it does <c>Program</c>.
 /// </summary>
 public sealed partial class ArchitectureTests
 {
-    private const string Page = "docs/development.md";
+    private const string Page = "docs/contribute/development.md";
 
     private static readonly Dictionary<string, string[][]> Order = Line().Matches(File.ReadAllText(InRepository(Page))).ToDictionary(
         line => line.Groups["folder"].Value, line => line.Groups["order"].Value.Split(" → ").Select(group => group.Split(", ")).ToArray());

@@ -5,7 +5,7 @@ source tests/pages/lib.bash
 # The cluster of manual-hosts.sh with Redis, behind HAProxy (machine 5) and nginx (6), and with Prometheus (6).
 # The clients are in the network of machine 7, which reaches no node.
 
-[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
+[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 if [[ ! -e artifacts/balanced ]]; then
     dotnet restore tests/RestReplicas.Harness # for Playwright
     dotnet new console --output /tmp/balanced --no-restore
@@ -32,12 +32,12 @@ reads_from() { [[ $(request -o /tmp/read -w '%header{replica-node}\n' "$1/v1/boo
 scrapes() { [[ $(curl -sf http://10.0.0.6:9090/api/v1/targets | grep -oP '"health":"\K\w+' | sort | uniq -c | xargs) == "$1 up" ]]; }
 
 install_all() {
-    page docs/load-balancing.md Setup 3
-    block docs/load-balancing.md Setup 4 | run_on 5
+    page docs/operate/load-balancing.md Setup 3
+    block docs/operate/load-balancing.md Setup 4 | run_on 5
     scp -r balancer 10.0.0.6:
-    block docs/load-balancing.md Setup 5 | run_on 6
-    page docs/monitoring.md 'Prometheus and Grafana' 1
-    block docs/monitoring.md 'Prometheus and Grafana' 2 | run_on 6
+    block docs/operate/load-balancing.md Setup 5 | run_on 6
+    page docs/operate/monitoring.md 'Prometheus and Grafana' 1
+    block docs/operate/monitoring.md 'Prometheus and Grafana' 2 | run_on 6
 }
 
 explain_failure() {
@@ -73,14 +73,14 @@ for i in 1 2 3 4; do on 7 ip route add prohibit "10.0.0.$i"; done
 start_package 5 haproxy
 start_package 6 nginx
 start_package 6 prometheus
-page docs/load-balancing.md Setup 1
+page docs/operate/load-balancing.md Setup 1
 cd shop
 here() { sed 's/org=10.0.0.5/&,10.0.0.6/; s/^curl/curl -sf/; s/ --voter//; /cluster deploy/d'; }
-page docs/load-balancing.md Setup 2
+page docs/operate/load-balancing.md Setup 2
 deliver 1 2 3
 install_all
 for url in "${urls[@]}"; do until_true 30 reads_from "$url" n1 n2 n3; done
-page docs/load-balancing.md Setup 6
+page docs/operate/load-balancing.md Setup 6
 [[ $(on 5 ps -o user= -C haproxy) == *haproxy* ]]
 until_true 30 scrapes 3
 [[ $(curl -sf http://10.0.0.6:9090/api/v1/rules) == *NoWrites* ]]
@@ -120,9 +120,9 @@ all_go_on
 until_true 60 reads_from "${urls[0]}" n1 n2 n3
 
 step "No request fails while a node is added, and the balancers and Prometheus use it"
-page docs/deployment.md 'Adding and removing nodes' 1
+page docs/operate/deployment.md 'Adding and removing nodes' 1
 deliver 4
-page docs/deployment.md 'Adding and removing nodes' 2
+page docs/operate/deployment.md 'Adding and removing nodes' 2
 install_all
 deliver 1 2 3 4
 serves_reads() { request -o /tmp/read -w '%header{replica-node}\n' "$1/v1/books/[1-12]" | grep n4; }
@@ -134,18 +134,18 @@ for process in "${programs[@]}"; do wait "$process"; done
 
 step "No request fails while a stopped node is removed and the secret is changed. The node then stays out"
 on 4 systemctl stop restreplicas
-page docs/deployment.md 'Adding and removing nodes' 3 | tee /tmp/advice
+page docs/operate/deployment.md 'Adding and removing nodes' 3 | tee /tmp/advice
 install_all
-page docs/deployment.md 'Changing the secret' 1
+page docs/operate/deployment.md 'Changing the secret' 1
 deliver 1 2 3
-page docs/deployment.md 'Changing the secret' 2
+page docs/operate/deployment.md 'Changing the secret' 2
 deliver 1 2 3
 on 4 systemctl start restreplicas
 is_locked_out() { request https://10.0.0.4:8081/cluster | grep -o 'refuses this node'; }
 until_true 60 is_locked_out
 if is_ready https://10.0.0.4:8081; then exit 1; fi
-[[ $(grep -cFf <(block docs/deployment.md 'Adding and removing nodes' 4) /tmp/advice) == 2 ]]
-block docs/deployment.md 'Adding and removing nodes' 4 | run_on 4
+[[ $(grep -cFf <(block docs/operate/deployment.md 'Adding and removing nodes' 4) /tmp/advice) == 2 ]]
+block docs/operate/deployment.md 'Adding and removing nodes' 4 | run_on 4
 if on 4 systemctl is-enabled restreplicas; then exit 1; fi
 touch /tmp/enough-curl
 for process in "${curls[@]}"; do wait "$process"; done

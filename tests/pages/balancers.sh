@@ -26,22 +26,22 @@ until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 
 step "HAProxy from a clone, before the nodes of the one command"
 here() { sed 's/^haproxy/exec &/'; }
-(page docs/load-balancing.md 'Nodes with plain HTTP' 1) &
+(page docs/operate/load-balancing.md 'Nodes with plain HTTP' 1) &
 until_true 20 writes_through http://127.0.0.1:8080
 here() { sed 's/^curl/& -sf/'; }
-page docs/load-balancing.md 'Nodes with plain HTTP' 2
+page docs/operate/load-balancing.md 'Nodes with plain HTTP' 2
 kill %2
 
 step "HAProxy as a service, which is not root"
 wait $! || true # the first one, which would take the write until it has ended
 nodes_here() { sed 's/10\.0\.0\.\([123]\):8081/127.0.0.1:808\1/g'; }
 here() { nodes_here; }
-page docs/load-balancing.md 'Nodes with plain HTTP' 3
+page docs/operate/load-balancing.md 'Nodes with plain HTTP' 3
 until_true 20 writes_through http://127.0.0.1:8080
 [[ $(ps -o user= -C haproxy) == *haproxy* ]]
 
 step "nginx as a service, on the port of Debian's own site"
 here() { nodes_here | sed 's/BIND=8080/BIND=80/'; }
-page docs/load-balancing.md 'Nodes with plain HTTP' 4
+page docs/operate/load-balancing.md 'Nodes with plain HTTP' 4
 until_true 20 writes_through http://127.0.0.1
 until_true 20 writes_through http://localhost

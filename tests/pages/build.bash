@@ -6,7 +6,7 @@ source tests/pages/lib.bash
 step "The tool's package, the tests of clusters and of the service, and their npm packages"
 (cd tests && nsenter --net=/proc/1/ns/net npm ci --no-progress --loglevel=error) &
 npm=$!
-eval "$(block docs/installation.md '.NET tool' | grep '^dotnet pack')" # scripts install it: an update cannot rename a folder of a lower layer
+eval "$(block docs/start/installation.md '.NET tool' | grep '^dotnet pack')" # scripts install it: an update cannot rename a folder of a lower layer
 # Only scripts outside CI need the other test projects, and build them.
 for project in RestReplicas.{Cluster.,}Tests; do dotnet build "tests/$project" --configuration Release --nologo --verbosity quiet; done
 wait $npm || echo "slow.sh tries npm again, and names what is left out without it."

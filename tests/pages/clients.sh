@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # NOT IN CI
 source tests/pages/lib.bash
-# The generators of docs/generated-clients.md, against the nodes of the one command, and a program that uses what they make for C#.
+# The generators of docs/clients/generated-clients.md, against the nodes of the one command, and a program that uses what they make for C#.
 
 # With the network outside, from which packages come.
 npm() { nsenter --net=/proc/1/ns/net npm "$@"; }
@@ -10,13 +10,13 @@ installed
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 
 step "C#"
-page docs/generated-clients.md 'C#'
+page docs/clients/generated-clients.md 'C#'
 grep -q 'CreateDocumentAsync' RestReplicas.cs
 
 step "JavaScript: the package works installed, and from the clone's folder"
 (
-    page docs/generated-clients.md JavaScript 2
-    block docs/generated-clients.md JavaScript 1 | sed 's/n\([123]\):8081/127.0.0.1:808\1/g; s/, { apiKey }//; s/changes()/changes({ since: "0" })/; $s/console.*/{ & process.exit(); }/' >bookings.mjs
+    page docs/clients/generated-clients.md JavaScript 2
+    block docs/clients/generated-clients.md JavaScript 1 | sed 's/n\([123]\):8081/127.0.0.1:808\1/g; s/, { apiKey }//; s/changes()/changes({ since: "0" })/; $s/console.*/{ & process.exit(); }/' >bookings.mjs
     said=$(node bookings.mjs)
     echo "$said"
     [[ $said == *created*'room: 12'* ]]
@@ -24,7 +24,7 @@ step "JavaScript: the package works installed, and from the clone's folder"
 )
 
 step "TypeScript"
-page docs/generated-clients.md TypeScript
+page docs/clients/generated-clients.md TypeScript
 grep -q '"/v1/{collection}/{id}"' restreplicas.ts
 
 step "A program with the clients of NSwag and Kiota works through a follower"

@@ -2,7 +2,7 @@
 # NOT IN CI
 source tests/pages/lib.bash
 # LIMIT 1200
-# Several clusters on one machine (docs/multiple-clusters.md). Their services are in service.sh, their containers in compose.sh.
+# Several clusters on one machine (docs/operate/multiple-clusters.md). Their services are in service.sh, their containers in compose.sh.
 installed
 # A node that has handed over because it was slow gets no leadership for ten minutes. Slow is a 25th of ElectionSilence.
 export Replication__QuorumTimeout=00:00:14 Replication__ElectionSilence=00:00:15 Lease__Ttl=00:00:20 Node__Rehearse=false
@@ -13,7 +13,7 @@ spread() { [[ $(leaders) == 3 ]]; }
 
 step "One command starts three clusters, and their leaders spread"
 here() { sed 's/^restreplicas/exec &/'; }
-(cd ~ && page docs/multiple-clusters.md 'Multiple clusters' 1 >started) &
+(cd ~ && page docs/operate/multiple-clusters.md 'Multiple clusters' 1 >started) &
 until_true 180 grep 'Ctrl-C' ~/started
 until_true 240 spread
 

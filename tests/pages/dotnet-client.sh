@@ -2,11 +2,11 @@
 # NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
-# The packages and the shop of docs/dotnet-client.md, in empty projects outside the clone.
+# The packages and the shop of docs/clients/dotnet-client.md, in empty projects outside the clone.
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
-example() { page docs/dotnet-client.md 'The first ten minutes' "$1"; }
+example() { page docs/clients/dotnet-client.md 'The first ten minutes' "$1"; }
 export TreatWarningsAsErrors=true
 
 # keeps_working RELEASE: for programs that were written for the client of that commit.
@@ -16,7 +16,7 @@ keeps_working() {
 
     step "The client has all that programs were compiled against in the release $1"
     mkdir "$release"
-    git archive "$1" Directory.* global.json docs/dotnet-client.md src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC "$release"
+    git archive "$1" Directory.* global.json docs src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC "$release"
     dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
     package=$(echo "$release"/artifacts/packages/*.nupkg)
     rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that exists already is not validated
@@ -57,13 +57,13 @@ else
 fi
 
 step "The shop and its test compile in empty projects, without a warning, and the test passes"
-page docs/dotnet-client.md Tests 1
+page docs/clients/dotnet-client.md Tests 1
 cd /tmp
 example 2
-block docs/dotnet-client.md 'The first ten minutes' 3 >Program.cs
+block docs/clients/dotnet-client.md 'The first ten minutes' 3 >Program.cs
 cd /tmp
-page docs/dotnet-client.md Tests 2
-block docs/dotnet-client.md Tests 3 >UnitTest1.cs
+page docs/clients/dotnet-client.md Tests 2
+block docs/clients/dotnet-client.md Tests 3 >UnitTest1.cs
 dotnet test --no-restore | tee /tmp/tested
 grep -E 'Failed: +0, Passed: +1,' /tmp/tested
 if compgen -G '/tmp/restreplicas-test-*'; then exit 1; fi
@@ -112,7 +112,7 @@ step "It does so as a native program, which migrates the products, and takes ove
 sed -i 's/<PropertyGroup>/&<PublishAot>true<\/PublishAot>/' shop.csproj
 sed -i 's|</Project>|<ItemGroup><TrimmerRootAssembly Include="RestReplicas.Client" /></ItemGroup>&|' shop.csproj # also warns of unused calls
 dotnet publish --nologo --output native -p:NativeDebugSymbols=false -p:DebugType=none -p:StripSymbols=false # symbols take long
-eval "$(block docs/dotnet-client.md 'The first ten minutes' 4 | grep ^export)"
+eval "$(block docs/clients/dotnet-client.md 'The first ten minutes' 4 | grep ^export)"
 native/shop --urls http://127.0.0.1:5001 &
 until_true 60 curl -so /dev/null http://127.0.0.1:5001
 fuser --kill -TERM --namespace tcp 5000

@@ -7,7 +7,7 @@ installed
 step "The .NET tool starts three replicas in any folder, with their data in it"
 mkdir /tmp/anywhere
 here() { sed -n 's/^restreplicas/exec &/p'; }
-(cd /tmp/anywhere && page docs/installation.md '.NET tool') &
+(cd /tmp/anywhere && page docs/start/installation.md '.NET tool') &
 until_true 180 curl -sf http://127.0.0.1:8081/health/ready
 [[ -d /tmp/anywhere/data/n3 ]]
 restreplicas backup --from http://127.0.0.1:8081 --output /tmp/backup.db
@@ -32,14 +32,14 @@ git clone --quiet /tmp/origin /tmp/other
 git -C /tmp/other -c user.name=n -c user.email=n@example.org commit --quiet --allow-empty --message "Newer" && git -C /tmp/other push --quiet
 before=$(restreplicas --version)
 here() { cat; }
-page docs/installation.md Updating
+page docs/start/installation.md Updating
 [[ $(restreplicas --version) != "$before" ]]
 
 step "The single file runs without .NET"
 here() { grep ^dotnet; }
-page docs/installation.md 'Single file'
+page docs/start/installation.md 'Single file'
 grep -q '^Microsoft.NETCore.App.Runtime' artifacts/linux-x64/THIRD-PARTY-NOTICES.txt
 mount -t tmpfs none "$(dirname "$(readlink -f "$(type -P dotnet)")")"
 here() { grep ^artifacts; }
-page docs/installation.md 'Single file' &
+page docs/start/installation.md 'Single file' &
 until_true 180 curl -sf http://127.0.0.1:8081/health/ready

@@ -3,10 +3,10 @@
 #
 #   source tests/pages/lib.bash
 #   here() { sed 's/one thing that differs here/its replacement/'; }   # if there is any
-#   installed                                                          # the command restreplicas, as docs/installation.md has it
+#   installed                                                          # the command restreplicas, as docs/start/installation.md has it
 #   step "what the page promises"
-#   page docs/installation.md 'Single file'                                 # runs the first block under that heading
-#   page docs/installation.md 'One node as a service' 3 &                   # the third, which goes on
+#   page docs/start/installation.md 'Single file'                                 # runs the first block under that heading
+#   page docs/start/installation.md 'One node as a service' 3 &                   # the third, which goes on
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`
@@ -30,7 +30,7 @@ blocks() {
     awk '
         FNR == 1 { fenced = 0 }
         /^```/ { fenced = !fenced; if (fenced) { n++; if ($0 == "```sh") print FILENAME "#" heading " " n } next }
-        !fenced && /^#+ / { heading = $0; sub(/^#+ /, "", heading); n = 0 }' README.md docs/*.md
+        !fenced && /^#+ / { heading = $0; sub(/^#+ /, "", heading); n = 0 }' README.md docs/*/*.md
 }
 
 # block PAGE HEADING [N]: the text of the Nth block under that heading, of whichever language.
@@ -99,9 +99,9 @@ tests_pass() {
 installed() {
     ! command -v restreplicas >/dev/null || return 0
     if compgen -G 'artifacts/packages/*.nupkg' >/dev/null; then
-        eval "$(block docs/installation.md '.NET tool' | grep 'tool install')"
+        eval "$(block docs/start/installation.md '.NET tool' | grep 'tool install')"
     else
-        eval "$(block docs/installation.md '.NET tool' | grep -v '^restreplicas')"
+        eval "$(block docs/start/installation.md '.NET tool' | grep -v '^restreplicas')"
     fi
 }
 
@@ -117,12 +117,12 @@ stop() { kill "$@" && { wait "$@" || true; }; }
 # as_node N: turns what a page does on the first machine into what it does on the Nth, as a filter.
 as_node() { sed "s/=n1\b/=n$1/; s/Url=\(https\?\):\/\/10\.0\.0\.1:/Url=\1:\/\/10.0.0.$1:/g"; }
 
-# nodes: three, as docs/manual-setup.md starts them, with "secret" and "keys.json" of this folder. Their logs are /tmp/n1/log and so on.
+# nodes: three, as docs/operate/manual-setup.md starts them, with "secret" and "keys.json" of this folder. Their logs are /tmp/n1/log and so on.
 nodes() {
     local i
     for i in 1 2 3; do
         mkdir "/tmp/n$i" && cp -p secret keys.json "/tmp/n$i"
-        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/manual-setup.md 'Without a folder' 2 >log 2>&1) &
+        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/operate/manual-setup.md 'Without a folder' 2 >log 2>&1) &
     done
     until_true 180 curl -sfo /dev/null http://10.0.0.1:8081/health/ready
 }

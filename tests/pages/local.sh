@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # LIMIT 1200
 source tests/pages/lib.bash
-# A cluster on this machine, from a clone: README.md, an import, and docs/tutorial.md. ExampleTests runs the guides' requests.
+# A cluster on this machine, from a clone: README.md, an import, and docs/start/tutorial.md. ExampleTests runs the guides' requests.
 dotnet build --nologo --verbosity quiet src/RestReplicas.Local
 unset -f dotnet # from here on, in this network
 
@@ -12,15 +12,15 @@ page README.md RestReplicas 2
 is_found() { [[ $(page README.md RestReplicas 4) == *'"id":"edda"'* ]]; }
 until_true 60 is_found
 
-step "docs/import-and-export.md: a file in, a table out"
+step "docs/build/import-and-export.md: a file in, a table out"
 restreplicas() { dotnet run --no-build --project src/RestReplicas.Local -- "$@"; }
 printf 'sku,price\n007,12.50\n' >products.csv
-page docs/import-and-export.md 'Import and export'
+page docs/build/import-and-export.md 'Import and export'
 grep 007 products.csv
 
-step "docs/tutorial.md: a write at a follower, and its staleness"
-tutorial() { page docs/tutorial.md "$1" "$2"; }
-start=$(block docs/tutorial.md 'Start three nodes')
+step "docs/start/tutorial.md: a write at a follower, and its staleness"
+tutorial() { page docs/start/tutorial.md "$1" "$2"; }
+start=$(block docs/start/tutorial.md 'Start three nodes')
 [[ $(block README.md RestReplicas 1) == "$start" ]] # so these nodes are the tutorial's
 until_true 60 grep Ctrl-C /tmp/replicas
 follower=
@@ -32,7 +32,7 @@ is_read() { [[ $(tutorial 'Read the staleness' 1) == *'Replica-Staleness: '[0-9]
 until_true 60 is_read
 [[ $(tutorial 'Read the staleness' 3) == '{"room":12}' ]]
 
-step "docs/tutorial.md: the leader is killed, and comes back"
+step "docs/start/tutorial.md: the leader is killed, and comes back"
 leader_of() { curl -sf "$1/cluster" | grep -oP '"leader":"\K[^"]+' | head -n 1; }
 # The follower of the page must survive, also if the leader has changed since it was found.
 choose() { tutorial 'Write at a follower' 1 && killed=$(leader_of "$follower") && [[ $follower != *"${killed#n}" ]]; }
@@ -48,7 +48,7 @@ until_true 60 is_replaced
 tutorial 'Kill the leader' 3
 until_true 180 curl -sf "http://127.0.0.1:808${killed#n}/v1/visits/bob"
 
-step "docs/tutorial.md: a deletion is undone, and the later write stays"
+step "docs/start/tutorial.md: a deletion is undone, and the later write stays"
 tutorial 'Delete by mistake' 1 >/tmp/deleted
 grep -F '{"deleted":2,"next":null}' /tmp/deleted
 [[ $(tutorial Undo 1) == *'"id":"ann"'*'"id":"bob"'* ]]

@@ -2,9 +2,9 @@
 # NOT IN CI
 # LIMIT 1500
 source tests/pages/lib.bash
-# 'cluster deploy' after the losses of docs/deployment.md, on the machines of three-hosts.sh.
+# 'cluster deploy' after the losses of docs/operate/deployment.md, on the machines of three-hosts.sh.
 
-[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/installation.md 'Single file' | grep ^dotnet)"
+[[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 source tests/pages/hosts.bash
 source tests/pages/ssh.bash
 mkdir ~/operator && cd ~/operator
@@ -13,28 +13,28 @@ here() { sed 's,s3://bucket/shop,/mnt/backups,; s/^curl/curl -sf/'; }
 
 step "A cluster takes a write"
 for i in 1 2 3; do boot_with_ssh $i; done
-page docs/deployment.md Deployment 1
+page docs/operate/deployment.md Deployment 1
 PATH=$PWD:$PATH
 (cd shop && until_true 60 is_well)
-page docs/deployment.md Deployment 2
+page docs/operate/deployment.md Deployment 2
 
 step "The cluster's folder is lost"
 cd .. && rm -r shop && mkdir installed
 for i in 1 2 3; do cp -r "$hosts/$i/etc/restreplicas" "installed/n$i"; done
-eval "$(block docs/deployment.md Deployment 1 | here | grep 'cluster init')"
+eval "$(block docs/operate/deployment.md Deployment 1 | here | grep 'cluster init')"
 cd shop
-page docs/deployment.md 'If the folder is lost'
+page docs/operate/deployment.md 'If the folder is lost'
 restreplicas key revoke admin
 
 step "A machine is lost"
 destroy 2
 boot_with_ssh 2
-page docs/deployment.md 'Replacing a machine'
+page docs/operate/deployment.md 'Replacing a machine'
 
 step "All machines are lost, and the write comes back"
 for i in 1 2 3; do destroy $i; done
 for i in 1 2 3; do boot_with_ssh $i; done
 fails_with 'has backups of' restreplicas cluster deploy
-block docs/deployment.md 'After a disaster' 1 | run_on 1
+block docs/operate/deployment.md 'After a disaster' 1 | run_on 1
 restreplicas cluster deploy
 curl -sf --cacert authority.pem -H "X-Api-Key: $(<admin.key)" https://n3.example.org:8081/v1/books/edda

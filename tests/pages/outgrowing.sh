@@ -8,15 +8,15 @@ patient_moves
 (cd /tmp && Writes__OnFollower=Forward exec restreplicas --clusters 2) &
 for port in 8081 8181; do until_true 120 curl -sfo /dev/null http://127.0.0.1:$port/health/ready; done
 here() { sed 's/^haproxy/exec &/'; }
-(page docs/load-balancing.md 'Several clusters' 1) &
+(page docs/operate/load-balancing.md 'Several clusters' 1) &
 here() { grep ^export; }
-page docs/load-balancing.md 'Several clusters' 1
+page docs/operate/load-balancing.md 'Several clusters' 1
 seq 1000 | sed 's/.*/{"title":"&"}/' >/tmp/orders.ndjson
 until_true 20 restreplicas import /tmp/orders.ndjson --to http://127.0.0.1:8080 --collection orders
 
 step "A collection moves"
 here() { cat; }
-page docs/scaling.md 'Moving a collection' 1 | tee /tmp/moved
+page docs/operate/scaling.md 'Moving a collection' 1 | tee /tmp/moved
 grep -q '^orders restreplicas-2$' compose/haproxy/clusters.map
 [[ $(curl -s http://127.0.0.1:8181/v1) == *'"name":"orders","count":1000'* ]]
 [[ $(curl -s http://127.0.0.1:8080/v1/orders?limit=1) == *'"title"'* ]]
@@ -31,14 +31,14 @@ as_postgres "$programs/initdb" --pgdata /tmp/postgresql --auth trust --encoding 
 as_postgres "$programs/postgres" -D /tmp/postgresql -k /run/postgresql -c listen_addresses= &
 until_true 30 as_postgres createuser --superuser root
 curl -sfo /dev/null -L -X PUT http://127.0.0.1:8081/v1/books/edda -H 'Content-Type: application/json' -d '{"title":"Edda","author":"Snorri"}'
-page docs/scaling.md 'Migrating to PostgreSQL' 1
-page docs/scaling.md 'Migrating to PostgreSQL' 2 | grep 'edda | Edda'
+page docs/operate/scaling.md 'Migrating to PostgreSQL' 1
+page docs/operate/scaling.md 'Migrating to PostgreSQL' 2 | grep 'edda | Edda'
 
 step "An export of what has changed"
 cd /tmp
-said=$(block docs/import-and-export.md 'What export writes' 1 | sed -n 1p) && eval "${said%%#*}" 2>&1 | tee /tmp/said
+said=$(block docs/build/import-and-export.md 'What export writes' 1 | sed -n 1p) && eval "${said%%#*}" 2>&1 | tee /tmp/said
 position=$(sed -n 's/.* position \(.*\)\.$/\1/p' /tmp/said)
 curl -sfo /dev/null -L -X DELETE http://127.0.0.1:8081/v1/books/edda
 here() { sed "1d; s/7\.48213/$position/"; }
-page docs/import-and-export.md 'What export writes' 1
+page docs/build/import-and-export.md 'What export writes' 1
 grep '"id":"edda","document":null,"deleted":true' tuesday.ndjson

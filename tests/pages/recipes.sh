@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
-# Every program of docs/recipes.md as it stands there, against the nodes of the one command.
+# Every program of docs/build/recipes.md as it stands there, against the nodes of the one command.
 # shellcheck disable=SC2154 # lib.bash sets clone.
 
 # With the network outside, from which packages come.
@@ -10,12 +10,12 @@ npm() { nsenter --net=/proc/1/ns/net npm "$@"; }
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
-page docs/dotnet-client.md 'The first ten minutes' 1
-page docs/generated-clients.md JavaScript 2
+page docs/clients/dotnet-client.md 'The first ten minutes' 1
+page docs/clients/generated-clients.md JavaScript 2
 
 # program HEADING N [SED]: makes that program, which "run" starts.
 program() {
-    block docs/recipes.md "$1" "$2" | sed "${3-}" | make_program
+    block docs/build/recipes.md "$1" "$2" | sed "${3-}" | make_program
 }
 make_program() {
     rm -f program.*
@@ -45,13 +45,13 @@ run | grep -x Edda
 
 # blog N: the blog's program with all its recipes, in that language.
 blog() {
-    block docs/recipes.md 'A blog' "$1" | sed '/^record /d'
-    block docs/recipes.md 'A numbered page' "$1"
-    block docs/recipes.md 'The authors of a page' "$1"
-    block docs/recipes.md 'The top tags' "$1"
-    block docs/recipes.md 'A counter that creates itself' "$1"
-    block docs/recipes.md 'A job queue' "$1"
-    block docs/recipes.md 'A blog' "$1" | sed -n '/^record /p'
+    block docs/build/recipes.md 'A blog' "$1" | sed '/^record /d'
+    block docs/build/recipes.md 'A numbered page' "$1"
+    block docs/build/recipes.md 'The authors of a page' "$1"
+    block docs/build/recipes.md 'The top tags' "$1"
+    block docs/build/recipes.md 'A counter that creates itself' "$1"
+    block docs/build/recipes.md 'A job queue' "$1"
+    block docs/build/recipes.md 'A blog' "$1" | sed -n '/^record /p'
 }
 for n in 1 2; do
     step "The blog's recipes print what their comments say ($n)"
@@ -61,7 +61,7 @@ for n in 1 2; do
 done
 
 step "The unique indexes are created"
-page docs/recipes.md 'Something is sold or registered once' 1
+page docs/build/recipes.md 'Something is sold or registered once' 1
 for index in bookings/_indexes/night accounts/_indexes/email; do
     curl -sfL "http://127.0.0.1:8081/v1/$index?consistency=linearizable" | grep '"unique":true'
 done
@@ -103,7 +103,7 @@ for n in 1 2; do
     run | tee /dev/stderr | grep -iE '^3 (Lamp )?\{ left(:| =) 0, asked(:| =) 5 \}$'
 done
 here() { sed "s/127.0.0.1:8081/127.0.0.1:$port/"; } # one that lives
-page docs/recipes.md 'A counter, and a stock that never goes below zero' 3
+page docs/build/recipes.md 'A counter, and a stock that never goes below zero' 3
 curl -sf "http://127.0.0.1:$port/v1/stock/lamp?consistency=linearizable" | grep '"left":10'
 
 # shows ADDRESS ID: whether a browser shows a new booking of that id there. The page tells its text to the console.

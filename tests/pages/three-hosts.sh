@@ -2,9 +2,9 @@
 # NOT IN CI
 # LIMIT 2400
 source tests/pages/lib.bash
-# 'cluster deploy', as the README and docs/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
+# 'cluster deploy', as the README and docs/operate/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
 
-publish=$(block docs/installation.md 'Single file' | grep ^dotnet)
+publish=$(block docs/start/installation.md 'Single file' | grep ^dotnet)
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$publish"
 [[ -e artifacts/newer-file ]] || eval "${publish% -o *} -p:Version=9.0.0 -o artifacts/newer-file"
 source tests/pages/hosts.bash
@@ -17,7 +17,7 @@ PATH=$PWD:$PATH
 request() { curl -sSf --max-time 60 --cacert ../shop/authority.pem -H "X-Api-Key: ${key:-$(<../shop/admin.key)}" "$@"; }
 processes() { for i; do on "$i" systemctl show --property MainPID restreplicas; done; }
 accepted_by() { for host in "${@:2}"; do key=$(<"../$1.key") request "https://$host:8081/v1/orders" || return; done; }
-install_balancer() { page docs/load-balancing.md Setup 3 && block docs/load-balancing.md Setup 4 | run_on 5; }
+install_balancer() { page docs/operate/load-balancing.md Setup 3 && block docs/operate/load-balancing.md Setup 4 | run_on 5; }
 set_max_bytes() { sed -i "s/\"MaxBytes\": [0-9]*/\"MaxBytes\": $1/" cluster.json; }
 all=(10.0.0.1 10.0.0.2 n3.example.org)
 
@@ -55,18 +55,18 @@ step "Nothing to change, a new key and new certificates restart nothing"
 before=$(processes 1 2 3)
 prints 'n2: up to date.' restreplicas cluster deploy
 [[ $(</tmp/printed) != *Chang* ]]
-prints 'the folder adds: orders.' page docs/deployment.md 'API keys' 1
+prints 'the folder adds: orders.' page docs/operate/deployment.md 'API keys' 1
 accepted_by orders "${all[@]}"
-prints 'Certificates: tls.pem.' page docs/deployment.md Certificates
+prints 'Certificates: tls.pem.' page docs/operate/deployment.md Certificates
 cmp n1/tls.pem "$hosts/1/etc/restreplicas/tls.pem"
 [[ $(processes 1 2 3) == "$before" ]]
 
 step "A setting: the dry run changes no machine, and the leader is last"
 restreplicas cluster transfer n1
-sed -i "s/^  \"Settings\": {/& $(block docs/deployment.md Settings 1),/" cluster.json
-[[ $(page docs/deployment.md 'Deploying a change' 1) == "$(block docs/deployment.md 'Deploying a change' 2)"* ]]
+sed -i "s/^  \"Settings\": {/& $(block docs/operate/deployment.md Settings 1),/" cluster.json
+[[ $(page docs/operate/deployment.md 'Deploying a change' 1) == "$(block docs/operate/deployment.md 'Deploying a change' 2)"* ]]
 [[ $(processes 1 2 3) == "$before" ]]
-prints 'n1: up to date.' page docs/deployment.md Settings 2
+prints 'n1: up to date.' page docs/operate/deployment.md Settings 2
 [[ $(grep ^Changing /tmp/printed | tail -1) == 'Changing n1.' ]]
 until_true 30 is_well
 
@@ -104,7 +104,7 @@ accepted_by urgent 10.0.0.1 10.0.0.2
 on 3 systemctl start sshd
 
 step "A voter is added, and the machine that was down catches up"
-prints 'n4 is a voter.' page docs/deployment.md 'Adding and removing nodes' 1
+prints 'n4 is a voter.' page docs/operate/deployment.md 'Adding and removing nodes' 1
 accepted_by urgent "${all[@]}" 10.0.0.4
 install_balancer
 until_true 60 is_well
@@ -114,8 +114,8 @@ cp ../restreplicas ../other
 printf '\267' | dd of=../other bs=1 seek=18 conv=notrunc
 fails_with 'is for aarch64' restreplicas cluster deploy --program ../other
 cp --remove-destination "$clone/artifacts/newer-file/restreplicas" ..
-prints 'Program: 9.0.0 in place of' page docs/deployment.md Upgrading 1
-prints 'all nodes have 9.0.0' page docs/deployment.md Upgrading 2
+prints 'Program: 9.0.0 in place of' page docs/operate/deployment.md Upgrading 1
+prints 'all nodes have 9.0.0' page docs/operate/deployment.md Upgrading 2
 fails_with 'this program is older' "$clone/artifacts/linux-x64/restreplicas" cluster deploy --replace
 
 step "Another address for SSH, with a password for sudo"

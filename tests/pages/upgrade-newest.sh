@@ -2,7 +2,7 @@
 # LIMIT 3600
 source tests/pages/lib.bash
 source tests/pages/upgrade.bash
-# docs/upgrades.md, from the newest release. After the next release, this commit moves to both lists of upgrade-others.sh.
+# docs/operate/upgrades.md, from the newest release. After the next release, this commit moves to both lists of upgrade-others.sh.
 
 released=5edd1175
 upgrade_from $released

@@ -2,6 +2,6 @@
 # LIMIT 3600
 source tests/pages/lib.bash
 source tests/pages/upgrade.bash
-# docs/upgrades.md, from the oldest release.
+# docs/operate/upgrades.md, from the oldest release.
 
 upgrade_from 64a51db

@@ -3,7 +3,7 @@
 # LIMIT 5400
 source tests/pages/lib.bash
 source tests/pages/upgrade.bash
-# docs/upgrades.md, from the releases between the oldest and the newest, and the checks that need their builds.
+# docs/operate/upgrades.md, from the releases between the oldest and the newest, and the checks that need their builds.
 
 for released in 22a29c6 ad9369c 6a089ff a5aa2d1 bbcd822e 9bc78a8d; do upgrade_from $released; done
 

@@ -79,7 +79,7 @@ internal static class InitCommand
 
             Install it on the machines, over SSH:
               restreplicas cluster deploy {ShellWord.Of(output)}
-            Without SSH or systemd, see docs/manual-setup.md.
+            Without SSH or systemd, see docs/operate/manual-setup.md.
 
             {folder.OtherDeliveryAdvice()}
 

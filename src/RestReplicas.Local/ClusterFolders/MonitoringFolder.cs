@@ -20,7 +20,7 @@ internal sealed class MonitoringFolder(ClusterFolder cluster)
         """;
 
     public string DeliveryAdvice =>
-        $"For Prometheus, install the files in {Path.GetRelativePath(Environment.CurrentDirectory, Root)}/ (docs/monitoring.md).";
+        $"For Prometheus, install the files in {Path.GetRelativePath(Environment.CurrentDirectory, Root)}/ (docs/operate/monitoring.md).";
 
     private string Root => cluster.PathOf(FileNames.Monitoring);
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Local.Deployment;
 /// <summary>The single file that the machines get.</summary>
 internal sealed class ProgramFile(string path, byte[] content)
 {
-    private const string Advice = "Build the single file for the machines (docs/installation.md), and name it with --program.";
+    private const string Advice = "Build the single file for the machines (docs/start/installation.md), and name it with --program.";
 
     /// <summary>The offset of <c>e_machine</c> in an ELF header.</summary>
     private const int ProcessorOffset = 18;

@@ -18,7 +18,7 @@ internal static class RecordSources
     {
         try
         {
-            // Step 2 of "The life of an import" (docs/client-and-tool-internals.md): make the file UTF-8, and detect its format.
+            // Step 2 of "The life of an import" (docs/contribute/client-and-tool-internals.md): make the file UTF-8, and detect its format.
             file.Prepare();
             return Choose(file, options);
         }

@@ -79,7 +79,7 @@ internal static class StartupSummary
               # their leaders: within minutes, they move to nodes with different names, which stand for different machines
               {{shell.Curl}} {{first}}/cluster
 
-            One address for all, from HAProxy: docs/load-balancing.md, "Several clusters".
+            One address for all, from HAProxy: docs/operate/load-balancing.md, "Several clusters".
 
             The state of the clusters, in a browser: {{first}}
             """;

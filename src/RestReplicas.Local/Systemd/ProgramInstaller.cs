@@ -58,7 +58,7 @@ internal sealed class ProgramInstaller
         {
             throw new UserErrorException(
                 $"This program needs {DotNetHost}, but the service cannot see home folders and temporary folders. Nothing was changed. "
-                + "Use the single file (docs/installation.md), or install .NET for all users.");
+                + "Use the single file (docs/start/installation.md), or install .NET for all users.");
         }
     }
 

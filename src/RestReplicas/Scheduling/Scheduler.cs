@@ -1,6 +1,6 @@
 namespace RestReplicas.Scheduling;
 
-/// <summary>Everything for which clients take turns on a node ("Limits and turns" in docs/service-internals.md).</summary>
+/// <summary>Everything for which clients take turns on a node ("Limits and turns" in docs/contribute/service-internals.md).</summary>
 public sealed class Scheduler : IDisposable
 {
     private static readonly int SeatsInLane = 2 * Math.Clamp(Environment.ProcessorCount, 2, 8);

@@ -1,6 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Balancing;
 
-/// <summary>Clients that follow redirects, without a balancer, set as docs/retries.md says.</summary>
+/// <summary>Clients that follow redirects, without a balancer, set as docs/build/retries.md says.</summary>
 [MostlyWaiting]
 public sealed class RedirectTests : ClusterTest
 {
@@ -12,7 +12,7 @@ public sealed class RedirectTests : ClusterTest
     [Fact]
     public async Task Curl_with_retries_writes_through_a_follower_just_after_the_leader_is_killed()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/build/retries.md"), Cancelled);
         var command = $"`curl {string.Join(' ', Options)} -H \"Idempotency-Key: $(openssl rand -hex 16)\"`";
         Assert.Contains(command, page, StringComparison.Ordinal);
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });
@@ -34,7 +34,7 @@ public sealed class RedirectTests : ClusterTest
     public async Task The_Python_program_passes_a_frozen_and_a_broken_node_and_follows_the_feed_through_a_failover()
     {
         Needs.Installed("/usr/lib/python3/dist-packages/requests", "python3-requests");
-        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "retries.md"), Cancelled);
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/build/retries.md"), Cancelled);
         var cluster = await StartCluster();
         var leader = await cluster.Leader();
         var followers = await cluster.Followers();

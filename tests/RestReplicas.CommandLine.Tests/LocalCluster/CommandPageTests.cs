@@ -1,10 +1,10 @@
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
-/// <summary>docs/commands.md has the commands and exit codes that the program has.</summary>
+/// <summary>docs/reference/commands.md has the commands and exit codes that the program has.</summary>
 public sealed partial class CommandPageTests
 {
     /// <summary>The exit codes by the words after <c>restreplicas</c>.</summary>
-    private static readonly Dictionary<string, string[]> Documented = Row().Matches(Read("docs/commands.md"))
+    private static readonly Dictionary<string, string[]> Documented = Row().Matches(Read("docs/reference/commands.md"))
         .ToDictionary(row => row.Groups["command"].Value.Trim(), row => row.Groups["codes"].Value.Split(", "));
 
     [Fact]

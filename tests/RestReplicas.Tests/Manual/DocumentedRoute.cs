@@ -1,12 +1,12 @@
 namespace RestReplicas.Tests.Manual;
 
-/// <summary>A row in the tables of docs/routes.md.</summary>
+/// <summary>A row in the tables of docs/reference/routes.md.</summary>
 /// <param name="Name">The method and the path: <c>GET /v1/{collection}</c>.</param>
 /// <param name="Scope">The scope, without a remark after a semicolon.</param>
 /// <param name="Group">The heading above the table.</param>
 internal sealed record DocumentedRoute(string Name, string[] Parameters, string[] Statuses, string Scope, string Group)
 {
-    private static readonly ManualPage Page = new("docs/routes.md");
+    private static readonly ManualPage Page = new("docs/reference/routes.md");
 
     public static IEnumerable<DocumentedRoute> All() =>
         from heading in Page.Headings.TakeWhile(heading => heading != "Parameters")

@@ -12,19 +12,19 @@ public sealed partial class LinkTests
         var links = pages.SelectMany(page => page.Links.Where(IsLocal).Select(link => (Page: page.Name, Link: link))).ToList();
         var broken = links.Where(found => !Leads(found.Page, found.Link)).ToList();
 
-        Assert.Contains(("README.md", "docs/concepts.md#glossary"), links);
+        Assert.Contains(("README.md", "docs/start/concepts.md#glossary"), links);
         Assert.True(broken.Count == 0, $"These links lead nowhere:\n{string.Join('\n', broken)}");
     }
 
     [Theory]
-    [InlineData("http-api.md#batches", true)]
+    [InlineData("../build/documents.md#batches", true)]
     [InlineData("#glossary", true)]
-    [InlineData("../http", true)]
-    [InlineData("http-api.md#glossary", false)]
+    [InlineData("../../http", true)]
+    [InlineData("../build/documents.md#glossary", false)]
     [InlineData("#batches", false)]
     [InlineData("no-such-page.md", false)]
     public void The_link_check_resolves_a_link_relative_to_its_page(string link, bool leads) =>
-        Assert.Equal(leads, Leads("docs/concepts.md", link));
+        Assert.Equal(leads, Leads("docs/start/concepts.md", link));
 
     [Fact]
     public void The_README_links_to_every_page()
@@ -38,7 +38,7 @@ public sealed partial class LinkTests
     {
         var title = page.Text[2..page.Text.IndexOf('\n', StringComparison.Ordinal)];
         var name = title.Replace(".NET", "dotnet", StringComparison.Ordinal).Replace(' ', '-');
-        Assert.Equal($"docs/{name}.md", page.Name, ignoreCase: true);
+        Assert.Equal($"{name}.md", Path.GetFileName(page.Name), ignoreCase: true);
     });
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed partial class LinkTests
             .Append(ManualPage.InRepository("appsettings.json"));
         var named = files.SelectMany(file => PageName().Matches(File.ReadAllText(file))).Select(match => match.Value).ToHashSet();
 
-        Assert.Contains("docs/troubleshooting.md", named);
+        Assert.Contains("docs/operate/troubleshooting.md", named);
         Assert.Empty(named.Except(ManualPage.All.Select(page => page.Name)));
     }
 
@@ -67,6 +67,6 @@ public sealed partial class LinkTests
         return parts.Length == 1 || new ManualPage(target).HasAnchor(parts[1]);
     }
 
-    [GeneratedRegex(@"\bdocs/[a-z-]+\.md")]
+    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md")]
     private static partial Regex PageName();
 }

@@ -26,7 +26,7 @@ internal sealed partial class ManualPage
 
     private readonly MarkdownDocument _document;
 
-    /// <param name="name">The path from the top of the repository: <c>docs/http-api.md</c>.</param>
+    /// <param name="name">The path from the top of the repository: <c>docs/build/documents.md</c>.</param>
     public ManualPage(string name)
     {
         Name = name;
@@ -34,11 +34,12 @@ internal sealed partial class ManualPage
         _document = Markdown.Parse(Text, Pipeline);
     }
 
-    /// <summary>README.md and the pages in docs.</summary>
+    /// <summary>README.md and all pages under docs.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
         new("README.md"),
-        .. Directory.EnumerateFiles(InRepository("docs"), "*.md").Select(file => new ManualPage($"docs/{Path.GetFileName(file)}")),
+        .. Directory.EnumerateFiles(InRepository("docs"), "*.md", SearchOption.AllDirectories)
+            .Select(file => new ManualPage(Path.GetRelativePath(Programs.Repository, file).Replace('\\', '/'))),
     ];
 
     public string Name { get; }

@@ -26,7 +26,7 @@ public sealed partial class ReferenceTests : FolderTest
             .Concat(["X-Api-Key", "Authorization"]); // OpenAPI has these as security schemes
         var inResponses = operations.SelectMany(description.Responses).SelectMany(answer => description.Headers(answer.Answer).Keys);
 
-        var page = new ManualPage("docs/headers.md");
+        var page = new ManualPage("docs/reference/headers.md");
         AssertSame(inRequests, Column(page, "Request headers", 0));
         AssertSame(inResponses, Column(page, "Response headers", 0));
     }
@@ -85,7 +85,7 @@ public sealed partial class ReferenceTests : FolderTest
         };
         listener.Start();
 
-        var documented = Column(new ManualPage("docs/metrics-and-alerts.md"), "Metrics and alerts", 0);
+        var documented = Column(new ManualPage("docs/reference/metrics-and-alerts.md"), "Metrics and alerts", 0);
         AssertSame(names, documented.Select(name => $"restreplicas_{name}"));
     }
 
@@ -94,7 +94,7 @@ public sealed partial class ReferenceTests : FolderTest
     {
         var rules = File.ReadAllText(ManualPage.InRepository("compose/prometheus/alerts.yml"));
         var alerts = Alert().Matches(rules).Select(match => match.Groups["name"].Value);
-        var documented = Column(new ManualPage("docs/metrics-and-alerts.md"), "Metrics and alerts", 2);
+        var documented = Column(new ManualPage("docs/reference/metrics-and-alerts.md"), "Metrics and alerts", 2);
         AssertSame(alerts, documented.Append("ReplicaDown")); // has no metric of ours, and stands below the table
     }
 
@@ -107,7 +107,7 @@ public sealed partial class ReferenceTests : FolderTest
             .Where(setting => setting.SetMethod is not null)
             .Select(setting => $"{section.Name}:{setting.Name}"));
 
-        var page = new ManualPage("docs/settings.md");
+        var page = new ManualPage("docs/reference/settings.md");
         var documented = from section in page.Headings.Skip(1)
                          from row in page.Rows(section)
                          select $"{section}:{row[0].Trim('`')}={AsInSettingsFile(row[1])}";
@@ -127,7 +127,7 @@ public sealed partial class ReferenceTests : FolderTest
         var balanced = ProblemInHAProxy().Matches(File.ReadAllText(ManualPage.InRepository("compose/haproxy/haproxy.cfg")));
         var problems = described.Concat(made.Concat(balanced).Select(StatusAndType)).ToList();
 
-        var rows = new ManualPage("docs/problem-types.md").Rows("Problem types");
+        var rows = new ManualPage("docs/reference/problem-types.md").Rows("Problem types");
         var pairs = from row in rows
                     from status in row[0].Split(", ")
                     from type in ManualPage.CodeIn(row[1])
@@ -140,7 +140,7 @@ public sealed partial class ReferenceTests : FolderTest
     public void Every_route_that_needs_an_API_key_is_documented_under_its_scope()
     {
         var inCode = KeyTableTests.Table.Where(row => row.Scopes != "").Select(row => $"{TitleOf(row.Scopes)}: {row.Route}");
-        var onPage = from row in new ManualPage("docs/authentication.md").Rows("Scopes")
+        var onPage = from row in new ManualPage("docs/operate/security.md").Rows("Scopes")
                      from route in RoutesIn(row[1])
                      select $"{row[0]}: {route}";
 

@@ -1,4 +1,4 @@
-// Translates the argument of modify() to the nodes' language (docs/updates.md).
+// Translates the argument of modify() to the nodes' language (docs/build/updates.md).
 
 import { checkText } from '../arguments/checks.js';
 import { jsonCopy } from '../arguments/json.js';

@@ -97,7 +97,7 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         {
             if (IsAboutVersions(refusal))
             {
-                // Step 8 of "The life of an import" (docs/client-and-tool-internals.md):
+                // Step 8 of "The life of an import" (docs/contribute/client-and-tool-internals.md):
                 // documents that are already stored are not written again.
                 documents = await Compare(documents);
             }

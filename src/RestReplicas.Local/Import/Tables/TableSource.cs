@@ -32,7 +32,7 @@ internal sealed class TableSource : IRecordSource
         _sheet = sheet;
         _missing = new([.. options.Missing], StringComparer.Ordinal);
 
-        // Step 3 of "The life of an import" (docs/client-and-tool-internals.md): cells and names.
+        // Step 3 of "The life of an import" (docs/contribute/client-and-tool-internals.md): cells and names.
         _layout = TableLayout.Recognise(file, options);
         _isExport = _layout.IsExport;
         var names = _isExport ? [.. _layout.Names.Select(ExportedCell.ReadText)] : _layout.Names;
@@ -60,7 +60,7 @@ internal sealed class TableSource : IRecordSource
 
     public IEnumerable<InputEntry> Read()
     {
-        // Step 6 of "The life of an import" (docs/client-and-tool-internals.md): each row becomes a document.
+        // Step 6 of "The life of an import" (docs/contribute/client-and-tool-internals.md): each row becomes a document.
         using var rows = new TableRows(_file, _options.Separator);
         var buffer = new ArrayBufferWriter<byte>(4096);
         using var json = new Utf8JsonWriter(buffer, ReadableJson.Options);

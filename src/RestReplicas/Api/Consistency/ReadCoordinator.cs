@@ -180,7 +180,7 @@ public sealed class ReadCoordinator(
             requirements = requirements with { Confirmed = true };
         }
 
-        // Step 3 of "The life of a read" (docs/development.md): most reads are served from the state as it is.
+        // Step 3 of "The life of a read" (docs/contribute/development.md): most reads are served from the state as it is.
         if (TryServe(requirements) is { } atOnce)
         {
             return atOnce;

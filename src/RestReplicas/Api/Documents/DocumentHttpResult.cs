@@ -8,7 +8,7 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
 {
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        // Step 7 of "The life of a read" (docs/development.md): the client gets the stored bytes.
+        // Step 7 of "The life of a read" (docs/contribute/development.md): the client gets the stored bytes.
         var body = NotModified || Coding == ContentEncoding.Identity ? Document.Body : await Compress(httpContext);
         var response = httpContext.Response;
         response.Headers.ETag = EntityTags.Of(Document.Version, Coding);

@@ -27,7 +27,7 @@ public sealed class DocumentReadHandler(
 
     public Task<IResult> Get(string collection, string id, HttpContext context)
     {
-        // Step 2 of "The life of a read" (docs/development.md): what the client requires of the state.
+        // Step 2 of "The life of a read" (docs/contribute/development.md): what the client requires of the state.
         var query = new QueryStringReader(context.Request);
         var requirements = ReadRequirements.Read(context.Request, query, options);
         var at = query.TimeOrPosition(".at");

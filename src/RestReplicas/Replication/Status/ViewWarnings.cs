@@ -135,6 +135,6 @@ internal sealed class ViewWarnings(
         };
         return $"The cluster's time is {difference} ahead of the clocks of most voters: "
             + "they are slow now, or were fast when something was written. Check them. "
-            + "docs/troubleshooting.md says what else to do (After clocks were wrong).";
+            + "docs/operate/troubleshooting.md says what else to do (After clocks were wrong).";
     }
 }

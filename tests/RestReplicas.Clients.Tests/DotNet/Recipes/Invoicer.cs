@@ -1,6 +1,6 @@
 using RestReplicas.Client;
 
-// The rest of this file is a recipe of docs/recipes.md. A test compares the two.
+// The rest of this file is a recipe of docs/build/recipes.md. A test compares the two.
 namespace RestReplicas.Clients.Tests.DotNet.Recipes;
 
 internal static class Invoicer

@@ -15,7 +15,7 @@ public sealed class InvoicerTests(KeyedNode node) : IDisposable
     {
         var folder = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "DotNet", "Recipes");
         var source = await File.ReadAllTextAsync(Path.Combine(folder, "Invoicer.cs"), Cancelled);
-        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs", "recipes.md"), Cancelled);
+        var page = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "docs/build/recipes.md"), Cancelled);
 
         var types = source[source.IndexOf("internal static class", StringComparison.Ordinal)..];
         Assert.Contains($"{types}```", page, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
 
     public static async Task<MongoDbServer> Start(string folder)
     {
-        Assert.SkipWhen(Needs.Find("mongod") is null, "mongod is not on the PATH. docs/campaigns.md says where to get it.");
+        Assert.SkipWhen(Needs.Find("mongod") is null, "mongod is not on the PATH. docs/contribute/campaigns.md says where to get it.");
         var port = Ports.Free();
         var data = Directory.CreateDirectory(Path.Combine(folder, "mongodb")).FullName;
         var process = new ChildProcess("mongod", ["--bind_ip", "127.0.0.1", "--port", $"{port}", "--nounixsocket", "--dbpath", data]);

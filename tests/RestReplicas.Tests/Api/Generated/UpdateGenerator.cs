@@ -3,7 +3,7 @@ using static RestReplicas.Tests.Api.Generated.Dice;
 namespace RestReplicas.Tests.Api.Generated;
 
 /// <summary>Generates small documents with few names and values, and updates whose paths mostly follow them.</summary>
-/// <param name="isPortable">Whether to leave out the differences that docs/coming-from-mongodb.md lists.</param>
+/// <param name="isPortable">Whether to leave out the differences that docs/start/coming-from-mongodb.md lists.</param>
 internal sealed class UpdateGenerator(int seed, bool isPortable)
 {
     private const int CasesPerSeed = 1000;
