@@ -8,7 +8,7 @@ internal static class UniqueValues
     /// <summary>A write with at most this many values takes none, and never waits.</summary>
     private const int Few = 100;
 
-    /// <summary>Estimates the values in arrays that the changes claim or release, without parsing or reading a document.</summary>
+    /// <summary>Estimates the values in arrays that the changes take or release, without parsing or reading a document.</summary>
     public static int SeatsOf(IReadOnlyList<Change> changes, ConstraintSet constraints)
     {
         if (constraints.IsEmpty)

@@ -18,7 +18,7 @@ internal static class ChangeCodec
         Invalid = 10,
         PutUniqueIndex = 11,
         CheckUniqueIndex = 12,
-        RemoveClaims = 13,
+        RemoveUniqueEntries = 13,
         PutSchema = 14,
         DeleteSchema = 15,
         PutUndoingExpiry = 16,
@@ -33,7 +33,7 @@ internal static class ChangeCodec
         AtVersion = 3,
         SeenAbsent = 4,
         SeenAtVersion = 5,
-        Unclaimed = 6,
+        ValueIsFree = 6,
     }
 
     private enum RefusalTag : byte
@@ -63,7 +63,7 @@ internal static class ChangeCodec
             Change.Invalid => ChangeTag.Invalid,
             ConstraintChange.PutUniqueIndex => ChangeTag.PutUniqueIndex,
             ConstraintChange.CheckUniqueIndex => ChangeTag.CheckUniqueIndex,
-            ConstraintChange.RemoveClaims => ChangeTag.RemoveClaims,
+            ConstraintChange.RemoveUniqueEntries => ChangeTag.RemoveUniqueEntries,
             ConstraintChange.PutSchema => ChangeTag.PutSchema,
             ConstraintChange.DeleteSchema => ChangeTag.DeleteSchema,
             _ => throw new InvariantBrokenException("a change is of a known kind"),
@@ -103,7 +103,7 @@ internal static class ChangeCodec
             case ConstraintChange.CheckUniqueIndex step:
                 writer.Long(step.Constraint);
                 break;
-            case ConstraintChange.RemoveClaims removal:
+            case ConstraintChange.RemoveUniqueEntries removal:
                 writer.Long(removal.Constraint);
                 break;
             case ConstraintChange.PutSchema schema:
@@ -149,7 +149,7 @@ internal static class ChangeCodec
             ChangeTag.Invalid => new Change.Invalid(collection, id, condition, reader.Natural(), Violation.Read(reader)),
             ChangeTag.PutUniqueIndex => new ConstraintChange.PutUniqueIndex(collection, id, reader.Text()),
             ChangeTag.CheckUniqueIndex => new ConstraintChange.CheckUniqueIndex(collection, id, reader.Natural()),
-            ChangeTag.RemoveClaims => new ConstraintChange.RemoveClaims(reader.Natural()),
+            ChangeTag.RemoveUniqueEntries => new ConstraintChange.RemoveUniqueEntries(reader.Natural()),
             ChangeTag.PutSchema => new ConstraintChange.PutSchema(collection, condition, reader.Blob()),
             ChangeTag.DeleteSchema => new ConstraintChange.DeleteSchema(collection, condition),
             ChangeTag.DeleteAll => new Change.DeleteAll(collection, reader.Flag()),
@@ -174,7 +174,7 @@ internal static class ChangeCodec
             Condition.AtVersion => ConditionTag.AtVersion,
             Condition.Unchanged { Version: null } => ConditionTag.SeenAbsent,
             Condition.Unchanged => ConditionTag.SeenAtVersion,
-            Condition.Unclaimed => ConditionTag.Unclaimed,
+            Condition.ValueIsFree => ConditionTag.ValueIsFree,
             _ => throw new InvariantBrokenException("a condition is of a known kind"),
         }));
         switch (condition)
@@ -190,7 +190,7 @@ internal static class ChangeCodec
             case Condition.Unchanged { Version: { } seen }:
                 writer.Position(seen);
                 break;
-            case Condition.Unclaimed value:
+            case Condition.ValueIsFree value:
                 writer.Long(value.Constraint);
                 writer.Blob(value.Key.Span);
                 break;
@@ -205,7 +205,7 @@ internal static class ChangeCodec
         ConditionTag.AtVersion => new Condition.AtVersion([.. Enumerable.Range(0, reader.Count()).Select(_ => reader.Position())]),
         ConditionTag.SeenAbsent => new Condition.Unchanged(null),
         ConditionTag.SeenAtVersion => new Condition.Unchanged(reader.Position()),
-        ConditionTag.Unclaimed => new Condition.Unclaimed(reader.Natural(), reader.Blob()),
+        ConditionTag.ValueIsFree => new Condition.ValueIsFree(reader.Natural(), reader.Blob()),
         _ => throw new InvariantBrokenException("a condition is of a known kind"),
     };
 

@@ -42,7 +42,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
 
     private static int LevelOf(Change change) => change switch
     {
-        { Condition: Condition.Unclaimed } => ClusterLevel.UniqueUpserts,
+        { Condition: Condition.ValueIsFree } => ClusterLevel.UniqueUpserts,
         Change.RevokeKey => ClusterLevel.Revocations,
         ConstraintChange.PutSchema schema => schema.Level,
         ConstraintChange.PutUniqueIndex unique => unique.Level,

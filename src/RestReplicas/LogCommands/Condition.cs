@@ -25,14 +25,14 @@ public abstract record Condition
     /// </summary>
     /// <param name="Constraint">The number of the index.</param>
     /// <param name="Key">The hash of the value.</param>
-    public sealed record Unclaimed(long Constraint, ReadOnlyMemory<byte> Key) : Condition;
+    public sealed record ValueIsFree(long Constraint, ReadOnlyMemory<byte> Key) : Condition;
 
     /// <param name="condition">The condition; null always holds.</param>
     /// <param name="version">The document's version; null if there is none.</param>
     public static bool Holds(Condition? condition, Position? version) => condition switch
     {
         null => true,
-        Absent or Unclaimed => version is null,
+        Absent or ValueIsFree => version is null,
         Present => version is not null,
         AtVersion at => version is { } current && at.Versions.Contains(current),
         Unchanged seen => version == seen.Version,

@@ -15,12 +15,12 @@ public abstract record ConstraintChange(string Collection, string Id, Condition?
     }
 
     /// <summary>
-    /// Claims the values of the next documents for a unique index. Changes nothing unless that constraint is being checked.
+    /// Adds the next documents to a unique index. Changes nothing unless that constraint is being checked.
     /// </summary>
     public sealed record CheckUniqueIndex(string Collection, string Name, long Constraint) : ConstraintChange(Collection, Name, null);
 
-    /// <summary>Removes some claims of a unique index that was deleted or has failed.</summary>
-    public sealed record RemoveClaims(long Constraint) : ConstraintChange("", "", null);
+    /// <summary>Removes some unique entries of a unique index that was deleted or has failed.</summary>
+    public sealed record RemoveUniqueEntries(long Constraint) : ConstraintChange("", "", null);
 
     /// <param name="Body">The bytes that the client sent, unchanged.</param>
     public sealed record PutSchema(string Collection, Condition? Condition, ReadOnlyMemory<byte> Body)

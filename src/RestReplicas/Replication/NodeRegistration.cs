@@ -35,7 +35,7 @@ public static class NodeRegistration
         services.AddSingleton<Node>();
         services.AddHostedService(provider => provider.GetRequiredService<Node>());
         services.AddHostedService<HiddenDocumentRemover>();
-        services.AddHostedService<ClaimKeeper>();
+        services.AddHostedService<UniqueEntryKeeper>();
         services.AddHostedService<RevocationKeeper>();
         return builder;
     }

@@ -182,7 +182,7 @@ CREATE TABLE rules (
     UNIQUE (collection, name)
 ) STRICT;
 
--- Digest. The values of unique indexes (ClaimRow): the document with this id has the value. If that document is hidden, the value is
+-- Digest. The values of unique indexes (UniqueEntryRow): the document with this id has the value. If that document is hidden, the value is
 -- free.
 CREATE TABLE claims (
     number INTEGER PRIMARY KEY,

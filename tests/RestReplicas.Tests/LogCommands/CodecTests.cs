@@ -110,7 +110,7 @@ public sealed class CodecTests
             new Change.Invalid("a", "b", null, 7, violations),
             new ConstraintChange.PutUniqueIndex("a", "b", "n"),
             new ConstraintChange.CheckUniqueIndex("a", "b", 7),
-            new ConstraintChange.RemoveClaims(7),
+            new ConstraintChange.RemoveUniqueEntries(7),
             new ConstraintChange.PutSchema("a", null, "{}"u8.ToArray()),
             new ConstraintChange.DeleteSchema("a", null),
         ];
@@ -172,7 +172,7 @@ public sealed class CodecTests
     {
         0 => new ConstraintChange.PutUniqueIndex(DrawText(random), DrawText(random), DrawText(random)),
         1 => new ConstraintChange.CheckUniqueIndex(DrawText(random), DrawText(random), random.NextInt64()),
-        2 => new ConstraintChange.RemoveClaims(random.NextInt64()),
+        2 => new ConstraintChange.RemoveUniqueEntries(random.NextInt64()),
         3 => new ConstraintChange.PutSchema(DrawText(random), DrawCondition(random), DrawBytes(random, 300)),
         _ => new ConstraintChange.DeleteSchema(DrawText(random), DrawCondition(random)),
     };

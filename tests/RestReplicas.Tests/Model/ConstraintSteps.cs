@@ -107,7 +107,7 @@ internal sealed class ConstraintSteps(World world, Writing writing)
     /// <param name="apply">Checks the answer and changes the model, when that has all earlier writes and no later one.</param>
     private async Task Send(Request request, bool isBesideWrites, Action<TestResponse> apply)
     {
-        Model.Sent += 3000; // with the steps that check documents and remove claims
+        Model.Sent += 3000; // with the steps that check documents and remove unique entries
         if (world.Nodes.Level < request.Level)
         {
             (await Ask()).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level");

@@ -3,7 +3,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage;
 
-/// <summary>The log of a new cluster whose entries leave former versions, claims, idempotency keys and hidden documents.</summary>
+/// <summary>The log of a new cluster whose entries leave former versions, unique entries, idempotency keys and hidden documents.</summary>
 internal sealed class MixedLog
 {
     private readonly List<Entry> _entries = [];

@@ -119,7 +119,7 @@ public sealed class IndexHandler(
     /// <summary>Returns a hint if the index is unique, and the collection has documents, of which none holds a value.</summary>
     private string? OfHolders(string collection, string name, Lazy<DocumentSample> sample) =>
         reader.Constraints[collection].Find(name) is { Row.State: not (ConstraintState.Checking or ConstraintState.Failed) } index
-        && !reader.HasClaims(index.Row.Number)
+        && !reader.HasUniqueEntries(index.Row.Number)
         && sample.Value.Count > 0
             ? IndexHints.OfNoHolders(index.Definition, sample.Value)
             : null;

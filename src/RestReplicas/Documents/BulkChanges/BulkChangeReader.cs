@@ -84,7 +84,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             }
 
             tally = tally.Add(step.TallyThrough(step.End.Id));
-            step.Claimants.ForEach(claimant => bounds.Assumed[claimant.Id] = claimant);
+            step.IndexedDocuments.ForEach(indexed => bounds.Assumed[indexed.Id] = indexed);
             next = step.IsLast ? null : step.End;
         }
         while (next is not null && found.Count < bulkChange.MaxDocuments && !deadline.IsOver);
@@ -134,7 +134,7 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
     public MatchSearch Search { get; init; } = new();
 
     /// <summary>For a preview: the documents of earlier steps, which count as written.</summary>
-    internal Dictionary<string, Claimant> Assumed { get; } = [];
+    internal Dictionary<string, IndexedDocument> Assumed { get; } = [];
 
     /// <summary>The ids of documents whose values earlier steps could not free, so that nobody searches their holders again.</summary>
     internal HashSet<string> Blocked { get; } = [];

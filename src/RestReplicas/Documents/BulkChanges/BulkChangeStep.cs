@@ -36,12 +36,12 @@ public sealed class BulkChangeStep(QueryPosition after)
     /// <summary>Whether the step changes a document outside its positions.</summary>
     internal bool HasHolders => _items.Keys.Any(id => !IsBetween(id, End.Id));
 
-    /// <summary>Whether the step claims or releases unique values, which decide about the conflicts of other documents.</summary>
-    internal bool AffectsLaterSteps => Size.Claimed > 0 || Size.Released > 0;
+    /// <summary>Whether the step takes or releases unique values, which decide about the conflicts of other documents.</summary>
+    internal bool AffectsLaterSteps => Size.Taken > 0 || Size.Released > 0;
 
     internal StepSize Size { get; private set; }
 
-    internal List<Claimant> Claimants => [.. _items.Values.Select(item => item.Claimant).OfType<Claimant>()];
+    internal List<IndexedDocument> IndexedDocuments => [.. _items.Values.Select(item => item.IndexedDocument).OfType<IndexedDocument>()];
 
     /// <summary>Counts the documents from the beginning of the step up to an id.</summary>
     internal Tally TallyThrough(string id)

@@ -19,7 +19,7 @@ internal sealed class HolderSearch(
     /// <param name="isInStep">Whether a document is in the step already.</param>
     public List<StepItem> GroupOf(StepItem first, Predicate<string> isInStep)
     {
-        if (first.Claimant is null || !bulkChange.Operation.CanChangeInAnyOrder || blocked.Contains(first.Document.Id))
+        if (first.IndexedDocument is null || !bulkChange.Operation.CanChangeInAnyOrder || blocked.Contains(first.Document.Id))
         {
             return [first];
         }
@@ -30,14 +30,14 @@ internal sealed class HolderSearch(
         for (var i = 0; i < group.Count; i++)
         {
             var id = group[i].Document.Id;
-            foreach (var holderId in reader.FindHolders(group[i].Claimant!).Where(other => !isInStep(other)))
+            foreach (var holderId in reader.FindHolders(group[i].IndexedDocument!).Where(other => !isInStep(other)))
             {
                 if (!neededBy.TryAdd(holderId, id))
                 {
                     continue;
                 }
 
-                if (Decide(holderId) is not { Claimant: not null } holder || size.Add(holder.Size).Exceeds(limit))
+                if (Decide(holderId) is not { IndexedDocument: not null } holder || size.Add(holder.Size).Exceeds(limit))
                 {
                     Block(id, neededBy);
                     return [first];

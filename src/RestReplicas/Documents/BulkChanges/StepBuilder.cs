@@ -43,7 +43,7 @@ internal sealed class StepBuilder
         var isComplete = !TryAddAll(page) || Step.IsLast || Step.Size.Documents >= MaxDocuments || _lastPage.IsOver;
         if (isComplete)
         {
-            Step.LeaveOut(_constraints.FindConflicts(Step.Claimants));
+            Step.LeaveOut(_constraints.FindConflicts(Step.IndexedDocuments));
         }
 
         return isComplete;
@@ -76,7 +76,7 @@ internal sealed class StepBuilder
     private bool TryAdd(StoredDocument document)
     {
         // Most changes are about as large as their document, so this avoids computing them in vain.
-        if (!HasRoomFor(new StepSize(Documents: 1, document.Body.Length, Claimed: 0, Released: 0)))
+        if (!HasRoomFor(new StepSize(Documents: 1, document.Body.Length, Taken: 0, Released: 0)))
         {
             return false;
         }

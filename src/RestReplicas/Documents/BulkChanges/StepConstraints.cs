@@ -28,7 +28,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
         }
 
         var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
-        var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Claimed: 0, released);
+        var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Taken: 0, released);
         if (decision.Change is not Change.Put put)
         {
             return new StepItem(document, decision.Change) { Size = size };
@@ -41,30 +41,30 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             return new StepItem(document, Change: null) { IsInvalid = true, Reason = violation };
         }
 
-        var claimant = _constraints.Enforced.IsEmpty
+        var indexed = _constraints.Enforced.IsEmpty
             ? null
-            : Claimant.Of(put.Collection, put.Id, put.Body.Span, _constraints.Enforced.AsSpan());
+            : IndexedDocument.Of(put.Collection, put.Id, put.Body.Span, _constraints.Enforced.AsSpan());
         return new StepItem(document, put with { Schema = _schema.Value?.Number ?? 0 })
         {
             IsInvalid = isInvalid,
-            Claimant = claimant,
-            Size = size with { Bytes = Math.Max(size.Bytes, put.Body.Length), Claimed = claimant?.Claims.Count ?? 0 },
+            IndexedDocument = indexed,
+            Size = size with { Bytes = Math.Max(size.Bytes, put.Body.Length), Taken = indexed?.UniqueEntries.Count ?? 0 },
         };
     }
 
     /// <summary>Returns the documents of a step that would break a unique index, in the order of their ids.</summary>
-    public List<Conflict> FindConflicts(IReadOnlyList<Claimant> claimants)
+    public List<Conflict> FindConflicts(IReadOnlyList<IndexedDocument> documents)
     {
-        if (claimants.Count == 0)
+        if (documents.Count == 0)
         {
             return [];
         }
 
-        var ids = claimants.Select(claimant => claimant.Id).ToHashSet();
-        var assumed = bounds.Assumed.Values.Where(claimant => !ids.Contains(claimant.Id));
-        var overfull = claimants.Where(claimant => claimant.Overfull is not null).ToList();
-        var conflicts = reader.FindConflicts(assumed.Concat(claimants.Except(overfull)));
-        conflicts.AddRange(overfull.Select(claimant => new Conflict(claimant.Id, claimant.Overfull!, Holder: null)));
+        var ids = documents.Select(indexed => indexed.Id).ToHashSet();
+        var assumed = bounds.Assumed.Values.Where(indexed => !ids.Contains(indexed.Id));
+        var overfull = documents.Where(indexed => indexed.Overfull is not null).ToList();
+        var conflicts = reader.FindConflicts(assumed.Concat(documents.Except(overfull)));
+        conflicts.AddRange(overfull.Select(indexed => new Conflict(indexed.Id, indexed.Overfull!, Holder: null)));
         return [.. conflicts.Where(conflict => ids.Contains(conflict.Id)).OrderBy(conflict => conflict.Id, StringComparer.Ordinal)];
     }
 }
@@ -84,7 +84,7 @@ internal sealed record StepItem(StoredDocument Document, Change? Change)
     public bool IsInvalid { get; init; }
 
     /// <summary>Null unless the document is written to a collection with unique indexes.</summary>
-    public Claimant? Claimant { get; init; }
+    public IndexedDocument? IndexedDocument { get; init; }
 
     /// <summary>Zero if the document stays as it is.</summary>
     public StepSize Size { get; init; }

@@ -145,7 +145,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return Update(patch, basis, work);
         }
 
-        if (reader.FindHolder(put.Collection, value!.Claim) is { } holder)
+        if (reader.FindHolder(put.Collection, value!.UniqueEntry) is { } holder)
         {
             return patch.TryAgainAt(holder, waitsForQueued: holder == put.Id);
         }
@@ -160,8 +160,8 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return Computation.Of(unseen);
         }
 
-        var unclaimed = new Condition.Unclaimed(value.Claim.Constraint, value.Key.ToBytes());
-        return Computation.Of([put with { Id = patch.Upsert.NewId, Condition = unclaimed, Body = created, Expiry = patch.Upsert.Expiry }]);
+        var isFree = new Condition.ValueIsFree(value.UniqueEntry.Constraint, value.Key.ToBytes());
+        return Computation.Of([put with { Id = patch.Upsert.NewId, Condition = isFree, Body = created, Expiry = patch.Upsert.Expiry }]);
     }
 
     /// <summary>The version from which a patch is computed. A queued one has only its id and its body.</summary>

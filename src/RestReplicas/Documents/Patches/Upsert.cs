@@ -80,7 +80,7 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
 /// <summary>A value of a unique index.</summary>
 internal sealed record UniqueValue(UniqueIndex Index, UniqueKey Key)
 {
-    public Claim Claim => new(Index.Row.Number, Key);
+    public UniqueEntry UniqueEntry => new(Index.Row.Number, Key);
 
     /// <summary>Upserts lock this id while no document holds the value. No document can have it.</summary>
     public string LockId => $"{Index.Row.Number}/{Convert.ToHexString(Key.ToBytes())}";

@@ -60,7 +60,7 @@ internal sealed class ConstraintSet(ImmutableDictionary<string, CollectionConstr
 
     public CollectionConstraints this[string collection] => collections.GetValueOrDefault(collection, CollectionConstraints.None);
 
-    /// <summary>Whether the claims of the constraint with this number count.</summary>
+    /// <summary>Whether the unique entries of the constraint with this number count.</summary>
     public bool IsEnforced(long number) => Indexes.Any(index => index.Number == number && index.State != ConstraintState.Failed);
 
     public ConstraintSet With(ConstraintRow row) => new(collections.SetItem(row.Collection, this[row.Collection].With(row)));

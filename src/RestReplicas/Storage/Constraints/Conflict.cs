@@ -6,9 +6,9 @@ namespace RestReplicas.Storage.Constraints;
 public sealed record Conflict(string Id, string Index, string? Holder)
 {
     /// <summary>Returns a conflict of documents that are changed together, judged by the state after all changes; null if none.</summary>
-    internal static (Claimant Claimant, Conflict Conflict)? FirstOf(IReadOnlyList<Claimant> claimants, HolderFinder holders)
+    internal static (IndexedDocument Document, Conflict Conflict)? FirstOf(IReadOnlyList<IndexedDocument> documents, HolderFinder holders)
     {
-        foreach (var found in WithHolders(claimants, holders).Concat(Among(claimants)))
+        foreach (var found in WithHolders(documents, holders).Concat(Among(documents)))
         {
             return found;
         }
@@ -20,16 +20,16 @@ public sealed record Conflict(string Id, string Index, string? Holder)
     /// Returns the documents to leave out, so that the others have no conflict. Each of them wants a value that its holder has after the
     /// others are changed. If two want a free value, the first one gets it, unless it is left out for another value.
     /// </summary>
-    internal static List<Conflict> ToLeaveOut(IEnumerable<Claimant> changed, HolderFinder holders)
+    internal static List<Conflict> ToLeaveOut(IEnumerable<IndexedDocument> changed, HolderFinder holders)
     {
-        var claimants = changed.ToList();
-        var accepted = new AcceptedClaimants(holders);
-        WithoutConflicts(claimants, holders).ForEach(accepted.Add);
+        var documents = changed.ToList();
+        var accepted = new AcceptedDocuments(holders);
+        WithoutConflicts(documents, holders).ForEach(accepted.Add);
 
         // A document may have lost a value to another one that was left out afterwards.
         while (true)
         {
-            var rest = claimants.Where(claimant => !accepted.Contains(claimant)).ToList();
+            var rest = documents.Where(document => !accepted.Contains(document)).ToList();
             var conflicts = rest.Select(accepted.AddOrRefuse).OfType<Conflict>().ToList();
             if (conflicts.Count == rest.Count)
             {
@@ -39,9 +39,9 @@ public sealed record Conflict(string Id, string Index, string? Holder)
     }
 
     /// <summary>A document that is left out keeps its values, which may cause more conflicts.</summary>
-    private static List<Claimant> WithoutConflicts(IReadOnlyList<Claimant> claimants, HolderFinder holders)
+    private static List<IndexedDocument> WithoutConflicts(IReadOnlyList<IndexedDocument> documents, HolderFinder holders)
     {
-        var rest = claimants.ToList();
+        var rest = documents.ToList();
         while (true)
         {
             var found = WithHolders(rest, holders).ToList() is [_, ..] blocked ? blocked : [.. Among(rest).Take(1)];
@@ -50,27 +50,28 @@ public sealed record Conflict(string Id, string Index, string? Holder)
                 return rest;
             }
 
-            rest = [.. rest.Except(found.Select(each => each.Claimant))];
+            rest = [.. rest.Except(found.Select(each => each.Document))];
         }
     }
 
     /// <summary>Finds the documents that want a value which its holder keeps.</summary>
-    private static IEnumerable<(Claimant Claimant, Conflict Conflict)> WithHolders(IReadOnlyList<Claimant> claimants, HolderFinder holders)
+    private static IEnumerable<(IndexedDocument Document, Conflict Conflict)> WithHolders(
+        IReadOnlyList<IndexedDocument> documents, HolderFinder holders)
     {
-        Dictionary<(string Collection, string Id), Claimant>? changed = null;
-        foreach (var claimant in claimants)
+        Dictionary<(string Collection, string Id), IndexedDocument>? changed = null;
+        foreach (var document in documents)
         {
-            foreach (var (claim, index) in claimant.Claims)
+            foreach (var (entry, index) in document.UniqueEntries)
             {
-                if (holders.OtherHolder(claimant, claim) is not { } holder)
+                if (holders.OtherHolder(document, entry) is not { } holder)
                 {
                     continue;
                 }
 
-                changed ??= claimants.ToDictionary(each => (each.Collection, each.Id));
-                if (!changed.TryGetValue((claimant.Collection, holder), out var changedHolder) || changedHolder.Wants(claim))
+                changed ??= documents.ToDictionary(each => (each.Collection, each.Id));
+                if (!changed.TryGetValue((document.Collection, holder), out var changedHolder) || changedHolder.Wants(entry))
                 {
-                    yield return (claimant, new Conflict(claimant.Id, index, holder));
+                    yield return (document, new Conflict(document.Id, index, holder));
                     break;
                 }
             }
@@ -78,54 +79,54 @@ public sealed record Conflict(string Id, string Index, string? Holder)
     }
 
     /// <summary>Finds the documents that want the same value as an earlier one.</summary>
-    private static IEnumerable<(Claimant Claimant, Conflict Conflict)> Among(IReadOnlyList<Claimant> claimants)
+    private static IEnumerable<(IndexedDocument Document, Conflict Conflict)> Among(IReadOnlyList<IndexedDocument> documents)
     {
-        var wanted = new Dictionary<Claim, string>();
-        foreach (var claimant in claimants is [_] ? [] : claimants)
+        var wanted = new Dictionary<UniqueEntry, string>();
+        foreach (var document in documents is [_] ? [] : documents)
         {
-            foreach (var (claim, index) in claimant.Claims)
+            foreach (var (entry, index) in document.UniqueEntries)
             {
-                if (!wanted.TryAdd(claim, claimant.Id))
+                if (!wanted.TryAdd(entry, document.Id))
                 {
-                    yield return (claimant, new Conflict(claimant.Id, index, wanted[claim]));
+                    yield return (document, new Conflict(document.Id, index, wanted[entry]));
                 }
             }
         }
     }
 
     /// <summary>Documents of one collection that can be changed together.</summary>
-    private sealed class AcceptedClaimants(HolderFinder holders)
+    private sealed class AcceptedDocuments(HolderFinder holders)
     {
         private readonly HashSet<string> _ids = [];
-        private readonly Dictionary<Claim, string> _newHolders = [];
+        private readonly Dictionary<UniqueEntry, string> _newHolders = [];
 
-        public bool Contains(Claimant claimant) => _ids.Contains(claimant.Id);
+        public bool Contains(IndexedDocument document) => _ids.Contains(document.Id);
 
-        public void Add(Claimant claimant)
+        public void Add(IndexedDocument document)
         {
-            _ids.Add(claimant.Id);
-            foreach (var (claim, _) in claimant.Claims)
+            _ids.Add(document.Id);
+            foreach (var (entry, _) in document.UniqueEntries)
             {
-                _newHolders.Add(claim, claimant.Id);
+                _newHolders.Add(entry, document.Id);
             }
         }
 
         /// <summary>Adds a document whose values are free after the accepted changes. Otherwise returns its conflict.</summary>
-        public Conflict? AddOrRefuse(Claimant claimant)
+        public Conflict? AddOrRefuse(IndexedDocument document)
         {
-            foreach (var (claim, index) in claimant.Claims)
+            foreach (var (entry, index) in document.UniqueEntries)
             {
-                if ((_newHolders.GetValueOrDefault(claim) ?? UnchangedHolder(claimant, claim)) is { } holder)
+                if ((_newHolders.GetValueOrDefault(entry) ?? UnchangedHolder(document, entry)) is { } holder)
                 {
-                    return new Conflict(claimant.Id, index, holder);
+                    return new Conflict(document.Id, index, holder);
                 }
             }
 
-            Add(claimant);
+            Add(document);
             return null;
         }
 
-        private string? UnchangedHolder(Claimant claimant, Claim claim) =>
-            holders.OtherHolder(claimant, claim) is { } id && !_ids.Contains(id) ? id : null;
+        private string? UnchangedHolder(IndexedDocument document, UniqueEntry entry) =>
+            holders.OtherHolder(document, entry) is { } id && !_ids.Contains(id) ? id : null;
     }
 }

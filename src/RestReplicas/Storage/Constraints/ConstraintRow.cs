@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Constraints;
 /// <summary>The state of a constraint. The numbers are stored.</summary>
 public enum ConstraintState
 {
-    /// <summary>Writes obey the unique index, and the leader claims the values of the documents that were there before.</summary>
+    /// <summary>Writes obey the unique index, and the leader indexes the values of the documents that were there before.</summary>
     Checking = 0,
     Ready = 1,
 

@@ -57,7 +57,7 @@ internal ref struct RowHash
         new RowHash('r').Add(collection).Add(name).Add(version).Add(updatedAt).Add(definition)
             .Add(state).Add(reached).Add(holder).Add(documents).Finish();
 
-    public static UInt128 OfClaim(long constraint, ReadOnlySpan<byte> key, string id) =>
+    public static UInt128 OfUniqueEntry(long constraint, ReadOnlySpan<byte> key, string id) =>
         new RowHash('c').Add(constraint).Add(key).Add(id).Finish();
 
     public static UInt128 OfRevocation(string key) => new RowHash('v').Add(key).Finish();

@@ -9,7 +9,7 @@ internal enum DigestTable
     ClientKeys = 3,
     RelayKeys = 4,
     Constraints = 5,
-    Claims = 6,
+    UniqueEntries = 6,
     Revocations = 7,
 }
 

@@ -148,7 +148,7 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
 
         var wasQuiet = _activity is { Previous: <= QuietEntries, Current: <= QuietEntries };
         var isOfLeader =
-            command?.Changes is [Change.RemoveHidden or ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveClaims, ..];
+            command?.Changes is [Change.RemoveHidden or ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..];
         var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check]);
         if (isOfClient && _activity.Current <= QuietEntries)
         {

@@ -128,7 +128,7 @@ internal static class RolledBackFile
         ConstraintChange.PutUniqueIndex => "putUniqueIndex",
         ConstraintChange.PutSchema => "putSchema",
         ConstraintChange.DeleteSchema => "deleteSchema",
-        Change.RemoveHidden or ConstraintChange.RemoveClaims => "sweep",
+        Change.RemoveHidden or ConstraintChange.RemoveUniqueEntries => "sweep",
         Change.Forget => "forget",
         _ => "check",
     };

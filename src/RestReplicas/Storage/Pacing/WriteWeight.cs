@@ -23,7 +23,7 @@ internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
         var pages = Math.Max(changes.Count, 1 + (payloadBytes / PageBytes));
         return changes switch
         {
-            [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveClaims, ..] => new(DiskWork.BackgroundWrites, PagesOfStep),
+            [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..] => new(DiskWork.BackgroundWrites, PagesOfStep),
             [Change.RevokeKey, ..] => Least,
             _ when pages <= MaxSmallPages && payloadBytes < LargeBytes => new(DiskWork.SmallWrites, pages),
             [Change.RemoveHidden, ..] => new(DiskWork.BackgroundWrites, pages),

@@ -36,31 +36,31 @@ public sealed partial class DocumentReader
     }
 
     /// <inheritdoc cref="Conflict.ToLeaveOut"/>
-    internal List<Conflict> FindConflicts(IEnumerable<Claimant> claimants) =>
-        Read((reader, state) => Conflict.ToLeaveOut(claimants, NewHolderFinder(reader, state)));
+    internal List<Conflict> FindConflicts(IEnumerable<IndexedDocument> documents) =>
+        Read((reader, state) => Conflict.ToLeaveOut(documents, NewHolderFinder(reader, state)));
 
     /// <summary>Returns the ids of the other documents that hold the values of a document.</summary>
-    internal List<string> FindHolders(Claimant claimant) => Read((reader, state) =>
+    internal List<string> FindHolders(IndexedDocument document) => Read((reader, state) =>
     {
         var holders = NewHolderFinder(reader, state);
-        return claimant.Claims.Select(each => holders.OtherHolder(claimant, each.Claim)).OfType<string>().Distinct().ToList();
+        return document.UniqueEntries.Select(each => holders.OtherHolder(document, each.Entry)).OfType<string>().Distinct().ToList();
     });
 
     /// <inheritdoc cref="HolderFinder.HolderOf"/>
-    internal string? FindHolder(string collection, Claim claim) =>
-        Read((reader, state) => NewHolderFinder(reader, state).HolderOf(collection, claim));
+    internal string? FindHolder(string collection, UniqueEntry entry) =>
+        Read((reader, state) => NewHolderFinder(reader, state).HolderOf(collection, entry));
 
     /// <summary>Whether a document has a value of the unique index with this number.</summary>
-    internal bool HasClaims(long constraint) =>
-        Read((reader, _) => ClaimRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);
+    internal bool HasUniqueEntries(long constraint) =>
+        Read((reader, _) => UniqueEntryRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);
 
-    /// <summary>Returns the number of a constraint that has claims although it is not enforced; null if there is none.</summary>
-    internal long? FindAbandonedClaims() => Read((reader, state) =>
+    /// <summary>Returns the number of a constraint that has unique entries although it is not enforced; null if there is none.</summary>
+    internal long? FindAbandonedUniqueEntries() => Read((reader, state) =>
     {
-        var constraint = ClaimRow.NextConstraint(reader.Connection, after: 0);
+        var constraint = UniqueEntryRow.NextConstraint(reader.Connection, after: 0);
         while (constraint is { } number && state.Constraints.IsEnforced(number))
         {
-            constraint = ClaimRow.NextConstraint(reader.Connection, number);
+            constraint = UniqueEntryRow.NextConstraint(reader.Connection, number);
         }
 
         return constraint;

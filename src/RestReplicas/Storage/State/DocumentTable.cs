@@ -17,7 +17,7 @@ internal sealed class DocumentTable(
     DocumentRow.Writer rows,
     RunningDigest digest,
     IndexContents indexes,
-    ClaimTable claims,
+    UniqueEntryTable uniqueEntries,
     RemovalTable removals,
     HistoryWriter history,
     CollectionCounts counts,
@@ -164,7 +164,7 @@ internal sealed class DocumentTable(
     /// <summary>The values of a document that a client deletes were released with the checks of its command.</summary>
     private void RemoveHidden(Change change, in DocumentRow.Header old)
     {
-        claims.ReleaseAll(change.Collection, change.Id, old.Number);
+        uniqueEntries.ReleaseAll(change.Collection, change.Id, old.Number);
         Remove(change, old);
     }
 

@@ -24,7 +24,7 @@ internal sealed class StateMachine
     private readonly DocumentTable _documents;
     private readonly IndexTable _indexes;
     private readonly ConstraintTable _constraints;
-    private readonly ClaimTable _claims;
+    private readonly UniqueEntryTable _uniqueEntries;
     private readonly RevocationTable _revocations;
     private readonly UniqueIndexBuilder _uniqueIndexes;
     private readonly OutcomeRow _outcomeRow = new();
@@ -45,10 +45,10 @@ internal sealed class StateMachine
         var rows = new DocumentRow.Writer(connection);
         History = new(connection, history ?? new HistoryOptions(), rows, _removals);
         _constraints = new(connection, _digest);
-        _claims = new(connection, _digest, _constraints, _removals);
-        _documents = new(connection, rows, _digest, Indexes, _claims, _removals, History, _counts, Erasures);
+        _uniqueEntries = new(connection, _digest, _constraints, _removals);
+        _documents = new(connection, rows, _digest, Indexes, _uniqueEntries, _removals, History, _counts, Erasures);
         _indexes = new(connection, _digest, Indexes);
-        _uniqueIndexes = new(connection, _indexes, _constraints, _claims, _removals);
+        _uniqueIndexes = new(connection, _indexes, _constraints, _uniqueEntries, _removals);
         Keys = new(connection, _digest);
         _revocations = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
@@ -215,7 +215,7 @@ internal sealed class StateMachine
         [Change.DeleteAll empty] => Empty(empty, entry),
         [ConstraintChange.PutUniqueIndex put] => _uniqueIndexes.Apply(put, entry),
         [ConstraintChange.CheckUniqueIndex step] => _uniqueIndexes.Apply(step),
-        [ConstraintChange.RemoveClaims removal] => _claims.Apply(removal),
+        [ConstraintChange.RemoveUniqueEntries removal] => _uniqueEntries.Apply(removal),
         [ConstraintChange schema] => _constraints.ChangeSchema(schema, entry),
         _ => ApplyDocuments(command, entry),
     };
@@ -263,7 +263,7 @@ internal sealed class StateMachine
         }
 
         // The leader leaves conflicts out of a bulk change's step. If there is one, it has to compute the step again.
-        if (_claims.Claim(command, found) is { } conflict)
+        if (_uniqueEntries.Update(command, found) is { } conflict)
         {
             return command.Kind == CommandKind.BulkChange ? new Outcome.Stale(0) : conflict;
         }
@@ -286,13 +286,13 @@ internal sealed class StateMachine
     {
         if (!Condition.Holds(change.Condition, version))
         {
-            var isOfLeader = change.Condition is Condition.Unchanged or Condition.Unclaimed;
+            var isOfLeader = change.Condition is Condition.Unchanged or Condition.ValueIsFree;
             return isOfLeader ? new Outcome.Stale(number) : new Outcome.PreconditionFailed(number, version);
         }
 
         return change switch
         {
-            { Condition: Condition.Unclaimed value } when !_claims.IsFree(change, value) => new Outcome.Stale(number),
+            { Condition: Condition.ValueIsFree value } when !_uniqueEntries.IsFree(change, value) => new Outcome.Stale(number),
             Change.Put put when put.Schema != Constraints[put.Collection].Schema => new Outcome.Stale(number),
             Change.Invalid invalid when invalid.Schema != Constraints[invalid.Collection].Schema => new Outcome.Stale(number),
             Change.Invalid invalid => new Outcome.SchemaViolation(number, invalid.Violations),

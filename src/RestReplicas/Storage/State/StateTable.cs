@@ -33,7 +33,7 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         if (format.HasConstraints)
         {
             tables.Add(new(ConstraintRow.Query, "number", CheckConstraint));
-            tables.Add(new(ClaimRow.Query, "number", CheckClaim));
+            tables.Add(new(UniqueEntryRow.Query, "number", CheckUniqueEntry));
         }
 
         if (format.HasRevocations)
@@ -72,10 +72,10 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         return new(constraint.Number, constraint.Hash, constraint.Definition.Length);
     }
 
-    private static CheckedRow CheckClaim(SqliteStatement statement)
+    private static CheckedRow CheckUniqueEntry(SqliteStatement statement)
     {
-        var claim = ClaimRow.Read(statement);
-        return new(claim.Number, claim.Hash, UniqueKey.Size);
+        var entry = UniqueEntryRow.Read(statement);
+        return new(entry.Number, entry.Hash, UniqueKey.Size);
     }
 
     private static CheckedRow CheckRevocation(SqliteStatement statement)

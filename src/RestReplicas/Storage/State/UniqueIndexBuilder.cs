@@ -6,11 +6,11 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.State;
 
 /// <summary>
-/// Defines unique indexes, and claims the values of the documents that are already there, in steps. The limits of a step are rules of
+/// Defines unique indexes, and indexes the values of the documents that are already there, in steps. The limits of a step are rules of
 /// applying. Used inside transactions of the writer thread.
 /// </summary>
 internal sealed class UniqueIndexBuilder(
-    SqliteConnection connection, IndexTable indexes, ConstraintTable constraints, ClaimTable claims, RemovalTable removals)
+    SqliteConnection connection, IndexTable indexes, ConstraintTable constraints, UniqueEntryTable uniqueEntries, RemovalTable removals)
 {
     private const int DocumentsPerStep = 200;
     private const int BytesPerStep = 1 << 20;
@@ -59,7 +59,7 @@ internal sealed class UniqueIndexBuilder(
 
     private static Outcome.Done Done(ChangeResult result, Change change) => new([result], [change.Id]);
 
-    /// <summary>Claims the values of the next documents, and returns the constraint with its progress.</summary>
+    /// <summary>Adds unique entries for the values of the next documents, and returns the constraint with its progress.</summary>
     private ConstraintRow CheckNext(UniqueIndex index)
     {
         var constraint = index.Row;
@@ -85,16 +85,16 @@ internal sealed class UniqueIndexBuilder(
                 continue;
             }
 
-            var claimant = Claimant.Of(constraint.Collection, document.Id, document.Body, [index]);
-            var holders = claims.NewFinder();
-            var conflict = Conflict.FirstOf([claimant], holders)?.Conflict;
-            if (conflict is not null || claimant.Overfull is not null)
+            var indexed = IndexedDocument.Of(constraint.Collection, document.Id, document.Body, [index]);
+            var holders = uniqueEntries.NewFinder();
+            var conflict = Conflict.FirstOf([indexed], holders)?.Conflict;
+            if (conflict is not null || indexed.Overfull is not null)
             {
                 return constraint with { State = ConstraintState.Failed, Holder = conflict?.Holder ?? "" };
             }
 
-            claims.Take(claimant, holders);
-            values += claimant.Claims.Count;
+            uniqueEntries.Take(indexed, holders);
+            values += indexed.UniqueEntries.Count;
             constraint = constraint with { Documents = constraint.Documents + 1 };
         }
 

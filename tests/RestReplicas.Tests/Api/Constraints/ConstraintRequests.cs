@@ -126,10 +126,10 @@ internal static class ConstraintRequests
 
     /// <summary>Returns the service that proposes the steps of checks. While it is stopped, an index stays in its state.</summary>
     public static IHostedService UniqueCheckService(this WebNode node) =>
-        node.Services.GetServices<IHostedService>().OfType<ClaimKeeper>().Single();
+        node.Services.GetServices<IHostedService>().OfType<UniqueEntryKeeper>().Single();
 
-    /// <summary>Counts the stored claims of the index that a request has defined.</summary>
-    public static long CountClaims(this WebNode node, string version)
+    /// <summary>Counts the stored unique entries of the index that a request has defined.</summary>
+    public static long CountUniqueEntries(this WebNode node, string version)
     {
         using var connection = SqliteConnections.OpenReader(node.Data.Database);
         var rule = long.Parse(version.Split('.')[1], CultureInfo.InvariantCulture);

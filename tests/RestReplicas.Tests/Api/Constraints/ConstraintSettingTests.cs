@@ -62,7 +62,7 @@ public sealed class ConstraintSettingTests : FolderTest
         await cluster.AdvanceClocks(TimeSpan.FromHours(2));
 
         (await node.PutN("c", "b", 1)).Is(201);
-        await Eventually.Holds(() => node.CountClaims(version) == 1);
+        await Eventually.Holds(() => node.CountUniqueEntries(version) == 1);
         (await node.PutN("c", "a", 1)).IsUniqueConflictWith("b");
     }
 

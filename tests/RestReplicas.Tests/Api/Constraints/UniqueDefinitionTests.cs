@@ -254,10 +254,10 @@ public sealed class UniqueDefinitionTests(ConstraintNode fixture) : IClassFixtur
             (await Node.Delete($"/v1/{_c}/d0000")).Is(204);
             (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
             (await Node.PutN(_c, "a", "[0]")).Is(201);
-            Assert.Equal(1200, Node.CountClaims(version));
+            Assert.Equal(1200, Node.CountUniqueEntries(version));
         });
 
-        await Eventually.Holds(() => Node.CountClaims(version) == 0);
+        await Eventually.Holds(() => Node.CountUniqueEntries(version) == 0);
         (await Node.PutN(_c, "b", "[400]")).IsUniqueConflictWith("d0001");
     }
 
@@ -268,7 +268,7 @@ public sealed class UniqueDefinitionTests(ConstraintNode fixture) : IClassFixtur
 
         var version = (await Node.DefineIndex(_c)).IsFailedUniqueIndex("""["d0000","d0400"]""").Field("position")!;
 
-        await Eventually.Holds(() => Node.CountClaims(version) == 0);
+        await Eventually.Holds(() => Node.CountUniqueEntries(version) == 0);
     }
 
     private async Task WithoutSteps(Func<Task> action)

@@ -131,7 +131,7 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     {
         var index = Model.ModelStore.IndexOf((await Node.DefineIndex(_tags)).Is(201).Field("version")!);
         var body = Encoding.UTF8.GetBytes(N(1));
-        var unclaimed = new Condition.Unclaimed(index, UniqueDefinition.Parse("n\n\n")!.KeysOf(body)![0].ToBytes());
+        var isFree = new Condition.ValueIsFree(index, UniqueDefinition.Parse("n\n\n")!.KeysOf(body)![0].ToBytes());
 
         Assert.IsType<Outcome.Done>(await Create("a"));
         Assert.IsType<Outcome.Stale>(await Create("b"));
@@ -141,7 +141,7 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
 
         async Task<Outcome> Create(string id)
         {
-            var command = new Command(Key: null, [new Change.Put(_tags, id, unclaimed, body)]);
+            var command = new Command(Key: null, [new Change.Put(_tags, id, isFree, body)]);
             return Assert.IsType<WriteResult.Applied>(await Node.Node.Write(command, Acks.Majority, Eventually.Limit, Cancelled)).Outcome;
         }
     }

@@ -22,9 +22,9 @@ public sealed class ConflictTests : StoreTest
     {
         await World.RunAll([Unique("n[]"), .. Parse(stored).Select(put => CommandOf(put))]);
         var indexes = World.Reader.Constraints["things"].Enforced;
-        var claimants = Parse(changed).Select(put => Claimant.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()));
+        var indexed = Parse(changed).Select(put => IndexedDocument.Of(put.Collection, put.Id, put.Body.Span, indexes.AsSpan()));
 
-        var found = World.Reader.FindConflicts(claimants);
+        var found = World.Reader.FindConflicts(indexed);
 
         Assert.Equal(conflicts, string.Join(' ', found.Select(conflict => $"{conflict.Id}>{conflict.Holder}")));
         Change[] rest = [.. Parse(changed).Where(put => !found.Exists(conflict => conflict.Id == put.Id))];

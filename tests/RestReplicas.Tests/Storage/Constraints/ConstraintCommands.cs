@@ -25,7 +25,7 @@ internal static class ConstraintCommands
 
     public static long LastIndex(this StoreWorld world) => world.Applied[^1].Position.Index;
 
-    public static long CountClaims(this StoreWorld world) => world.Query("SELECT count(*) FROM claims").Single();
+    public static long CountUniqueEntries(this StoreWorld world) => world.Query("SELECT count(*) FROM claims").Single();
 
     /// <summary>Throws unless all rows match their hashes, and these add up to the digest.</summary>
     public static void CheckRows(this StoreWorld world)

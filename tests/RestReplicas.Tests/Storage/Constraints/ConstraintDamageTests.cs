@@ -9,7 +9,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Constraints;
 
-/// <summary>Damage to rules and claims is found, and never decides an outcome.</summary>
+/// <summary>Damage to rules and unique entries is found, and never decides an outcome.</summary>
 public sealed class ConstraintDamageTests : StoreTest, IAsyncLifetime
 {
     public async ValueTask InitializeAsync()
@@ -128,7 +128,7 @@ public sealed class ConstraintDamageTests : StoreTest, IAsyncLifetime
             pass.Advance(1000, changes.Take);
         }
 
-        Assert.Equal(20, world.CountClaims());
+        Assert.Equal(20, world.CountUniqueEntries());
 
         void Commit(Entry entry)
         {

@@ -6,7 +6,7 @@ public sealed class UniqueKeyTests
 {
     /// <summary>
     /// Every node computes the keys of a document when it applies an entry, and files store them. If this test fails, mend the code: with
-    /// other keys, nodes of two releases would accept different writes, and stored claims would never be released.
+    /// other keys, nodes of two releases would accept different writes, and stored unique entries would never be released.
     /// </summary>
     [Fact]
     public void The_encoding_of_unique_index_keys_never_changes()

@@ -184,7 +184,7 @@ public sealed class DamageTests : StoreTest
             }
         }
 
-        Assert.True(level < ClusterLevel.Constraints || World.CountClaims() > 0, "there are claims");
+        Assert.True(level < ClusterLevel.Constraints || World.CountUniqueEntries() > 0, "there are unique entries");
         Assert.Throws<InvariantBrokenException>(() => state.Apply(Noop(1, state.LastIndex + 2)));
         using var last = new StateCheckPass(reader);
         World.Tamper("UPDATE applied SET digest = x'00000000000000000000000000000001'");

@@ -5,7 +5,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Constraints;
 
 /// <summary>The state machine applies rules. No leader removes hidden rows here, or proposes steps.</summary>
-public sealed class ClaimTests : StoreTest
+public sealed class UniqueEntryTests : StoreTest
 {
     private const long Later = 1_000_000;
 
@@ -28,7 +28,7 @@ public sealed class ClaimTests : StoreTest
 
         Assert.Equal(new Outcome.NotUnique(0, "one", "x"), await World.Run(PutN("z", 1), Later));
         Assert.Equal(new Outcome.NotUnique(0, "one", "y"), await World.Run(PutN("z", 2), Later));
-        Assert.Equal(3, World.CountClaims());
+        Assert.Equal(3, World.CountUniqueEntries());
         World.CheckRows();
     }
 
@@ -39,7 +39,7 @@ public sealed class ClaimTests : StoreTest
 
         await World.Run(CommandOf(new Change.Forget("things", "a")));
 
-        Assert.Equal(0, World.CountClaims());
+        Assert.Equal(0, World.CountUniqueEntries());
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ClaimTests : StoreTest
 
         await World.Run(Unique(), Later);
 
-        Assert.Equal((ConstraintState.Ready, 1), (Rule.State, World.CountClaims()));
+        Assert.Equal((ConstraintState.Ready, 1), (Rule.State, World.CountUniqueEntries()));
     }
 
     /// <summary>All nodes must end a step at the same document, so these numbers never change.</summary>
@@ -68,7 +68,7 @@ public sealed class ClaimTests : StoreTest
         Assert.Equal((ConstraintState.Checking, last), (Rule.State, Rule.Reached));
 
         await World.Run(UniqueIndexBuildStep(Rule.Number));
-        Assert.Equal((ConstraintState.Ready, documents * values), (Rule.State, World.CountClaims()));
+        Assert.Equal((ConstraintState.Ready, documents * values), (Rule.State, World.CountUniqueEntries()));
     }
 
     [Fact]
@@ -78,12 +78,14 @@ public sealed class ClaimTests : StoreTest
         var deleted = Rule.Number;
         await World.RunAll(CommandOf(new Change.DeleteIndex("things", "one")), Unique());
 
-        await World.RunAll(UniqueIndexBuildStep(deleted), CommandOf(new ConstraintChange.RemoveClaims(Rule.Number)));
-        Assert.Equal((ConstraintState.Checking, 400), (Rule.State, World.CountClaims()));
+        await World.RunAll(UniqueIndexBuildStep(deleted), CommandOf(new ConstraintChange.RemoveUniqueEntries(Rule.Number)));
+        Assert.Equal((ConstraintState.Checking, 400), (Rule.State, World.CountUniqueEntries()));
 
         await World.RunAll(
-            CommandOf(new ConstraintChange.RemoveClaims(deleted)), UniqueIndexBuildStep(Rule.Number), UniqueIndexBuildStep(Rule.Number));
-        Assert.Equal((ConstraintState.Ready, 201), (Rule.State, World.CountClaims()));
+            CommandOf(new ConstraintChange.RemoveUniqueEntries(deleted)),
+            UniqueIndexBuildStep(Rule.Number),
+            UniqueIndexBuildStep(Rule.Number));
+        Assert.Equal((ConstraintState.Ready, 201), (Rule.State, World.CountUniqueEntries()));
         World.CheckRows();
     }
 
@@ -174,7 +176,7 @@ public sealed class ClaimTests : StoreTest
             .SelectMany(item => JsonElement.Parse(item.Body).GetProperty("n").EnumerateArray().Select(n => n.GetInt32()).Distinct())
             .ToList();
         Assert.Distinct(values);
-        Assert.Equal((ConstraintState.Ready, values.Count), (Rule.State, World.CountClaims()));
+        Assert.Equal((ConstraintState.Ready, values.Count), (Rule.State, World.CountUniqueEntries()));
         World.CheckRows();
 
         // New values are negative, so that no write takes the value of an unchecked document.

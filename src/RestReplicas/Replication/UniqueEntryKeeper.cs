@@ -7,11 +7,11 @@ using RestReplicas.Storage.Reader;
 namespace RestReplicas.Replication;
 
 /// <summary>
-/// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the claims of deleted and
+/// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the entries of deleted and
 /// failed ones. The progress is part of the replicated state, so the next leader continues.
 /// </summary>
 [LogCategory("RestReplicas.Replication.ClaimKeeper")]
-internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILogger<ClaimKeeper> log) : BackgroundService
+internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader, ILogger<UniqueEntryKeeper> log) : BackgroundService
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
@@ -49,7 +49,7 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
     }
 
     /// <summary>
-    /// Returns a step for each index that is being checked, and one that removes claims. Null if the file cannot be read.
+    /// Returns a step for each index that is being checked, and one that removes unique entries. Null if the file cannot be read.
     /// </summary>
     private List<ConstraintChange>? FindSteps(ConstraintSet constraints)
     {
@@ -58,7 +58,9 @@ internal sealed partial class ClaimKeeper(Node node, DocumentReader reader, ILog
             [.. checking.Select(index => new ConstraintChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
         try
         {
-            return reader.FindAbandonedClaims() is { } constraint ? [.. steps, new ConstraintChange.RemoveClaims(constraint)] : steps;
+            return reader.FindAbandonedUniqueEntries() is { } constraint
+                ? [.. steps, new ConstraintChange.RemoveUniqueEntries(constraint)]
+                : steps;
         }
         catch (DamagedStateException e)
         {
