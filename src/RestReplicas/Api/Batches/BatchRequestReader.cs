@@ -138,7 +138,7 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
                 nameProblem.Detail, operation[nameProblem.Parameter!] ?? Whole(operation), $"{at}/{nameProblem.Parameter}");
         }
 
-        // Generated clients write both conditions. A null in this one alone is a version that a program has failed to find.
+        // Refuse a null ifMatch on its own: the program has failed to find a version. Generated clients write both conditions.
         if (op != "post" && operation["ifMatch"] is { Kind: JsonValueKind.Null } noVersion && operation["ifNoneMatch"] is null)
         {
             return Refuse<BatchOperation>(

@@ -15,7 +15,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// because no stored value is of its kind needs <c>all</c>. An instance serves one request.
 /// </summary>
 /// <param name="meansAll">Whether the client has confirmed that the filters may select all documents.</param>
-/// <param name="patch">Null for other changes.</param>
+/// <param name="patch">The patch; null for other changes.</param>
 internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader)
 {
     private readonly bool _isNarrowed = list.Query.Filters.Any(GuardedCondition.Narrows);
@@ -88,7 +88,10 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
     private bool IsExpected(FieldPath path) => !path.IsMetadata
         && (patch?.Sets(path.Names) == true || reader.CompileSchema(list.Query.Collection)?.Compiled.Declares(path.Names) == true);
 
-    /// <summary>Beside a condition that narrows the selection, an excluded value is a marker that no document needs to have yet.</summary>
+    /// <summary>
+    /// Explains a condition that holds only because stored values are of another kind. An exclusion beside a narrowing condition is exempt,
+    /// because it may name a marker that no document has yet.
+    /// </summary>
     private async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
     {
         var excludesMarker = _isNarrowed && condition is { IsExclusion: true, HasCapitalBoolean: false };
@@ -114,7 +117,10 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
             + "The condition holds only because the kinds differ";
     }
 
-    /// <summary>A URL takes <c>all</c> only beside a negation. Elsewhere, it is a filter on a field of that name.</summary>
+    /// <summary>
+    /// Returns advice on how to confirm the change. A URL takes <c>all</c> only beside a negation. Elsewhere, it is a filter on a field of
+    /// that name.
+    /// </summary>
     private string HowToConfirm(GuardedCondition condition) => (list.IsFromBody, condition.IsNegated) switch
     {
         (true, _) => "add \"all\": true",

@@ -125,7 +125,9 @@ public sealed class BulkChangeHandler(
         return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
     }
 
-    /// <param name="readPatch">Null for a deletion. It runs after the filters are read, because an update can refer to them.</param>
+    /// <param name="readPatch">
+    /// Reads the patch; null for a deletion. It runs after the filters are read, because an update can refer to them.
+    /// </param>
     private async Task<IResult> ChangeMatching(
         string collection,
         QueryStringReader query,

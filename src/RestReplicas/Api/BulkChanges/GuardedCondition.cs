@@ -7,7 +7,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// The field, with its path from the root of the document. Only a comparison keeps its test, so that other conditions are equal if they
 /// need the same searches.
 /// </param>
-/// <param name="Kinds">The kinds of its values. One of them is enough.</param>
+/// <param name="Kinds">The kinds of the condition's values. One of them is enough.</param>
 internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bool IsNegated, bool HoldsIfMissing)
 {
     private static readonly byte[][] CapitalBooleans = [ValueKey.OfString("True"u8), ValueKey.OfString("False"u8)];

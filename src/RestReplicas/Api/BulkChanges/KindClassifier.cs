@@ -48,7 +48,9 @@ internal static class KindClassifier
             _ => ((ValueTest)new ValueTest.InRanges([KeyRange.OfType(type.Key)]), type.Name),
         };
 
-    /// <summary>Null and the empty string fit every kind, but do not excuse the values beside them.</summary>
+    /// <summary>
+    /// Whether the range is a missing value, null or the empty string. These fit every kind; other values in a list are still checked.
+    /// </summary>
     private static bool IsNoValue(KeyRange range) =>
         range is { IsPoint: true, From: [<= (byte)ValueKey.Kind.Null or (byte)ValueKey.Kind.String] };
 
@@ -71,7 +73,7 @@ internal static class KindClassifier
         return HasImpossibleMonth(text) ? ValueKinds.Text : OfString(text);
     }
 
-    /// <summary>Month 13 is a usual bound for the end of a year.</summary>
+    /// <summary>Whether a time has a month above 13. Month 13 is allowed, because it is a usual bound for the end of a year.</summary>
     private static bool HasImpossibleMonth(ReadOnlySpan<byte> text) =>
         OfString(text) == ValueKinds.Time && text.Slice("0000-".Length, 2).SequenceCompareTo("13"u8) > 0;
 
@@ -102,7 +104,10 @@ internal static class KindClassifier
         return text.Length < "0000-00".Length ? ValueKinds.String : ValueKinds.Time;
     }
 
-    /// <summary>Forms store an empty string for no value, so it shows no kind. A season such as 2025-26 has both.</summary>
+    /// <summary>
+    /// Matches strings of a kind. An empty string has no kind, because forms store it for no value. A season such as 2025-26 counts both as
+    /// a time and as a plain string.
+    /// </summary>
     private sealed record IsString(ValueKinds Kind) : ValueTest.TextSearch(Text: [])
     {
         public override bool Finds(ReadOnlySpan<byte> key) =>

@@ -14,10 +14,10 @@ internal sealed class FeedPatience(Node node, ReadOptions reads)
 
     public const string Reason = "This node has no leader, so it gets no changes. Reconnect with the last id, if possible to another node.";
 
-    /// <summary>Longer than an election.</summary>
+    /// <summary>The time for which readers stay at a node without a leader. It is longer than an election.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
-    /// <summary>The stay of a reader that arrives after the grace. Its balancer has probably found no better node.</summary>
+    /// <summary>How long a reader stays if it arrives after the grace period. Its balancer has probably found no better node.</summary>
     private static readonly TimeSpan LateStay = TimeSpan.FromSeconds(10);
 
     private readonly long _arrived = Stopwatch.GetTimestamp();

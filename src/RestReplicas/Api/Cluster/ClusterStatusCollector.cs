@@ -7,7 +7,10 @@ namespace RestReplicas.Api.Cluster;
 /// <summary>Collects the status of every node and derives the status of the cluster.</summary>
 public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterOptions options, NeighbourClusters neighbours)
 {
-    /// <summary>Slower nodes are reported as unreachable: operators need a quick response when something is wrong.</summary>
+    /// <summary>
+    /// The time limit for a node's status. Slower nodes are reported as unreachable: operators need a quick response when something is
+    /// wrong.
+    /// </summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>

@@ -9,21 +9,21 @@ using RestReplicas.Storage.Snapshots;
 namespace RestReplicas.Api.Cluster;
 
 /// <param name="Node">The node whose database was compacted.</param>
-/// <param name="BytesBefore">The size of its database's files before.</param>
-/// <param name="BytesAfter">The same afterwards.</param>
+/// <param name="BytesBefore">The size of the database's files before the compaction.</param>
+/// <param name="BytesAfter">The size of the database's files after the compaction.</param>
 public sealed record CompactionBody(string Node, long BytesBefore, long BytesAfter);
 
 /// <summary>Handles POST <c>/cluster/compact/{name}</c>. Once the store is closed, the work goes on even if the client leaves.</summary>
 public sealed class CompactionHandler(
     Node node, DataDirectory directory, ClusterStatusCollector statuses, IHostApplicationLifetime lifetime)
 {
-    /// <summary>The parameter that accepts a pause of all writes. A refusal names it if it would help.</summary>
+    /// <summary>The parameter that accepts a pause of all writes. A refusal names the parameter if a pause would help.</summary>
     public const string Pause = "pause";
 
     /// <summary>A low estimate for copying and checking, on a cloud's standard disk.</summary>
     private const double BytesPerSecond = 30e6;
 
-    /// <summary>A voter that is further behind would make writes wait.</summary>
+    /// <summary>The maximum lag of the other voters. A greater lag would make writes wait.</summary>
     private const double MaxLagMs = 2000;
 
     private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(10);
@@ -41,7 +41,7 @@ public sealed class CompactionHandler(
             return fault;
         }
 
-        // Other nodes see the run before this one asks them, so two nodes never rely on each other.
+        // Register the compaction before asking the other nodes, so that two compacting nodes never rely on each other.
         using var run = directory.Copies.Begin(CopyPurposes.Compaction, reserve: 0, lifetime.ApplicationStopping);
         if (directory.Copies.Count > 1)
         {
@@ -68,7 +68,10 @@ public sealed class CompactionHandler(
 
     private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
-    /// <summary>A voter that is low on space takes only deletes, so it stands in only for another such voter.</summary>
+    /// <summary>
+    /// Whether the cluster can accept writes without this node. A voter that is low on space takes only deletes, so it can replace only a
+    /// voter that is also low on space.
+    /// </summary>
     internal static bool IsDispensable(ClusterBody cluster, string name)
     {
         var own = cluster.Nodes.First(each => each.Name == name);
@@ -81,7 +84,7 @@ public sealed class CompactionHandler(
             && (other.StorageLow == false || own.StorageLow == true);
     }
 
-    /// <summary>The route names the node, because a load balancer would choose any.</summary>
+    /// <summary>Checks that the route names this node. The name is required because a load balancer would choose any node.</summary>
     private Problem? CheckNode(string name)
     {
         if (!NodeName.IsValid(name))
@@ -107,7 +110,9 @@ public sealed class CompactionHandler(
         return bytes <= free ? null : Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. Nothing was changed. {advice}" };
     }
 
-    /// <summary>Makes sure that the cluster can do without this node, unless it may pause. Returns why it cannot.</summary>
+    /// <summary>
+    /// Makes sure that the cluster can do without this node, unless writes may pause. Returns a problem if the node is needed.
+    /// </summary>
     private async Task<Problem?> Leave(string name, long bytes, bool mayPause, CancellationToken cancellation)
     {
         if (!IsDispensable(await statuses.Take(cancellation), name))

@@ -11,7 +11,9 @@ namespace RestReplicas.Api.Cluster;
 /// <summary>Handles GET <c>/cluster/queries</c>: this node's query shapes, the costliest first.</summary>
 public sealed class QueryStatisticsHandler(QueryStatistics statistics, DocumentReader reader, NodeOptions node)
 {
-    /// <summary>The default number of shapes. Only these get advice, because it takes a sample of their collections.</summary>
+    /// <summary>
+    /// The default number of shapes. Only these shapes get index advice, because the advice needs a sample of their collections.
+    /// </summary>
     private const int Costliest = 20;
 
     public IResult Get(HttpContext context)
@@ -74,7 +76,7 @@ public sealed record QueryShapesBody(string Node, DateTimeOffset Since, IReadOnl
 /// <param name="Index">The indexes that the queries used; null if they used none.</param>
 /// <param name="Key">The name of the API key; null without one.</param>
 /// <param name="Count">The number of requests.</param>
-/// <param name="TotalMs">The time for which they ran, in milliseconds.</param>
+/// <param name="TotalMs">The time for which the queries ran, in milliseconds.</param>
 /// <param name="SuggestedIndexes">Indexes that do not exist, and would serve these queries.</param>
 public sealed record QueryShapeItem(
     string Collection,

@@ -137,7 +137,7 @@ public sealed class ReadCoordinator(
 
             var (applied, answer) = await read();
 
-            // A state's revocations are in force before it can be read, so this refuses a key that the state has revoked.
+            // Check the key again, because the state may have revoked it. A state's revocations are in force before the state can be read.
             ApiKey.ThrowIfRevoked(context);
             if (answer is not Problem { Status: StatusCodes.Status429TooManyRequests }) // a 429 contains no data, so it needs no position
             {
@@ -233,7 +233,7 @@ public sealed class ReadCoordinator(
             return granted;
         }
 
-        // A Replica-Until is the position of the next entry. In an idle cluster, none would come.
+        // Advance the log if the read needs the next entry, as a Replica-Until does. An idle cluster would never append that entry.
         var last = node.Status.View.Last;
         if (requirements.NeedsHistory && requirements.MinPosition == last with { Index = last.Index + 1 })
         {
@@ -259,7 +259,7 @@ public sealed class ReadCoordinator(
         return TryServe(requirements) ?? GiveUp(TooStale(requirements));
     }
 
-    /// <summary>A stopping node gives up before the client's time is over, so the leader may still answer.</summary>
+    /// <summary>Refuses the read. A stopping node asks the leader first, because it gives up before the client's time is over.</summary>
     private Decision GiveUp(Problem refusal) => new(node.Status.Draining ? new FallbackResponse(refusal) : refusal);
 
     /// <summary>Step 4 of a read: confirms with the leader that the state of this node is current.</summary>
@@ -269,7 +269,7 @@ public sealed class ReadCoordinator(
             ? requirements with { Confirmed = true }
             : requirements;
 
-    /// <summary>Returns null if the requirements are not met yet.</summary>
+    /// <summary>Decides without waiting. Returns null if the requirements are not met yet.</summary>
     private Decision? TryServe(ReadRequirements requirements)
     {
         var status = node.Status;

@@ -117,7 +117,7 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Holder">The id of the document that has the value, if the key may read the collection.</param>
 /// <param name="Ids">The stored documents that break a new unique index, if the key may read the collection.</param>
 /// <param name="Errors">Up to ten locations where a document does not fit the schema, or the location where a schema is wrong.</param>
-/// <param name="Hint">With <c>not-found</c> for a filter: a possible mistake in it.</param>
+/// <param name="Hint">With <c>not-found</c> for a filter: a possible mistake in the filter.</param>
 /// <param name="TimedOut">True if the request was refused for lack of time, so that a longer <c>timeout</c> may help.</param>
 public sealed record ProblemBody(
     string Type,

@@ -44,7 +44,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             Detail = "The document exists, but does not match all conditions of 'where', so nothing was changed.",
         },
 
-        // The document stays the first match, so the client must be able to find it.
+        // Name the document, so that the client can find it: it stays the first match.
         _ when Update.Template.Upsert is null && !problem.Replayed =>
             problem with { Detail = $"{problem.Detail} The document that matched is '{Update.Write.Name.Id}'." },
         _ => problem,

@@ -102,7 +102,7 @@ public sealed class QueryBody
             return Problems.InvalidQuery(new(detail, 0, ""));
         }
 
-        // No name occurs twice, so a body with more fields has an unknown one among these.
+        // Parse one field more than the route has. No name occurs twice, so that is enough to find an unknown field.
         using var query = JsonTree.ParseTop(json, maxChildren: Route.Fields.Count + 1);
         foreach (var member in query.ChildrenOf(JsonTree.Root))
         {

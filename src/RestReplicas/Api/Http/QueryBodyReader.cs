@@ -6,7 +6,10 @@ namespace RestReplicas.Api.Http;
 /// <summary>Reads a query from the body of a request, for the handlers that also read it from the URL.</summary>
 public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, DocumentOptions limits)
 {
-    /// <summary>The memory of a smaller filter is not counted, so that ordinary reads go on while waiting writes take all of it.</summary>
+    /// <summary>
+    /// The size from which a filter's memory is counted. Smaller filters are exempt, so that ordinary reads go on while waiting writes take
+    /// all memory.
+    /// </summary>
     private const int CountedFilterBytes = 64 * 1024;
 
     private static readonly string[] MediaTypes = [RequestBodyReader.MediaType];
@@ -77,7 +80,7 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
         }
     }
 
-    /// <summary>Returns neither a body nor a problem if the query is in the URL.</summary>
+    /// <summary>Reads the query from the body. Returns neither a body nor a problem if the query is in the URL.</summary>
     private async ValueTask<(QueryBody? Body, Problem? Problem)> Read(HttpContext context, QueryRoute route)
     {
         // Some clients send {} or null with every POST, with any media type. So the type is checked only for a body with a query.
@@ -106,7 +109,9 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
         return (body, RequestBodyReader.CheckType(context.Request, MediaTypes) ?? body.Fault);
     }
 
-    /// <summary>An empty body never means "no filter", because a proxy or a client that follows a redirect may have dropped it.</summary>
+    /// <summary>
+    /// Refuses an empty body. It never means "no filter", because a proxy or a client that follows a redirect may have dropped it.
+    /// </summary>
     private static Problem Empty(QueryRoute route)
     {
         var detail = $"The body is empty. {route.Name} takes its query as a JSON object: {route.Example}.";

@@ -145,7 +145,9 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
             ? TimeSpan.FromMilliseconds(value)
             : null;
 
-    /// <summary>The clients of 1.0.1931 need the refusal's message to begin with <c>'timeout'</c>.</summary>
+    /// <summary>
+    /// Reads the parameter <c>timeout</c>. The clients of 1.0.1931 need the refusal's message to begin with <c>'timeout'</c>.
+    /// </summary>
     public TimeSpan? Timeout(TimeSpan longest) => Milliseconds("timeout", TimeSpan.FromMilliseconds(1), longest);
 
     public Position? Position(string name)
@@ -233,7 +235,7 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         return Problems.InvalidRequest(name, $"The query is in the body, so the URL takes only these parameters: {taken}. {advice}");
     }
 
-    /// <summary>The framework leaves invalid percent-encoding as it is, which would change the value.</summary>
+    /// <summary>Refuses invalid percent-encoding. The framework would leave it as it is, which would change the value.</summary>
     private static Problem? CheckEncoding(string? query)
     {
         if (query is null || !query.Contains('%', StringComparison.Ordinal))

@@ -4,7 +4,7 @@ using RestReplicas.Common;
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>
-/// Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether one may have written.
+/// Tracks the attempts to answer one request, on this node and on leaders: their common deadline, and whether an attempt may have written.
 /// </summary>
 /// <param name="IsEndless">Whether the response is an endless stream. Clients can be redirected to the leader for it, but no node forwards
 /// it.</param>

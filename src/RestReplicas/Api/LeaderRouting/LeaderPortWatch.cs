@@ -10,7 +10,9 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
 {
     private const string Topic = "leader-port";
 
-    /// <summary>Longer than the handover of a stopping leader, which closes its client port first.</summary>
+    /// <summary>
+    /// The time before a port counts as closed. It exceeds the handover of a stopping leader, which closes its client port first.
+    /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 

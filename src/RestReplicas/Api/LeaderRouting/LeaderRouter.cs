@@ -72,7 +72,7 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     }
 
     /// <summary>
-    /// Forwards a read that this node can also answer itself, so it keeps half of the time, and passes on no failure of the leader.
+    /// Forwards a read that this node can also answer itself. The node keeps half of the time, and passes on no failure of the leader.
     /// Returns whether the client has its response.
     /// </summary>
     public async Task<bool> TryForward(HttpContext context, Deadline deadline)
@@ -153,7 +153,7 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
 
     /// <summary>
     /// Whether a write is forwarded instead of redirected, because most clients cannot send a body of unknown length again. If this node
-    /// cannot reach the leader, the client may still be able to.
+    /// cannot reach the leader, the client may still reach it.
     /// </summary>
     private bool MustForwardBody(HttpContext context, NodeAddress leader, Attempts attempts)
     {

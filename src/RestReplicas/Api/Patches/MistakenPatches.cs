@@ -12,7 +12,9 @@ internal static class MistakenPatches
 
     private static readonly string[] OperationFields = ["op", "path", "from", "value"];
 
-    /// <summary>Other names that begin with $, such as <c>$type</c> and <c>$schema</c>, are ordinary fields.</summary>
+    /// <summary>
+    /// The names of update operators. Other names that begin with $, such as <c>$type</c> and <c>$schema</c>, are ordinary fields.
+    /// </summary>
     public static readonly string[] UpdateOperators =
     [
         "$set", "$unset", "$inc", "$mul", "$min", "$max", "$rename", "$currentDate", "$setOnInsert", "$push", "$pop", "$pull", "$pullAll",
@@ -62,14 +64,16 @@ internal static class MistakenPatches
         return isOperation ? NeedsArray : null;
     }
 
-    /// <summary>No name occurs twice, so an object with more fields has an ordinary one among these.</summary>
+    /// <summary>
+    /// Parses one field more than there are operators. No name occurs twice, so that is enough to find an ordinary field.
+    /// </summary>
     private static JsonTree ParseFirstFields(ReadOnlyMemory<byte> json) => JsonTree.ParseTop(json, UpdateOperators.Length + 1);
 
     private static List<string> NamesOf(JsonTree patch) => patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
 
     /// <summary>
-    /// Skips nulls: a null removes the field, which repairs a document that has stored an operator. Beside an operator with an object,
-    /// other names with $ are misspelt operators.
+    /// Finds an update operator in a merge patch. Skips nulls: a null removes the field, which repairs a document that has stored an
+    /// operator. Beside an operator with an object, other names with $ are misspelt operators.
     /// </summary>
     private static string? FindOperator(JsonTree patch, List<string> names)
     {

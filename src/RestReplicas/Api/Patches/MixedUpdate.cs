@@ -6,7 +6,7 @@ namespace RestReplicas.Api.Patches;
 /// <summary>Recognizes an object with operators beside plain fields, and writes the update that it means.</summary>
 internal static class MixedUpdate
 {
-    /// <summary>A larger body is not repeated in a message.</summary>
+    /// <summary>The size of the largest body whose correction is shown in a message.</summary>
     private const int MaxCorrectedBytes = 1000;
 
     private const string GeneralAdvice = "Move those fields into $set, and check the operators' spelling.";

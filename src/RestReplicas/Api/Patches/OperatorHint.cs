@@ -6,7 +6,9 @@ namespace RestReplicas.Api.Patches;
 /// <summary>Tells a client that its write has stored an update's operator as data. Such a write is valid.</summary>
 internal static class OperatorHint
 {
-    /// <summary>The search does not parse, and ends after so many strings with <c>$</c>, so that any thread may do it.</summary>
+    /// <summary>
+    /// The maximum number of strings with <c>$</c> to examine. The search is limited and does not parse, so any thread may run it.
+    /// </summary>
     private const int MaxCandidates = 100;
 
     private const int MaxNameLength = 20;

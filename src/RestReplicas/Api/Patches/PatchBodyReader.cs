@@ -44,7 +44,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
         return Parse(request, query.Length, mayCompile, heldBytes: query.Length + filterBytes, () => ReadField(query, where));
     }
 
-    /// <summary>Whether parsing may compile a pattern. Some serializers escape every accent, which alone is no sign of one.</summary>
+    /// <summary>Whether parsing may compile a pattern. Some serializers escape every accent, which alone is no sign of a pattern.</summary>
     internal static bool MayCompile(ReadOnlySpan<byte> body) => JsonFilter.MayHavePattern(body) && MayHaveOperator(body);
 
     private static bool MayHaveOperator(ReadOnlySpan<byte> json) => json.IndexOf("\"$"u8) >= 0 || json.IndexOf(@"\u0024"u8) >= 0;

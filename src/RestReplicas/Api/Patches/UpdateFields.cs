@@ -40,7 +40,10 @@ internal sealed record UpdateFields(
         return detail is null ? null : FaultInWhere(detail);
     }
 
-    /// <summary>A new document cannot meet these conditions, and one with a version would bring a deleted document back.</summary>
+    /// <summary>
+    /// Refuses an upsert with a condition on the version, or one on the id that names no single id. A new document cannot meet such a
+    /// condition, and an upsert with a version would bring a deleted document back.
+    /// </summary>
     private ValidationError? CheckUpsert(string? named)
     {
         var paths = Where?.Filter.Leaves.OfType<Filter.Field>().Select(field => field.Path) ?? [];

@@ -3,7 +3,7 @@ using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Api.Queries;
 
-/// <summary>Reports the cost of a query to its client and the statistics, and that of a slow one to the log, without values.</summary>
+/// <summary>Reports a query's cost to its client and to the statistics. Also logs slow queries, without their values.</summary>
 [LogCategory("RestReplicas.Api.Queries.SlowQueries")]
 public sealed partial class QueryCosts(ILogger<QueryCosts> log, QueryStatistics statistics)
 {

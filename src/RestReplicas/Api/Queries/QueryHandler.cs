@@ -23,13 +23,15 @@ public sealed class QueryHandler(
     DocumentOptions limits,
     StorageOptions storage)
 {
-    /// <summary>A page with more filtered paths is not small, because each of them takes a search of each document.</summary>
+    /// <summary>The most filtered paths of a small page. Each path takes a search of each document.</summary>
     private const int MaxSmallPaths = 4;
 
-    /// <summary>Nor is one whose filters have more combinations of ranges, because each of them takes a search in an index.</summary>
+    /// <summary>The most combinations of ranges in the filters of a small page. Each combination takes a search in an index.</summary>
     private const int MaxSmallCombinations = 16;
 
-    /// <summary>Nor is a page with a higher limit that follows another. It is probably full, and would be read twice.</summary>
+    /// <summary>
+    /// The highest limit at which a page after the first counts as small. A larger page is probably full, and would be read twice.
+    /// </summary>
     private const int MaxSmallLaterPage = 500;
 
     public Task<IResult> List(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
@@ -84,7 +86,10 @@ public sealed class QueryHandler(
         });
     }
 
-    /// <summary>An empty page also needs a hint, for which documents are examined and the collections are counted.</summary>
+    /// <summary>
+    /// Whether a page can be returned without further work. An empty page also needs a hint, for which documents are examined and the
+    /// collections are counted.
+    /// </summary>
     private bool IsComplete(QueryResult.Page page, DocumentQuery query)
     {
         if (page.Items.Count == 0)

@@ -10,7 +10,9 @@ public sealed class QueryStatistics
     /// <summary>A query that reads fewer documents needs no further index.</summary>
     public const int ManyDocuments = 1000;
 
-    /// <summary>Many shapes are dropped together, so that a new shape has time to add up before it is compared.</summary>
+    /// <summary>
+    /// The number of shapes that are dropped together. Dropping many gives a new shape time to add up before it is compared.
+    /// </summary>
     private const int DroppedTogether = MaxShapes / 5;
 
     private readonly Lock _lock = new();

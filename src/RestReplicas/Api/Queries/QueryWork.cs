@@ -10,7 +10,7 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
     /// <inheritdoc cref="RequestWork.BeginDeadline"/>
     public RequestDeadline BeginDeadline(HttpContext context) => work.BeginDeadline(context);
 
-    /// <summary>Responds with a problem instead if there are too many queries.</summary>
+    /// <summary>Runs a query. Responds with a problem instead if there are too many queries.</summary>
     /// <param name="read">Gets the limits with the times and the pause. It may be abandoned, and called again.</param>
     /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
     public async ValueTask<(Position Applied, IResult Response)> Run(
@@ -52,7 +52,8 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
                 throw;
             }
 
-            // The request is canceled only seconds later, because its client may still read. That client gets an answer in part.
+            // Stop a long query when its connection closes. The request is canceled only seconds later, because the client may still read;
+            // such a client gets a partial response.
             QueryStop? PauseUnlessLeft(TimeSpan left) =>
                 closed.IsCancellationRequested && time.IsPastDefault ? QueryStop.Time : pause(left);
         }

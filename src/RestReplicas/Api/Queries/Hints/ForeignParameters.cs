@@ -73,7 +73,7 @@ internal static class ForeignParameters
         return isFilter ? null : ByName.GetValueOrDefault(plain) ?? ByName.GetValueOrDefault(plain.Split('[')[0]);
     }
 
-    /// <param name="Names">Each stands for all its styles: <c>orderBy</c>, <c>order_by</c>, <c>$orderby</c>.</param>
+    /// <param name="Names">Each name stands for all its styles: <c>orderBy</c>, <c>order_by</c>, <c>$orderby</c>.</param>
     private sealed record Advice(string Names, string? InList, string InAggregation)
     {
         public Advice(string names, string inBoth)

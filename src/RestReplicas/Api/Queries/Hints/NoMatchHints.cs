@@ -10,7 +10,10 @@ namespace RestReplicas.Api.Queries.Hints;
 /// <summary>Gives a write whose filters have matched nothing the hint of an empty page.</summary>
 public sealed class NoMatchHints(RequestWork work, DocumentReader reader)
 {
-    /// <summary>Returns null if there is no hint, or it cannot be found now. The write has its outcome, so this never refuses it.</summary>
+    /// <summary>
+    /// Returns the hint; null if there is none, or it cannot be found now. The write has its outcome, so this method never refuses the
+    /// write.
+    /// </summary>
     internal async ValueTask<string?> Find(QueryRequest list, QueryCost cost, HttpContext context)
     {
         try

@@ -56,7 +56,7 @@ internal static class QueryHints
             ?? OfSortAndFields(list, shown, sample);
     }
 
-    /// <summary>'fields' looks into arrays by itself, and a sort does not.</summary>
+    /// <summary>Returns a hint about the paths in 'sort' and 'fields'. 'fields' looks into arrays by itself, and a sort does not.</summary>
     private static string? OfSortAndFields(QueryRequest list, DocumentSample shown, Lazy<DocumentSample> sample)
     {
         if (list.Query.After is not null)

@@ -45,7 +45,9 @@ internal static partial class ValueHints
         _ => $"'{path}' is an array: {path}[][{given.Operator}]={given.Value} tests its elements.",
     };
 
-    /// <summary>'like' finds parts of texts, so it is no remedy for a whole value: a login would find somebody else.</summary>
+    /// <summary>
+    /// Suggests a filter that finds the stored value. Never suggests 'like' for a whole value, because a login could find somebody else.
+    /// </summary>
     private static string HowToFind(string stored, GivenFilter given)
     {
         var path = given.Field!.Path;

@@ -25,7 +25,7 @@ public sealed partial record AggregationRequest(
     /// <summary>The number of groups to return; null for all.</summary>
     public int? Limit { get; private init; }
 
-    /// <summary>Whether the request asks for the top groups, which those of a part of the documents would not tell.</summary>
+    /// <summary>Whether the request asks for the top groups, which cannot be computed from a part of the documents.</summary>
     public bool MustBeWhole => Limit is not null || Order != GroupOrder.ByValues;
 
     /// <summary>Parses the parameters. Errors are recorded in <paramref name="query"/>.</summary>
@@ -68,7 +68,9 @@ public sealed partial record AggregationRequest(
         return sort is null ? request : request with { Order = request.ReadOrder(query, sort) };
     }
 
-    /// <summary>Whether a page has all matching documents. Only then it has averages, lest a part be taken for the whole.</summary>
+    /// <summary>
+    /// Whether a page has all matching documents. Only such a page has averages, so that a part is not mistaken for the whole.
+    /// </summary>
     public bool IsWhole(AggregationPage<Aggregation> page) => List.Query.After is null && page.Next is null;
 
     /// <summary>The paths that a field of each group has in the response.</summary>
@@ -82,7 +84,7 @@ public sealed partial record AggregationRequest(
         _ => [],
     };
 
-    /// <summary>The number of one of those paths in an <see cref="AggregationGroup"/>.</summary>
+    /// <summary>The number of a path from <see cref="PathsOf"/> in an <see cref="AggregationGroup"/>.</summary>
     public int NumberOf(GroupField field, FieldPath path) => (field == GroupField.By ? PathsOf(field) : Numbers).ToList().IndexOf(path);
 
     public static string NameOf(GroupField field) => JsonNamingPolicy.CamelCase.ConvertName(field.ToString());
@@ -102,7 +104,7 @@ public sealed partial record AggregationRequest(
         return new([.. sorts.OfType<GroupSort>()]);
     }
 
-    /// <summary>Returns null unless the text names a field of the groups.</summary>
+    /// <summary>Parses one sort field. Returns null unless the text names a field of the groups.</summary>
     private GroupSort? ReadSort(string text)
     {
         var isDescending = text.StartsWith('-');
@@ -118,7 +120,10 @@ public sealed partial record AggregationRequest(
             : null;
     }
 
-    /// <summary>Parameters that earlier releases lack count only if they are given, so that cursors stay valid during an upgrade.</summary>
+    /// <summary>
+    /// Returns the parameters that all pages share. Parameters that earlier releases lack count only if they are given, so that cursors
+    /// stay valid during an upgrade.
+    /// </summary>
     private static IEnumerable<string> SharedByPages(QueryStringReader query) =>
     [
         .. from name in (string[])["group", "sum", "min", "max"] select query.Text(name) ?? "",
