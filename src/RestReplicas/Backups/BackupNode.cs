@@ -19,7 +19,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
     private const int FileBytes = 8 << 20;
 
-    /// <summary>If a location takes a backup more slowly, it may hang for this node, so the other nodes stop waiting.</summary>
+    /// <summary>The lowest expected speed of storing a backup. A slower upload may hang, so the other nodes stop waiting for it.</summary>
     private const double SlowestBytesPerSecond = 256 << 10;
 
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(1);
@@ -155,7 +155,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public void ReportRestorable(DateTime? until) => node.RestorableUntil = until;
 
-    /// <summary>A backup that hangs stops counting, so that another node makes one.</summary>
+    /// <summary>Marks the backup as running for a limited time, so that another node makes a backup if this node hangs.</summary>
     private void CountAsRunning(long bytesToStore) =>
         node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + TimeSpan.FromSeconds(bytesToStore / SlowestBytesPerSecond);
 

@@ -8,8 +8,8 @@ namespace RestReplicas.Backups;
 internal interface IBackupNode
 {
     /// <summary>
-    /// Null while the node belongs to no cluster, yields to a related one, or was restored and has not led yet. It then writes nothing to
-    /// the location.
+    /// The node's state; null while the node belongs to no cluster, yields to a related cluster, or was restored and has not led yet. The
+    /// node then writes nothing to the location.
     /// </summary>
     BackupNodeState? State { get; }
 
@@ -39,7 +39,9 @@ internal interface IBackupNode
     /// </summary>
     Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation);
 
-    /// <summary>Returns null if the node has not applied an entry at this index, or cannot say so at the moment.</summary>
+    /// <summary>
+    /// Returns the entry at an index; null if the node has not applied an entry at this index, or cannot say so at the moment.
+    /// </summary>
     KnownEntry? EntryAt(long index);
 
     /// <summary>Asks a majority up to which index entries are committed, and applies them. Null if there is no quick reply.</summary>

@@ -17,7 +17,7 @@ internal static class BackupContents
     /// <summary>Reads what a backup says about itself, without checking its documents.</summary>
     public static BackupContent Read(string file) => TryRead(file) ?? throw new InvalidDataException("It belongs to no cluster.");
 
-    /// <summary>Returns null if the database belongs to no cluster.</summary>
+    /// <summary>Reads what a backup says about itself. Returns null if the database belongs to no cluster.</summary>
     public static BackupContent? TryRead(string file)
     {
         try

@@ -121,7 +121,8 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 return new BackupCopy.DiskFull();
             }
 
-            // The copy then needs hardly any of the log, which may be long, or have a damaged entry whose key is still in memory.
+            // Save the idempotency keys first. The copy then needs hardly any of the log, which may be long, or have a damaged entry whose
+            // key is still in memory.
             node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
             var hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
             return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied) : new BackupCopy.Damaged();

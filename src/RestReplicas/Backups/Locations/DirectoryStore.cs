@@ -57,7 +57,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
 
     public void Dispose()
     {
-        // It holds nothing open.
+        // The store holds nothing open.
     }
 
     public string PathOf(string name) => _tree.PathOf(name);

@@ -6,7 +6,8 @@ namespace RestReplicas.Backups.Schedule;
 
 /// <summary>
 /// Makes a backup in every period in which the cluster has none yet. The files in <see cref="BackupOptions.To"/> alone show whether one is
-/// due, so nodes need not remember their backups. Followers take turns, and the leader comes last. None begins while another one runs.
+/// due, so nodes need not remember their backups. Followers take turns, and the leader comes last. No node begins a backup while another
+/// backup runs.
 /// </summary>
 [LogCategory("RestReplicas.Backups.BackupSchedule")]
 internal sealed partial class BackupSchedule(
@@ -145,7 +146,7 @@ internal sealed partial class BackupSchedule(
             return options.Turn;
         }
 
-        // After a change of the key, one key alone restores only from a backup that the log follows in that key.
+        // Count only backups with the current key. To restore with one key, a backup and the log after it must both use that key.
         var backups = own.Backups.Where(backup => backup.Record.Key == key.Fingerprint).ToList();
         var hasGap = location.GapAt > backups.Find(backup => catalog.CanRead(backup.Name))?.Index;
         if (backups is not [var newest, ..] || (hasGap && own.ChangedToKeyAfter(newest.Index + 1, key.Fingerprint)))
@@ -157,7 +158,7 @@ internal sealed partial class BackupSchedule(
         var mayRepair = isBroken && !(newest.Made + MinPause > Now);
         var hasPeriod = backups.Exists(backup => backup.Name.Period(options.Every) == PeriodNow);
 
-        // After clocks were set back, the coming periods have backups already.
+        // Also check the elapsed time: after clocks were set back, the coming periods have backups already.
         var isOverdue = HasPassed(_newBackupAt, options.Every + options.Turn);
         return !hasPeriod || mayRepair || isOverdue ? options.Turn : null;
     }
