@@ -12,7 +12,9 @@ public sealed record CopyProgress(string Purpose, string Step, long Bytes, long 
         : string.Create(CultureInfo.InvariantCulture, $"{Purpose}, {Step}: {Bytes / 1e6:N0} of about {TotalBytes / 1e6:N0} MB");
 }
 
-/// <summary>The values of <see cref="CopyProgress.Purpose"/>. They are strings, so that a node can pass on a later release's.</summary>
+/// <summary>
+/// The values of <see cref="CopyProgress.Purpose"/>. They are strings, so that a node can pass on a later release's values.
+/// </summary>
 public static class CopyPurposes
 {
     public const string Snapshot = "snapshot";
