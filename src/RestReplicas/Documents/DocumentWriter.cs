@@ -23,7 +23,10 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
     /// <summary>The idempotency keys of the queued patches. The values are not used.</summary>
     private readonly ConcurrentDictionary<KeyHash, bool> _queuedKeys = new();
 
-    /// <summary>Avoids useless work. A node that does not lead would refuse the command anyway.</summary>
+    /// <summary>
+    /// Whether this node leads and is undamaged. Checking this avoids useless work, because a node that does not lead would refuse the
+    /// command anyway.
+    /// </summary>
     internal bool CanWrite => node.Status is { Leads: true, Damage: null };
 
     /// <summary>
@@ -89,7 +92,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
 
     /// <summary>
     /// Replaces a refusal that depends on the present state, and that clients do not retry, by the outcome of an earlier request with the
-    /// same key. The entry that asks for that outcome is stale otherwise, so it stores none.
+    /// same key. Proposes a no-op with that key, to fetch the stored outcome.
     /// </summary>
     internal async ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result)
     {
@@ -171,7 +174,7 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
 
         void PassOn(PendingWrite queued)
         {
-            // A repeated request changes nothing, so all patches that were computed from it would be stale.
+            // Let no patch build on a repeated request: the request changes nothing, so those patches would be stale.
             hasQueuedKey = attempt.Key is { } key && !node.Knows(key) && _queuedKeys.TryAdd(key.Hash, true);
             if (attempt.Key is null || hasQueuedKey)
             {
@@ -288,7 +291,9 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         }
     }
 
-    /// <summary>Ends a turn. A write whose client has stopped waiting keeps it until its entry is applied, or for a limited time.</summary>
+    /// <summary>
+    /// Ends a turn. A write whose client has stopped waiting keeps the turn until its entry is applied, or for a limited time.
+    /// </summary>
     private async Task EndWhenApplied(IDisposable? turn, WriteResult? result)
     {
         using (turn)

@@ -21,7 +21,7 @@ public sealed class BulkChangeStep(QueryPosition after)
     public IEnumerable<StoredDocument> Documents =>
         ItemsThrough(End.Id).Where(item => item.Change is not null).Select(item => item.Document);
 
-    /// <summary>A holder that is left out is not counted, because its own step does that.</summary>
+    /// <summary>The counts of this step. A holder that is left out is not counted, because its own step counts it.</summary>
     public Tally Tally => TallyThrough(End.Id) with { Invalid = _items.Values.Count(item => item.IsInvalid) };
 
     /// <summary>Whether no document was added yet.</summary>

@@ -51,7 +51,9 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         return new Change.Check(bulkChange.Query.Collection, StoredProgress.Prefix, new Condition.Unchanged(anyVersion));
     }
 
-    /// <summary>Whether the next leader should get the request. With a relay's key, it knows the finished steps by their keys.</summary>
+    /// <summary>
+    /// Whether the next leader should get the request. With a relay's key, that leader knows the finished steps by their keys.
+    /// </summary>
     private static bool IsForNextLeader(WriteResult result, BulkChangeProgress progress) =>
         result is WriteResult.NotLeader or WriteResult.Lost && (progress.LatestStep is null || progress.HasKeyOfRelay);
 
@@ -220,7 +222,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
                 return Computation.Of(NothingWritten(node));
             }
 
-            // Earlier releases would take the note for the end of the request.
+            // Add the note only at a level that supports it. Earlier releases would take the note for the end of the request.
             var note = node.Status.View.Level >= ClusterLevel.Constraints ? progress.NoteOf(step) : null;
             return Computation.Of(note is null ? changes : [.. changes, note.ToCheck(_bulkChange.Query.Collection)]);
         }

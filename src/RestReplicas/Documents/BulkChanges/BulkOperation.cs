@@ -30,7 +30,9 @@ public abstract class BulkOperation
 
     /// <summary>What happens to one document.</summary>
     /// <param name="Change">Null if the document stays as it is.</param>
-    /// <param name="IsSkipped">Whether it stays although it is not as the client wants it. The response counts such documents.</param>
+    /// <param name="IsSkipped">
+    /// Whether the document stays although it is not as the client wants it. The response counts such documents.
+    /// </param>
     public readonly record struct Decision(Change? Change, bool IsSkipped)
     {
         /// <summary>The stored row that the change replaces or deletes, even if it is hidden; null if there is none.</summary>

@@ -1,6 +1,8 @@
 namespace RestReplicas.Documents.BulkChanges;
 
-/// <summary>Tells a job that writes in steps whether anybody else is writing. If not, it need not leave the disk any idle time.</summary>
+/// <summary>
+/// Tells a job that writes in steps whether anybody else is writing. If not, the job need not leave the disk any idle time.
+/// </summary>
 internal sealed class OwnEntries
 {
     private const int EntriesToBeAlone = 4;

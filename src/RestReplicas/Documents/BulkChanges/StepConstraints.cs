@@ -6,13 +6,13 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>
-/// Decides about the documents of one step, by the constraints of their collection, so that the state machine accepts it.
+/// Decides about the documents of one step, by the constraints of their collection, so that the state machine accepts the step.
 /// </summary>
 internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChange, StepBounds bounds)
 {
     private readonly CollectionConstraints _constraints = reader.Constraints[bulkChange.Query.Collection];
 
-    /// <summary>It is compiled at its first use, on the thread that decides.</summary>
+    /// <summary>The collection's schema. It is compiled at its first use, on the thread that decides.</summary>
     private readonly Lazy<StoredSchema?> _schema = new(() => reader.CompileSchema(bulkChange.Query.Collection));
 
     /// <summary>Returns what becomes of a document.</summary>
@@ -83,9 +83,9 @@ internal sealed record StepItem(StoredDocument Document, Change? Change)
     /// <summary>Whether the new document does not fit the schema.</summary>
     public bool IsInvalid { get; init; }
 
-    /// <summary>Null unless the document is written to a collection with unique indexes.</summary>
+    /// <summary>The new document's unique entries; null unless the document is written to a collection with unique indexes.</summary>
     public IndexedDocument? IndexedDocument { get; init; }
 
-    /// <summary>Zero if the document stays as it is.</summary>
+    /// <summary>What the document adds to the step's size; zero if the document stays as it is.</summary>
     public StepSize Size { get; init; }
 }

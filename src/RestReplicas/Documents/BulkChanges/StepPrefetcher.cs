@@ -36,7 +36,9 @@ internal sealed class StepPrefetcher(BulkChangeReader reader, BulkChange bulkCha
 
     public async ValueTask DisposeAsync() => await EndPrefetch();
 
-    /// <summary>Steps share their search and their budget of work, so only one is computed at a time.</summary>
+    /// <summary>
+    /// Waits for the prefetch to end. Steps share their search and their budget of work, so only one step is computed at a time.
+    /// </summary>
     private async Task EndPrefetch()
     {
         await (_next ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -6,7 +6,7 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <param name="Skipped">The number of documents that the operation skipped.</param>
 /// <param name="Invalid">The number of documents that do not fit the schema.</param>
 /// <param name="Conflicts">The number of documents that were left out because they would break a unique index.</param>
-/// <param name="Conflicting">The first of those.</param>
+/// <param name="Conflicting">The first of the conflicting documents.</param>
 public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyList<Conflict> Conflicting)
 {
     public const int MaxNamed = 100;
@@ -34,5 +34,5 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
 
 /// <summary>A document that a bulk patch has left unchanged.</summary>
 /// <param name="Id">The document's id.</param>
-/// <param name="Reason">Why the patch does not fit it.</param>
+/// <param name="Reason">Why the patch does not fit the document.</param>
 public sealed record UnfitDocument(string Id, string Reason);

@@ -19,7 +19,7 @@ internal sealed class FirstMatchSearch(
 
     private DocumentQuery Query => update.Query;
 
-    /// <summary>A claim takes its first document here, before the next search can begin on this thread.</summary>
+    /// <summary>Searches for candidates. A claim takes its first document here, before the next search can begin on this thread.</summary>
     /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
     public Found Run(int candidates, QueryPause pause)
     {

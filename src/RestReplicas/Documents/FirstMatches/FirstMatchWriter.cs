@@ -31,7 +31,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             return await writer.PreferEarlierOutcome(attempt, result);
         }
 
-        // An earlier request with this key may have taken the last match. Only the log can tell.
+        // Propose a no-op to fetch the stored outcome: an earlier request with this key may have taken the last match.
         var none = DocumentWriter.CheckOfNothing with { Refusal = new Refusal.NotFound() };
         return await writer.Write(attempt, [none]);
     }
@@ -109,7 +109,9 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
     }
 
-    /// <summary>Requests that keep losing their matches to each other go on one at a time, so that none of them starves.</summary>
+    /// <summary>
+    /// Repeats a request in its collection's queue. Requests that keep losing their matches run one at a time, so that none starves.
+    /// </summary>
     private async ValueTask<WriteResult> RepeatInTurn(string collection, WriteAttempt attempt, Func<ValueTask<WriteResult?>> write)
     {
         var turn = _turns[(uint)collection.GetHashCode(StringComparison.Ordinal) % _turns.Length];
@@ -134,7 +136,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
     }
 
-    /// <summary>Returns null if other requests have taken or changed all that was found.</summary>
+    /// <summary>Tries the candidates in order. Returns null if other requests have taken or changed all that was found.</summary>
     private async ValueTask<WriteResult?> WriteFound(WriteAttempt attempt, FirstMatchUpdate update, Found found, MemoryReserver reserve)
     {
         var collection = update.Query.Collection;

@@ -43,8 +43,9 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
     }
 
     /// <summary>
-    /// Nodes trim by the earlier of their clock and the log's time, so that a wrong clock removes nothing. They do so at each new restore
-    /// point, which takes an entry in a later interval than the last one.
+    /// Whether old versions wait for a log entry before they can be trimmed. Nodes trim by the earlier of their clock and the log's time,
+    /// so that a wrong clock removes nothing. They do so at each new restore point, which takes an entry in a later interval than the last
+    /// one.
     /// </summary>
     private bool IsOverdue(HistoryStatus history)
     {

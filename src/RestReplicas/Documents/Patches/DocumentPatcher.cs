@@ -89,7 +89,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         var put = patch.Target;
         if (patch.IsCandidate)
         {
-            // The queued put may still fail, and leave a document that matches.
+            // Wait for a queued put, and try again: the put may still fail, and leave a document that matches.
             return basis is { IsQueued: true } ? patch.TryAgainAt(put.Id, waitsForQueued: true) : Computation.Of(new WriteResult.NoMatch());
         }
 

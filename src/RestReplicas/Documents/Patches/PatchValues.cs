@@ -8,7 +8,7 @@ internal static class PatchValues
     /// <summary>The cost of a digit of a sum: as much as parsing this number of bytes.</summary>
     private const long BytesPerDigit = 4;
 
-    /// <summary>Each place of a factor may take a division of the product.</summary>
+    /// <summary>The work charged for each digit of a factor, because each digit may need a division of the product.</summary>
     private const long BytesPerFactorDigit = 64;
 
     private static readonly EditableValue Zero = EditableValue.Of("0"u8.ToArray());
@@ -20,7 +20,9 @@ internal static class PatchValues
         JsonValueKind.True,
     ];
 
-    /// <summary>Returns null if the number or the sum has too many digits. The amount was checked when the patch was read.</summary>
+    /// <summary>
+    /// Returns the sum; null if the number or the sum has too many digits. The amount was checked when the patch was read.
+    /// </summary>
     /// <param name="number">Null counts as 0.</param>
     public static EditableValue? Add(EditableValue? number, EditableValue amount, WorkBudget work)
     {
@@ -48,7 +50,9 @@ internal static class PatchValues
         ? KeyOf(scalar, work).AsSpan().SequenceCompareTo(KeyOf(other, work))
         : Array.IndexOf(Ranks, scalar.Kind) - Array.IndexOf(Ranks, other.Kind);
 
-    /// <summary>Returns the same bytes for values that filters call equal. Those of numbers and of strings sort like the values.</summary>
+    /// <summary>
+    /// Returns the same bytes for values that filters call equal. The keys of numbers and of strings sort like the values.
+    /// </summary>
     public static byte[] KeyOf(EditableValue value, WorkBudget work)
     {
         work.Read(value.Size);

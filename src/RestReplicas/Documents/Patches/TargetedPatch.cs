@@ -19,7 +19,7 @@ public sealed class TargetedPatch(Change.Put put, Patch patch)
     /// <summary>The conditions that the document must meet; null if there are none.</summary>
     public DocumentFilter? Where { get; init; }
 
-    /// <summary>Null if the document must exist.</summary>
+    /// <summary>The upsert that creates a missing document; null if the document must exist.</summary>
     public Upsert? Upsert { get; init; }
 
     /// <summary>Whether a search has found the document. If it no longer matches, that is no refusal for the log.</summary>

@@ -16,7 +16,9 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
     private static readonly QueryLimits Thorough = new(Documents: 1, Rows: 1000, Bytes: 4 << 20) { Keys = 1000 };
     private static readonly ValueTest IsArray = new ValueTest.InRanges([KeyRange.OfType(ValueKey.Kind.Array)]);
 
-    /// <summary>Returns the refusal if a match has such an array, or if too many documents have one to tell.</summary>
+    /// <summary>
+    /// Returns a refusal if a match has an unindexed array, or if too many documents have unindexed arrays to check them all.
+    /// </summary>
     /// <exception cref="WorkBudgetException">The search is too long for a quick budget.</exception>
     public WriteResult.Unclear? Check(Filter where, WorkBudget work)
     {

@@ -20,7 +20,10 @@ internal static class ElementCondition
         return alternatives.Count == only.Alternatives.Count ? Filter.Any(alternatives).WithInstants(InstantForms.ShortOffsets) : null;
     }
 
-    /// <summary>A negated condition does not count: it holds because no element meets its opposite, so it points to none.</summary>
+    /// <summary>
+    /// Whether a filter has a condition on the array. A negated condition does not count: it holds because no element meets its opposite,
+    /// so it points to no element.
+    /// </summary>
     private static bool Mentions(Filter filter, IReadOnlyList<string> array) => filter switch
     {
         Filter.Field field => field.Path.Names.Take(array.Count).SequenceEqual(array),

@@ -30,7 +30,9 @@ internal sealed partial class UpdateApplier
         return overlapping is null ? Apply(merged, element, Way.Array) : Fail(overlapping, PatchErrorKind.Overlap);
     }
 
-    /// <summary>Returns for each element whether it meets an array filter, which sees it as a field with the filter's name.</summary>
+    /// <summary>
+    /// Returns for each element whether it meets an array filter. The filter sees the element as a field with the filter's name.
+    /// </summary>
     /// <param name="name">Null selects all elements.</param>
     private List<bool> Select(EditableValue array, string? name)
     {

@@ -48,7 +48,7 @@ internal sealed class UpdateTree(int depth = 0)
         return null;
     }
 
-    /// <summary>Combines operations of several branches into one branch. Also returns one that reaches another's value.</summary>
+    /// <summary>Combines operations of several branches into one branch. Also returns an operation that overlaps another, if any.</summary>
     public (UpdateTree Merged, UpdateOperation? Overlapping) Merge(IEnumerable<UpdateOperation> ofBranches)
     {
         var merged = new UpdateTree(depth + 1);
