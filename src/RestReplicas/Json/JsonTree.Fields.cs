@@ -68,7 +68,7 @@ internal sealed partial class JsonTree
         return budget.IsSpent ? null : field.Value;
     }
 
-    /// <summary>Most values that filters test are plain strings or numbers, which take less time than setting up a reader.</summary>
+    /// <summary>Parses one value. Plain strings and numbers are parsed directly, which is faster than setting up a reader.</summary>
     private void ParseValue(Range value, WorkBudget budget)
     {
         if (_text.AsSpan(value) is [(byte)'"', .. var text, (byte)'"'] && !text.Contains((byte)'\\'))
