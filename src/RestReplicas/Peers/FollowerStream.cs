@@ -51,7 +51,7 @@ internal sealed class FollowerStream : IDisposable
     }
 
     /// <summary>Waits for the next batch, and returns it together with the later ones that have arrived.</summary>
-    /// <param name="maxBytes">The limit for a frame. No further one is read once they have that size together.</param>
+    /// <param name="maxBytes">The limit for a frame. No further frame is read once the frames have that size together.</param>
     public List<BatchFrame> ReadArrived(int maxBatches, int maxBytes)
     {
         var batches = new List<BatchFrame>();

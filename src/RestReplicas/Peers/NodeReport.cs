@@ -21,28 +21,28 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
 
     public string? PeerUrl { get; init; }
 
-    /// <summary>The last position in its log.</summary>
+    /// <summary>The last position in the node's log.</summary>
     public string? Last { get; init; }
 
-    /// <summary>The last index of its log that is on disk.</summary>
+    /// <summary>The last index of the node's log that is on disk.</summary>
     public long? Saved { get; init; }
 
-    /// <summary>The last index that it knows to be committed.</summary>
+    /// <summary>The last index that the node knows to be committed.</summary>
     public long? Commit { get; init; }
 
-    /// <summary>The position up to which its readers see the log.</summary>
+    /// <summary>The position up to which the node's readers see the log.</summary>
     public string? Applied { get; init; }
 
-    /// <summary>The digest of its state. Nodes that have applied the same entries have the same digest.</summary>
+    /// <summary>The digest of the node's state. Nodes that have applied the same entries have the same digest.</summary>
     public DigestStatus? Digest { get; init; }
 
-    /// <summary>The index of the first entry that its log still has. A follower that needs an older entry gets a snapshot.</summary>
+    /// <summary>The index of the first entry that the node's log still has. A follower that needs an older entry gets a snapshot.</summary>
     public long? LogFrom { get; init; }
 
-    /// <summary>Why its state is damaged; null if it is intact. A damaged state is not read.</summary>
+    /// <summary>Why the node's state is damaged; null if it is intact. A damaged state is not read.</summary>
     public string? Damage { get; init; }
 
-    /// <summary>Whether its disk has less free space than its <c>Storage:Reserve</c>.</summary>
+    /// <summary>Whether the node's disk has less free space than its <c>Storage:Reserve</c>.</summary>
     public bool? StorageLow { get; init; }
 
     /// <summary>
@@ -55,27 +55,29 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
 
     public string? LastError { get; init; }
 
-    /// <summary>Why its last campaign failed, or why it stepped down.</summary>
+    /// <summary>Why the node's last campaign failed, or why it stepped down.</summary>
     public string? LastRefusal { get; init; }
 
-    /// <summary>The voters in its settings, which may differ from the voters in force.</summary>
+    /// <summary>The voters in the node's settings, which may differ from the voters in force.</summary>
     public IReadOnlyList<string>? ConfiguredVoters { get; init; }
 
-    /// <summary>The newest backup in its <c>Backups:To</c>; null if that is not set, or if the node has an earlier release.</summary>
+    /// <summary>
+    /// The newest backup in the node's <c>Backups:To</c>; null if that is not set, or if the node has an earlier release.
+    /// </summary>
     public BackupStatus? Backup { get; init; }
 
-    /// <summary>When an operator last transferred leadership away from it; null if that has not happened since its start.</summary>
+    /// <summary>When an operator last transferred leadership away from the node; null if that has not happened since its start.</summary>
     public DateTime? HandedOver { get; init; }
 
-    /// <summary>Its folder from <c>cluster init</c>; left out if it has none, or an earlier release.</summary>
+    /// <summary>The node's folder from <c>cluster init</c>; left out if it has none, or an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FolderStatus? Folder { get; init; }
 
-    /// <summary>The snapshots, backups and compactions that it is working on; left out if there are none.</summary>
+    /// <summary>The snapshots, backups and compactions that the node is working on; left out if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
-    /// <summary>Whether it has closed its store to compact it, or is about to. It saves nothing meanwhile.</summary>
+    /// <summary>Whether the node has closed its store to compact it, or is about to. It saves nothing meanwhile.</summary>
     public bool IsCompacting() => Copies?.Any(copy => copy.Purpose == CopyPurposes.Compaction) == true;
 
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>
