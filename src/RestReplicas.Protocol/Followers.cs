@@ -38,7 +38,7 @@ internal sealed class Followers(LocalState local)
     /// <summary>The follower that has a voter's disk; null for this node, or if another disk or none has answered.</summary>
     public Progress? Find(Voter voter) => Find(voter.Name) is { } follower && follower.Disk == voter.Disk ? follower : null;
 
-    /// <param name="next">The first index of its first batch.</param>
+    /// <param name="next">The first index of the follower's first batch.</param>
     public Progress Add(NodeName name, long next, int maxLevel)
     {
         var follower = new Progress(name, local.Log, next, local.Clock, local.Options) { MaxLevel = maxLevel };
@@ -61,7 +61,10 @@ internal sealed class Followers(LocalState local)
     /// <summary>Whether the follower was heard so recently that the log and snapshots are kept for it.</summary>
     public bool IsRecent(Progress follower) => local.Clock - follower.HeardAt < local.Options.SnapshotPin;
 
-    /// <summary>Under load, a distant follower always lacks many entries. It is enough that it has the whole log of a moment ago.</summary>
+    /// <summary>
+    /// Whether the follower has nearly all of the log. Under load, a distant follower always lacks many entries. It is enough that it has
+    /// the whole log of a moment ago.
+    /// </summary>
     public bool HasNearlyAll(Progress follower) =>
         local.Log.LastIndex - follower.Match <= MaxCatchUpGap || local.Clock - follower.HasLogOf < local.Options.Heartbeat * 2;
 

@@ -23,8 +23,9 @@ internal sealed partial class Leader
     }
 
     /// <summary>
-    /// All writes wait for a majority. Large and background writes also wait for a voter that can keep up. Otherwise it would fall behind
-    /// for good, although its disk is like the others, and writes would stop if the cluster needed it.
+    /// Returns the kinds of writes that wait for this follower's disk. All writes wait for a majority. Large and background writes also
+    /// wait for a voter that can keep up. Otherwise that voter would fall behind for good, although its disk is like the others, and writes
+    /// would stop if the cluster needed it.
     /// </summary>
     private DiskWork HeldFor(Progress follower)
     {

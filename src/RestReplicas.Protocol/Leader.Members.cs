@@ -72,8 +72,8 @@ internal sealed partial class Leader
     private ClusterConfiguration WithVoter(Progress follower) => Configuration.With(new(follower.Name, follower.Disk!.Value));
 
     /// <summary>
-    /// The level rises only if all voters and learners can read it: learners copy the log, too, and may become voters. A new leader knows
-    /// all learners only after <see cref="ReplicaOptions.LearnerTimeout"/>.
+    /// Returns why the level cannot be raised; null if it can. The level rises only if all voters and learners can read it: learners copy
+    /// the log, too, and may become voters. A new leader knows all learners only after <see cref="ReplicaOptions.LearnerTimeout"/>.
     /// </summary>
     private string? RefuseRaising()
     {

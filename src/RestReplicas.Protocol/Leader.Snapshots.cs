@@ -4,7 +4,7 @@ namespace RestReplicas.Protocol;
 internal sealed partial class Leader
 {
     /// <summary>
-    /// Whether enough voters are healthy to verify a snapshot. If not, nothing can be committed without an unverified one.
+    /// Whether enough voters are healthy to verify a snapshot. If not, nothing can be committed without an unverified snapshot.
     /// </summary>
     private bool CanMajorityVerify => Followers.HasMajority(Configuration, f => Followers.IsHealthy(f) && !Followers.NeedsSnapshot(f));
 

@@ -55,7 +55,9 @@ internal sealed partial class Leader
     /// <summary>The time when the next heartbeats are due.</summary>
     public TimeSpan HeartbeatAt { get; private set; }
 
-    /// <summary>Whether it accepts writes and reads. Before its noop is applied, a leader does not know what is committed.</summary>
+    /// <summary>
+    /// Whether this leader accepts writes and reads. Before its noop is applied, a leader does not know what is committed.
+    /// </summary>
     public bool Serving => _local.Applied >= NoopIndex && !_local.Integrity.IsDamaged && _local.IsVoter;
 
     /// <summary>Whether there is nothing to send before the next heartbeats.</summary>
@@ -173,7 +175,7 @@ internal sealed partial class Leader
         }
     }
 
-    /// <summary>When the cluster is bootstrapped, its first configuration serves as the noop.</summary>
+    /// <summary>Appends the term's first entry. When the cluster is bootstrapped, its first configuration serves as the noop.</summary>
     private void AppendNoop(Campaign campaign)
     {
         if (campaign.Configuration is not null)
@@ -219,8 +221,8 @@ internal sealed partial class Leader
         : Followers.Find(voter.Name) is { Report.Low: false } follower && Followers.IsHealthy(follower);
 
     /// <summary>
-    /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space, and one
-    /// that is behind gets none while a majority keeps up. A follower that cannot read the log's level never gets any.
+    /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space, and a follower
+    /// that is behind gets no entries while a majority keeps up. A follower that cannot read the log's level never gets any.
     /// </summary>
     private bool HasBatchFor(Progress follower) =>
         !follower.IsPaused
@@ -241,7 +243,7 @@ internal sealed partial class Leader
         && follower.Match >= follower.RequiredIndex
         && Followers.All.Count(f => Followers.Counts(f) && f.IsAheadOf(follower)) >= Followers.Required;
 
-    /// <summary>Runs the checks that go with each round of heartbeats, and sends it.</summary>
+    /// <summary>Runs the checks that go with each round of heartbeats, and sends the heartbeats.</summary>
     private void SendHeartbeats()
     {
         _announcedIdle = IsIdle;
@@ -297,8 +299,8 @@ internal sealed partial class Leader
     }
 
     /// <summary>
-    /// A message has an echo only if this node is serving, because its commit index must cover all acknowledged writes (PROTOCOL.md,
-    /// Reading).
+    /// Builds an append request. A message has an echo only if this node is serving, because its commit index must cover all acknowledged
+    /// writes (PROTOCOL.md, Reading).
     /// </summary>
     private AppendRequest AppendRequestTo(Progress follower, long previous, SnapshotOffer? offer, StateDigest? mismatch)
     {

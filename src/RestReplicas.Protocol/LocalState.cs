@@ -105,7 +105,9 @@ internal sealed class LocalState
     /// <summary>Whether a save takes so long that it counts as failed.</summary>
     public bool SaveHangs => Clock - Saves.OldestSince > Options.SaveLimit;
 
-    /// <summary>Whether applying has made no progress for as long as a save may take. A damaged state is not applied to at all.</summary>
+    /// <summary>
+    /// Whether applying has made no progress for as long as a save may take. False for a damaged state, to which no entries are applied.
+    /// </summary>
     public bool ApplyHangs => Clock - ApplyStalledSince > Options.SaveLimit && !Integrity.IsDamaged;
 
     /// <summary>Whether writes have waited for a checkpoint without progress for as long as a save may take.</summary>

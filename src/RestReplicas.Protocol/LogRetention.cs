@@ -5,7 +5,9 @@ internal sealed class LogRetention(LocalState local, Followers followers, OwnSna
 {
     private const long Nothing = long.MaxValue;
 
-    /// <summary>A learner that is away for longer has probably been removed. Nothing but its silence shows that.</summary>
+    /// <summary>
+    /// The longest time for which the log is kept for a silent learner. After this time, the learner has probably been removed.
+    /// </summary>
     private static readonly TimeSpan LongestAbsenceOfLearner = TimeSpan.FromHours(2);
 
     private readonly Dictionary<NodeName, (long Index, TimeSpan Since)> _absentLearners = [];
@@ -16,13 +18,15 @@ internal sealed class LogRetention(LocalState local, Followers followers, OwnSna
     /// <summary>The index after which the log is needed, as of the last <see cref="Update"/>.</summary>
     public long KeepAfter { get; private set; } = local.Log.Base;
 
-    /// <summary>The receiver of a snapshot gets what the disk allows, and at least as much as any follower.</summary>
+    /// <summary>
+    /// The trim bound for the receiver of a snapshot. It keeps as much log as the disk allows, and at least as much as for any follower.
+    /// </summary>
     private long BoundForReceivers => Math.Min(local.Bounds.Hard, local.Bounds.Full);
 
     /// <summary>Returns the new <see cref="KeepAfter"/>.</summary>
     public long Update()
     {
-        // A new leader does not know yet for whom its predecessor has kept the log.
+        // Keep the log that the previous leader kept, until this leader knows which nodes need it.
         var inherited = local.Clock - _electedAt < local.Options.DiscoveryTime ? _inherited : Nothing;
         var keepAfter = Math.Max(BoundForReceivers, Math.Min(inherited, snapshot.RequestedIndex ?? Nothing));
         foreach (var follower in followers.All)
@@ -65,6 +69,8 @@ internal sealed class LogRetention(LocalState local, Followers followers, OwnSna
         return Math.Max(isAdvancing ? BoundForReceivers : local.Bounds.Full, needed);
     }
 
-    /// <summary>A part of what an absent node lacks would not help it.</summary>
+    /// <summary>
+    /// Returns the index after which to keep the log for an absent node. Keeps nothing unless all entries that the node lacks can stay.
+    /// </summary>
     private long KeepForAbsent(long index) => index >= Math.Max(local.Bounds.Away, local.Log.Base) ? index : Nothing;
 }

@@ -9,7 +9,9 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>The longest time to stand back, as a multiple of <see cref="ReplicaOptions.StandBack"/>: a day for ten minutes.</summary>
     private const int LongestStandBack = 144;
 
-    /// <summary>Saves may take so many times as long on a busy disk. Every voter's is busy at times, but not at the same moment.</summary>
+    /// <summary>
+    /// The factor by which saves may be slower on a busy disk. Every voter's disk is busy at times, but not at the same moment.
+    /// </summary>
     private const int BusyTolerance = 10;
 
     private static readonly TimeSpan MaxLoadAge = TimeSpan.FromSeconds(3);
@@ -24,7 +26,9 @@ internal sealed class MachineHealth(LocalState local)
 
     public MachineReport Report => new(_diskDelay.Value, _processorDelay.Value, local.Clock < _standsBackUntil) { Load = Load };
 
-    /// <summary>A store that hangs reports nothing more. Writes must not wait for its last report for ever.</summary>
+    /// <summary>
+    /// The last reported load. An old report counts as not overdrawn, so that writes do not wait for ever for a store that hangs.
+    /// </summary>
     public DiskLoad Load => local.Clock - _diskMeasuredAt < MaxLoadAge ? _disk.Load : _disk.Load with { Overdrawn = DiskWork.None };
 
     /// <summary>The delay by which this machine is judged: without most of what the node's own heavy work causes.</summary>
@@ -42,7 +46,9 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>A machine for which writes wait less than this does not count as slow. With the default settings, it is 40 ms.</summary>
     public TimeSpan TolerableDelay => local.Options.ElectionSilence / 25;
 
-    /// <summary>Whether operators should look at this machine. A few slow seconds are normal, as during a start on a busy one.</summary>
+    /// <summary>
+    /// Whether operators should look at this machine. A few slow seconds are normal, as during a start on a busy machine.
+    /// </summary>
     public bool IsSlow => local.Clock - _slowSince >= LongSlowness;
 
     public bool IsBelowReserve { get; set; }

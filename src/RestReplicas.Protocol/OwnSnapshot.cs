@@ -11,7 +11,7 @@ internal sealed class OwnSnapshot(LocalState local)
 
     public SnapshotTrouble Trouble { get; private set; }
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>This node's latest snapshot; null if there is none.</summary>
     public Snapshot? Last { get; private set; }
 
     /// <summary>The applied index when the snapshot that is being taken was requested; null if none is being taken.</summary>
@@ -31,7 +31,10 @@ internal sealed class OwnSnapshot(LocalState local)
     /// <summary>Called while a follower needs a snapshot.</summary>
     public void RecordNeed() => _neededAt = local.Clock;
 
-    /// <summary>A former leader keeps its snapshot for a receiver, while its successor keeps the log after it.</summary>
+    /// <summary>
+    /// Drops the snapshot if no node needs it. A former leader keeps its snapshot for a receiver, while its successor keeps the log after
+    /// the snapshot.
+    /// </summary>
     public void DropIfUnused(bool leads)
     {
         var unneededFor = local.Clock - _neededAt;
@@ -58,7 +61,7 @@ internal sealed class OwnSnapshot(LocalState local)
         _nextRequestAt = local.Clock + RetryDelay;
     }
 
-    /// <summary>Returns false if the snapshot shows that the state is damaged.</summary>
+    /// <summary>Records a new snapshot. Returns false if the snapshot shows that the state is damaged.</summary>
     public bool OnTaken(Snapshot snapshot)
     {
         RequestedIndex = null;

@@ -3,13 +3,13 @@ namespace RestReplicas.Protocol;
 /// <summary>How a leader brings entries to a follower. The names are those of etcd's <c>tracker</c>.</summary>
 internal enum ProgressState
 {
-    /// <summary>It gets the next batch as soon as its <see cref="BatchWindow"/> has room.</summary>
+    /// <summary>The follower gets the next batch as soon as its <see cref="BatchWindow"/> has room.</summary>
     Replicate,
 
-    /// <summary>A batch failed. The next one waits for the next round of heartbeats, or for the success of an earlier one.</summary>
+    /// <summary>A batch failed. The next batch waits for the next round of heartbeats, or for the success of an earlier batch.</summary>
     Probe,
 
-    /// <summary>Its next entry has been trimmed, so heartbeats offer it a snapshot.</summary>
+    /// <summary>The follower's next entry has been trimmed, so heartbeats offer it a snapshot.</summary>
     Snapshot,
 }
 
@@ -31,7 +31,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The limit for heartbeats without a reply. A healthy cluster never reaches it, because such messages time out.</summary>
     private const int MaxHeartbeats = 32;
 
-    /// <summary>The part of that limit which reads cannot use up.</summary>
+    /// <summary>The part of <see cref="MaxHeartbeats"/> that reads cannot use up.</summary>
     private const int ReservedForRegular = 8;
 
     private readonly Dictionary<long, Outstanding> _outstanding = [];
@@ -45,12 +45,14 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The disk that sent the last reply or a vote in this term; null if there was none.</summary>
     public DiskId? Disk { get; private set; }
 
-    /// <summary>The same disk, or null if it lost entries that it acknowledged in this term (PROTOCOL.md, Damage).</summary>
+    /// <summary>
+    /// Equals <see cref="Disk"/>, or is null if that disk lost entries that it acknowledged in this term (PROTOCOL.md, Damage).
+    /// </summary>
     public DiskId? TrustedDisk { get; private set; }
 
     public bool LostEntries => TrustedDisk != Disk;
 
-    /// <summary>The time when this leader first heard from that disk.</summary>
+    /// <summary>The time when this leader first heard from <see cref="Disk"/>.</summary>
     public TimeSpan DiskSince { get; private set; }
 
     public NodeAddress? Address { get; private set; }
@@ -108,32 +110,34 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
 
     public SnapshotProgress Snapshot { get; } = new();
 
-    /// <summary>The last index that it has, or will have with its snapshot.</summary>
+    /// <summary>The last index that the follower has, or will have with its snapshot.</summary>
     public long ContinuesAfter => Math.Max(Match, Snapshot.Index ?? 0);
 
     /// <summary>The newest level that the follower can read, from its reply to the newest answered message.</summary>
     public int MaxLevel { get; set; } = ClusterLevel.First;
 
-    /// <summary>How quick the follower's machine is, from the same reply; null if its release does not report it.</summary>
+    /// <summary>
+    /// How quick the follower's machine is, from its reply to the newest answered message; null if its release does not report it.
+    /// </summary>
     public MachineReport? Machine { get; private set; }
 
-    /// <summary>Earlier releases report no load.</summary>
+    /// <summary>The load of the follower's disk. It has the default value for earlier releases, which report no load.</summary>
     public DiskLoad Load => Machine?.Load ?? default;
 
-    /// <summary>The report on its state and its disk in its last reply.</summary>
+    /// <summary>The follower's report on its state and its disk, from its last reply.</summary>
     public StateReport Report { get; private set; } = StateReport.Nothing;
 
-    /// <summary>The digests in its last reply.</summary>
+    /// <summary>The digests in the follower's last reply.</summary>
     public IReadOnlyList<StateDigest> ReportedDigests { get; private set; } = [];
 
-    /// <summary>A digest of its state that differs from the majority's; null if none does.</summary>
+    /// <summary>A digest of the follower's state that differs from the majority's; null if none does.</summary>
     public StateDigest? DigestMismatch { get; private set; }
 
     public int OutstandingCount => _outstanding.Count;
 
     public bool HasBatchInFlight => _window.Count > 0;
 
-    /// <summary>Whether it must not get a batch now.</summary>
+    /// <summary>Whether the follower must not get a batch now.</summary>
     public bool IsPaused => State != ProgressState.Replicate || !_window.HasRoom;
 
     public bool CanSend(MessageKind heartbeat)
@@ -146,7 +150,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     public bool IsAheadOf(Progress other) => Match > other.Match || (Match == other.Match && MatchedAt < other.MatchedAt);
 
     /// <summary>Records a sent message.</summary>
-    /// <param name="commit">The commit index that the follower can learn from it.</param>
+    /// <param name="commit">The commit index that the follower can learn from the message.</param>
     public void Sent(long sequence, MessageKind kind, ClockReading now, long commit)
     {
         _outstanding.Add(sequence, new Outstanding(kind, now, log.LastIndex, commit, Disk));
@@ -239,7 +243,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         Next = Math.Min(Next, log.LastIndex);
     }
 
-    /// <summary>The digest of its state at an index; null if unknown or the state is damaged.</summary>
+    /// <summary>The digest of the follower's state at an index; null if unknown or the state is damaged.</summary>
     public Digest? DigestAt(long index) => Report.Damaged ? null : _digests.At(index);
 
     /// <summary>Updates <see cref="DigestMismatch"/>.</summary>
@@ -318,7 +322,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         }
         else if (sent.IsBatch)
         {
-            // A later batch of the window may get a higher hint than the first one, which must not undo what that has shown.
+            // Never raise the next index here: a later batch of the window may get a higher hint than the first batch did.
             var shared = Math.Min(Next - 1, log.LastAtOrBelow(response.Acknowledged).Index);
             Next = Math.Max(Match, shared) + 1;
         }

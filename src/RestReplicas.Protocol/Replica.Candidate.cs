@@ -198,7 +198,7 @@ public sealed partial class Replica
     }
 
     /// <summary>
-    /// Requests votes once this candidate's own is on disk. Otherwise it could vote again in the same term after a crash.
+    /// Requests votes once this candidate's own vote is on disk. Otherwise it could vote again in the same term after a crash.
     /// </summary>
     private void OnVoteSaved()
     {

@@ -14,7 +14,9 @@ public sealed partial class Replica
     /// <summary>Whether this node leads, or has recently heard another leader. Then it refuses candidates.</summary>
     private bool HasRecentLeader => _leader is not null || Silence < Options.ElectionSilence;
 
-    /// <summary>The time since a leader's last message; the maximum value if there was none. Its own leadership does not count.</summary>
+    /// <summary>
+    /// The time since a leader's last message; the maximum value if there was none. This node's own leadership does not count.
+    /// </summary>
     private TimeSpan Silence => _contact?.Silence ?? TimeSpan.MaxValue;
 
     // Step 5 of PROTOCOL.md, The life of a write: a follower stores the entries, and replies when they are on its disk.

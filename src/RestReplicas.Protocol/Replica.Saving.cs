@@ -91,8 +91,8 @@ public sealed partial class Replica
     }
 
     /// <summary>
-    /// Without a leader, entries that wait for space would make this node refuse every candidate that lacks them, while it cannot campaign
-    /// itself. So it saves its term again. That save does not wait: if it fails, the node restarts without those entries.
+    /// Saves the term again if there is no leader and entries wait for disk space. If that save fails, the node restarts without the
+    /// entries. Otherwise they would make it refuse every candidate that lacks them, while it cannot campaign itself.
     /// </summary>
     private void GiveUpEntriesWithoutSpace()
     {
@@ -103,7 +103,9 @@ public sealed partial class Replica
         }
     }
 
-    /// <summary>A node that cannot save or apply entries cannot answer writes, so it neither leads nor campaigns.</summary>
+    /// <summary>
+    /// Records whether the disk is full. A full disk ends leadership or a campaign, because the node cannot answer writes.
+    /// </summary>
     private void OnOutOfSpace(bool isOut)
     {
         _local.Machine.IsOutOfSpace = isOut;

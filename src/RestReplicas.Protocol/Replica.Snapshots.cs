@@ -135,12 +135,15 @@ public sealed partial class Replica
         }
     }
 
-    /// <param name="Sender">The leader that offered it.</param>
+    /// <param name="Sender">The leader that offered the snapshot.</param>
     /// <param name="MajorityAgrees">See <see cref="SnapshotOffer.MajorityAgrees"/>.</param>
     /// <param name="Done">Whether the snapshot is complete, and can be installed.</param>
     private sealed record Fetch(Snapshot Snapshot, Header Sender, bool MajorityAgrees, bool Done)
     {
-        /// <summary>Committed state is valid under every later leader. But if no majority has confirmed it, it may be damaged.</summary>
+        /// <summary>
+        /// Whether the snapshot can be installed under this leader. Committed state is valid under every later leader, but a snapshot that
+        /// no majority has confirmed may be damaged.
+        /// </summary>
         public bool IsValidUnder(Header leader) => leader.Cluster == Sender.Cluster && (MajorityAgrees || leader.Disk == Sender.Disk);
     }
 }

@@ -15,7 +15,7 @@ public sealed partial class Replica
         _ => null,
     };
 
-    /// <summary>Like the role in <see cref="View"/>, which takes longer to make.</summary>
+    /// <summary>Whether this replica leads. This is cheaper than reading the role from <see cref="View"/>.</summary>
     public bool IsLeader => _leader is not null;
 
     /// <summary>A view of the replica after the last step. It is the same object until the next step.</summary>
@@ -55,7 +55,10 @@ public sealed partial class Replica
         IsDiskLimit: _local.Machine.IsDiskLimit,
         SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble);
 
-    /// <summary>A serving leader has all that was acknowledged when it sent the messages that a majority has answered.</summary>
+    /// <summary>
+    /// Returns the leader's staleness bound. A serving leader has all that was acknowledged when it sent the messages that a majority has
+    /// answered.
+    /// </summary>
     private static StalenessBound? FreshnessOf(Leader leader) =>
         leader.Serving && leader.Followers.QuorumReading is { } reading ? new(reading, TimeSpan.Zero) : null;
 

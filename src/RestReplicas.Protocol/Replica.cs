@@ -16,13 +16,13 @@ public sealed partial class Replica
     private readonly OwnSnapshot _snapshot;
     private readonly StalenessTracker _staleness;
 
-    /// <summary>Null unless this node leads.</summary>
+    /// <summary>The leader's state; null unless this node leads.</summary>
     private Leader? _leader;
 
-    /// <summary>Null unless this node is a candidate.</summary>
+    /// <summary>The current campaign; null unless this node is a candidate.</summary>
     private Campaign? _campaign;
 
-    /// <summary>Null if this node has heard no leader since it started, or since it led.</summary>
+    /// <summary>The contact with the last leader; null if this node has heard no leader since it started, or since it led.</summary>
     private LeaderContact? _contact;
     private Candidacy _candidacy;
     private TimeSpan _lastTick;
@@ -49,7 +49,7 @@ public sealed partial class Replica
         : _campaign is not null ? Role.Candidate
         : Role.Follower;
 
-    /// <summary>This node or another one; null if no leader is known in this term.</summary>
+    /// <summary>The leader, which may be this node; null if no leader is known in this term.</summary>
     private LeaderIdentity? LeaderOfTerm => _leader is null ? KnownLeader : new(_local.Name, _local.Disk, Options.Address);
 
     private ReplicaOptions Options => _local.Options;

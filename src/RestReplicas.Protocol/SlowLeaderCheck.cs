@@ -47,14 +47,14 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// <summary>Whether a follower is a good successor.</summary>
     public bool IsWell(Progress follower) => IsQuick(follower) && !StandsBack(follower);
 
-    /// <summary>False if either pace is unknown.</summary>
+    /// <summary>Whether this node's disk is much slower than the follower's. False if either pace is unknown.</summary>
     public bool HasMuchSlowerDisk(Progress follower) =>
         follower.Load.Pace > 0 && follower.Load.Pace <= Machine.DiskPace / MinPaceImprovement;
 
-    /// <summary>Returns null if this node should go on leading.</summary>
+    /// <summary>Returns the follower that should take over; null if this node should keep leading.</summary>
     public Progress? FindBetterLeader() => local.Clock < Machine.NextHandoverAt ? null : FindQuickerMachine() ?? FindFasterDisk();
 
-    /// <summary>Runs with heartbeats.</summary>
+    /// <summary>Records the pace of each follower's disk. Runs with heartbeats.</summary>
     public void RecordPaces()
     {
         if (!Machine.IsDiskLimit || local.Options.KeepsSlowLeader)
@@ -108,8 +108,9 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     /// <summary>
-    /// Finds the voter under which writes are quickest, if this machine is sick and they are much quicker there; one that stands back only
-    /// if there is no other. A write waits for the leader and for the quickest majority. So if no majority is quick, leadership stays.
+    /// Finds the voter under which writes are quickest, if this machine is sick and writes are much quicker there. A voter that stands back
+    /// is chosen only if there is no other. A write waits for the leader and for the quickest majority. So if no majority is quick,
+    /// leadership stays.
     /// </summary>
     private Progress? FindQuickerMachine()
     {
@@ -126,7 +127,9 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
             .MinBy(follower => (StandsBack(follower), DelayOf(follower)));
     }
 
-    /// <summary>Finds the well voter with the fastest disk, if this disk limits writes, and those of a majority are much faster.</summary>
+    /// <summary>
+    /// Finds the healthy voter with the fastest disk, if this disk limits writes, and the disks of a majority are much faster.
+    /// </summary>
     private Progress? FindFasterDisk()
     {
         if (_paces.Count == 0)
@@ -163,14 +166,16 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
         !followers.IsHealthy(follower) || follower.Report.Low ? TimeSpan.MaxValue : follower.Machine?.Delay ?? TimeSpan.FromHours(1);
 
     /// <summary>
-    /// If both nodes stand back, each may be slow only while it leads. Then the wait doubles with the time to stand back, so that
-    /// leadership goes round more and more slowly.
+    /// Returns the wait before a handover. If both nodes stand back, each may be slow only while it leads. Then the wait doubles with the
+    /// time to stand back, so that leadership goes round more and more slowly.
     /// </summary>
     private TimeSpan WaitBeforeHandover(Progress successor) => !Machine.IsStorageLow && Machine.Report.StandsBack && StandsBack(successor)
         ? Longer(MinSickness, Machine.LastStandBack / StandBackPerWait)
         : MinSickness;
 
-    /// <summary>The time for which both nodes wait for their processors is not counted, because it has a warning of its own.</summary>
+    /// <summary>
+    /// Whether a live voter's round trip is short. Waits for the processors do not count, because they have their own warning.
+    /// </summary>
     private bool RepliesQuickly(Progress follower)
     {
         var processors = Machine.Report.Processor + (follower.Machine?.Processor ?? TimeSpan.Zero);

@@ -3,10 +3,14 @@ namespace RestReplicas.Protocol;
 /// <summary>A leader's view of the snapshot from which one follower catches up.</summary>
 internal sealed class SnapshotProgress
 {
-    /// <summary>Null if there is no snapshot. The leader keeps later entries until the follower has caught up.</summary>
+    /// <summary>
+    /// The snapshot's index; null if there is no snapshot. The leader keeps later entries until the follower has caught up.
+    /// </summary>
     public long? Index { get; private set; }
 
-    /// <summary>Whether the follower needed a snapshot when it last replied. None is taken for a node that has left earlier.</summary>
+    /// <summary>
+    /// Whether the follower needed a snapshot when it last replied. No snapshot is taken for a node that has left earlier.
+    /// </summary>
     public bool IsAwaited { get; set; }
 
     /// <summary>The snapshot that the follower is fetching, from its last reply to a heartbeat.</summary>
@@ -21,7 +25,9 @@ internal sealed class SnapshotProgress
         Index = index;
     }
 
-    /// <summary>A new attempt is no progress, because it may fail like the one before.</summary>
+    /// <summary>
+    /// Records the follower's progress with a snapshot. Starting a new attempt is no progress, because that attempt may fail, too.
+    /// </summary>
     public void RecordReceipt(SnapshotReceipt? receipt, TimeSpan now)
     {
         var hasAdvanced = Receiving is not null && receipt is not null && receipt != Receiving;

@@ -42,7 +42,10 @@ internal sealed class StateIntegrity
 
     public void MarkVerified(long index) => VerifiedIndex = Math.Max(VerifiedIndex, index);
 
-    /// <summary>This node still votes and acknowledges entries. If it leads, it steps down once another node can take over.</summary>
+    /// <summary>
+    /// Marks the state as damaged. This node still votes and acknowledges entries. If it leads, it steps down once another node can take
+    /// over.
+    /// </summary>
     public void MarkDamaged(string why, bool isPermanent = true)
     {
         if (!IsDamaged)

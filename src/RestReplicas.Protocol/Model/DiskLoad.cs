@@ -17,7 +17,7 @@ public enum DiskWork
     Maintenance = 8,
 }
 
-/// <summary>How a node's disk keeps up with the log (PROTOCOL.md, Slow disks). The default value is that of a disk that does.</summary>
+/// <summary>How a node's disk keeps up with the log (PROTOCOL.md, Slow disks). The default value means that the disk keeps up.</summary>
 /// <param name="Overdrawn">The kinds of writes that have used up their budget.</param>
 /// <param name="IsBehind">So many entries wait to be applied that the node should get no more, unless a majority needs it.</param>
 /// <param name="Pace">The operations a second of a checkpoint that runs now, or has just ended; 0 if there is none.</param>

@@ -12,7 +12,9 @@ public sealed record Tick(TimeSpan Late = default) : Input
 {
     public static readonly Tick Now = new();
 
-    /// <summary>Whether the store has done work since the last tick. It tells a slow <see cref="Apply"/> from one that hangs.</summary>
+    /// <summary>
+    /// Whether the store has done work since the last tick. This distinguishes a slow <see cref="Apply"/> from one that hangs.
+    /// </summary>
     public bool HasStoreAdvanced { get; init; }
 
     /// <summary>See <see cref="SnapshotReceipt.Progress"/>.</summary>
@@ -51,8 +53,8 @@ public sealed record ResponseReceived(NodeName From, long Sequence, Response Res
 /// <summary>
 /// The batch with that sequence number was written to a stream that delivers in order, and takes more before it is answered.
 /// </summary>
-/// <param name="Through">The index of its last entry.</param>
-/// <param name="Bytes">The size of its frame.</param>
+/// <param name="Through">The index of the batch's last entry.</param>
+/// <param name="Bytes">The size of the batch's frame.</param>
 public sealed record BatchStreamed(NodeName To, long Sequence, long Through, int Bytes) : Input;
 
 /// <summary>A <see cref="Send"/> got no response: it timed out, or there was no connection. It is not retried.</summary>
@@ -120,7 +122,7 @@ public abstract record LeaseResponse : Input
     public sealed record Granted(string Token, TimeSpan ValidUntil) : LeaseResponse;
 
     /// <summary>The lease has another token, so another node holds it.</summary>
-    /// <param name="Remaining">Its remaining time to live.</param>
+    /// <param name="Remaining">The lease's remaining time to live.</param>
     public sealed record HeldByOther(string Token, TimeSpan Remaining) : LeaseResponse;
 
     /// <summary>The lease to renew or replace no longer has the expected token.</summary>

@@ -116,13 +116,13 @@ public enum LeaseState
 public sealed record LeaseView(LeaseState State, string? Token);
 
 /// <summary>A follower or learner, as the leader sees it.</summary>
-/// <param name="Match">The last index known to be on its disk.</param>
-/// <param name="Counts">It counts for majorities: the configuration in force contains its disk.</param>
-/// <param name="Low">Its disk has less free space than <c>Storage:Reserve</c>.</param>
-/// <param name="CanRead">Its release reads the log's level. If not, it gets no entries.</param>
-/// <param name="IsWell">It is a good successor: it can take over immediately, and its machine is quick.</param>
+/// <param name="Match">The last index known to be on the follower's disk.</param>
+/// <param name="Counts">The follower counts for majorities: the configuration in force contains its disk.</param>
+/// <param name="Low">The follower's disk has less free space than <c>Storage:Reserve</c>.</param>
+/// <param name="CanRead">The follower's release reads the log's level. If not, it gets no entries.</param>
+/// <param name="IsWell">The follower is a good successor: it can take over immediately, and its machine is quick.</param>
 /// <param name="Outstanding">The number of messages without a reply. It is bounded (PROTOCOL.md, Invariants).</param>
-/// <param name="RoundTrip">How long its last reply to a heartbeat took.</param>
+/// <param name="RoundTrip">How long the follower's last reply to a heartbeat took.</param>
 public sealed record FollowerView(
     NodeName Name,
     DiskId? Disk,

@@ -29,8 +29,8 @@ public sealed record Snapshot(Guid Id, Position At, long Bytes, string Checksum,
 public sealed record SnapshotOffer(Snapshot Snapshot, bool Repairs, bool MajorityAgrees);
 
 /// <summary>A snapshot that a follower is fetching, perhaps from an earlier leader.</summary>
-/// <param name="Index">The last index that it has applied.</param>
-/// <param name="Progress">A number that changes while the follower receives or checks it.</param>
+/// <param name="Index">The last index that the snapshot has applied.</param>
+/// <param name="Progress">A number that changes while the follower receives or checks the snapshot.</param>
 public readonly record struct SnapshotReceipt(long Index, long Progress);
 
 /// <summary>Why a node that needs a snapshot does not get one.</summary>
@@ -38,19 +38,19 @@ public enum SnapshotTrouble
 {
     None = 0,
 
-    /// <summary>This leader's last attempt to take one has failed.</summary>
+    /// <summary>This leader's last attempt to take a snapshot has failed.</summary>
     NotTaken = 1,
 
-    /// <summary>This leader has trimmed the log after its last snapshot before the follower had installed that.</summary>
+    /// <summary>This leader has trimmed the log after its last snapshot before the follower had installed the snapshot.</summary>
     Outrun = 2,
 
-    /// <summary>This follower's last attempt to fetch one has failed.</summary>
+    /// <summary>This follower's last attempt to fetch a snapshot has failed.</summary>
     NotFetched = 3,
 }
 
 /// <summary>The state that a follower reports in every reply.</summary>
 /// <param name="Applied">The last applied index.</param>
-/// <param name="Low">Its disk has less free space than <c>Storage:Reserve</c>.</param>
+/// <param name="Low">The follower's disk has less free space than <c>Storage:Reserve</c>.</param>
 /// <param name="Mark">The digest at the newest multiple of <c>DigestEvery</c>; null if none is known or the state is damaged.</param>
 /// <param name="Latest">The newest digest; null if none is known or the state is damaged.</param>
 public sealed record StateReport(long Applied, bool Damaged, bool Low, StateDigest? Mark, StateDigest? Latest)
