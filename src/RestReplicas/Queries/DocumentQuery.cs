@@ -138,7 +138,7 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
     {
         if (InstantKey.MayBeInstant(key))
         {
-            // The times with short offsets may have moved past it.
+            // The times with short offsets may have moved past the key.
             return Instants == (hasShortOffsets ? InstantForms.ShortOffsets : InstantForms.Rfc3339);
         }
 

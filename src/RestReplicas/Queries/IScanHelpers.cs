@@ -15,6 +15,6 @@ public interface IScanHelpers
     /// <summary>Returns the number of helpers for the next pieces. A scan calls it before each piece of its own.</summary>
     int CountAvailable();
 
-    /// <summary>Returns null if no thread is free now.</summary>
+    /// <summary>Starts the work on a helper thread. Returns null if no thread is free now.</summary>
     Task<T>? TryBegin<T>(Func<T> work);
 }

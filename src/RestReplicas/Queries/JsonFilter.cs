@@ -22,7 +22,7 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     /// <summary>Whether parsing may compile a pattern, which can take tens of milliseconds. A name may be written with escapes.</summary>
     public static bool MayHavePattern(ReadOnlySpan<byte> json) => json.IndexOf("$regex"u8) >= 0 || json.IndexOf(@"\u00"u8) >= 0;
 
-    /// <summary>Returns null if the filter is not valid.</summary>
+    /// <summary>Parses a filter. Returns null if the filter is not valid.</summary>
     /// <param name="json">Valid JSON.</param>
     public static JsonFilter? Parse(ReadOnlySpan<byte> json, JsonFilterRules rules, out FilterRemark? error) =>
         Parse(json, rules, parser => parser.Parse(), out error);
@@ -34,7 +34,7 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     public static JsonFilter? ParseForElements(ReadOnlySpan<byte> json, out FilterRemark? error) =>
         Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseForElements(), out error);
 
-    /// <summary>Parses an array of filters, which share the limits of one. The result has a conjunct for each.</summary>
+    /// <summary>Parses an array of filters, which share the limits of a single filter. The result has a conjunct for each filter.</summary>
     public static JsonFilter? ParseList(ReadOnlySpan<byte> json, out FilterRemark? error) =>
         Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseList(), out error);
 
@@ -74,7 +74,7 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
 public sealed record FilterRemark(string Place, string Detail);
 
 /// <summary>What a filter in JSON may contain.</summary>
-/// <param name="IsForUniqueIndex">Whether all that is left out whose meaning could change, or whose work is not bounded.</param>
+/// <param name="IsForUniqueIndex">Whether conditions are refused if their meaning could change, or their work is not bounded.</param>
 public sealed record JsonFilterRules(int MaxConditions, int MaxDepth, bool IsForUniqueIndex)
 {
     /// <summary>The maximum number of values in all lists of <c>$in</c> and <c>$nin</c>.</summary>
@@ -82,6 +82,9 @@ public sealed record JsonFilterRules(int MaxConditions, int MaxDepth, bool IsFor
 
     public static readonly JsonFilterRules OfQuery = new(MaxConditions: 1000, MaxDepth: 32, IsForUniqueIndex: false);
 
-    /// <summary>Responses and exports contain this filter, and JSON libraries take only 64 levels by default.</summary>
+    /// <summary>
+    /// The rules for the filter of a unique index. Responses and exports contain this filter, and JSON libraries take only 64 levels by
+    /// default.
+    /// </summary>
     public static readonly JsonFilterRules OfUniqueIndex = new(MaxConditions: 16, MaxDepth: 8, IsForUniqueIndex: true);
 }

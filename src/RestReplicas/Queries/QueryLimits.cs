@@ -18,10 +18,10 @@ public sealed record QueryLimits(int Documents, long? Rows, long? Bytes, long Pa
     /// <summary>The time after which a query is refused that cannot answer in part, such as a sort without an index.</summary>
     public TimeSpan WholeTime { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>Null if the query takes no turns.</summary>
+    /// <summary>Lets other work run during the query; null if the query takes no turns.</summary>
     public QueryPause? Pause { get; init; }
 
-    /// <summary>Null if the query has only its own thread.</summary>
+    /// <summary>The threads that can help with a scan; null if the query has only its own thread.</summary>
     public IScanHelpers? Helpers { get; init; }
 }
 
@@ -37,7 +37,7 @@ public enum QueryStop
     /// <summary><see cref="QueryLimits.Rows"/>, <see cref="QueryLimits.Bytes"/> or <see cref="QueryLimits.Keys"/>.</summary>
     ScanLimit,
 
-    /// <summary>Its snapshot keeps the WAL from restarting, which is too large, or on a low disk.</summary>
+    /// <summary>The query's snapshot keeps the WAL from restarting, and the WAL is too large or the disk is low on space.</summary>
     Disk,
 
     /// <summary>Other long queries have had all snapshots.</summary>

@@ -178,7 +178,7 @@ public static class ValueKey
     /// <summary>The smallest key that is greater than this one.</summary>
     public static byte[] Next(ReadOnlySpan<byte> key) => [.. key, 0];
 
-    /// <summary>Most values take less time than setting up a reader. Returns null for the others.</summary>
+    /// <summary>Returns the key of a plain value without the cost of setting up a reader; null for other values.</summary>
     private static byte[]? OfPlain(ReadOnlySpan<byte> text) => text switch
     {
         [(byte)'"', .. var letters, (byte)'"'] when !letters.Contains((byte)'\\') && Ascii.IsValid(letters) => OfString(letters),
