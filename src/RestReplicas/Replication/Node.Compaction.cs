@@ -5,7 +5,10 @@ namespace RestReplicas.Replication;
 // Replaces the database with a copy that has no unused pages. To the cluster, that is a restart of this node.
 public sealed partial class Node
 {
-    /// <summary>Ends when the copy is current. Throws the error of a failed copy; the old database then stays in use.</summary>
+    /// <summary>
+    /// Compacts the database. The task ends when the copy is current. Throws the error of a failed copy; the old database then stays in
+    /// use.
+    /// </summary>
     /// <param name="expectedBytes">See <see cref="DatabaseCopy.ExpectedBytes"/>.</param>
     /// <returns>False if nothing was done, because the node is stopping, or restarting from its database.</returns>
     internal Task<bool> Compact(CopyRun run, long expectedBytes)

@@ -81,7 +81,7 @@ public sealed partial class Node
 
     private void StartSave(Save save)
     {
-        // Step 4: on its way to this node's disk.
+        // Step 4: the write goes to this node's disk.
         _peers.Traces.Logged();
         _tail.Take(save);
 
@@ -98,7 +98,7 @@ public sealed partial class Node
 
     private void SendToPeer(Send send)
     {
-        // Step 5: on its way to the followers.
+        // Step 5: the write goes to the followers.
         var batches = _batches;
         var era = batches.Era;
         _peers.Send(

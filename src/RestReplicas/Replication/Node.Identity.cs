@@ -34,7 +34,8 @@ public sealed partial class Node
     internal bool NeedsRevokedKeys { get; set; }
 
     /// <summary>
-    /// Whether nobody must read this node's state: an empty one may stand in place of lost documents, and an early one lacks revocations.
+    /// Whether nobody must read this node's state: an empty state may stand in place of lost documents, and an early state lacks
+    /// revocations.
     /// </summary>
     internal bool AwaitsData => AwaitsDataIn(Status);
 

@@ -108,8 +108,8 @@ public sealed partial class Node
     }
 
     /// <summary>
-    /// While writes are slowed for one node's checkpoint, the others do theirs, too. One after the other, they would slow writes three
-    /// times as long. The leader learns of that from its followers, and they from its heartbeats.
+    /// Invites a checkpoint while another node's checkpoint slows writes. Consecutive checkpoints would slow writes three times as long.
+    /// The leader learns of the slowdown from its followers, and followers learn of it from heartbeats.
     /// </summary>
     private void JoinCheckpoint(bool isLimited)
     {

@@ -113,7 +113,7 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>The number of writes that wait for their result.</summary>
     public int PendingWriteCount => _proposer.Inbox.PendingCount;
 
-    /// <summary>Null while the store is closed.</summary>
+    /// <summary>The disk's measurements; null while the store is closed.</summary>
     internal DiskGauge? DiskGauge => Store?.Flow.Gauge;
 
     /// <summary>The current time of this node's two clocks.</summary>
@@ -145,7 +145,7 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Like <see cref="Write"/>, but returns the queued write, or else the reason why nothing was queued.</summary>
     /// <param name="earlier">The writes from whose documents the command was computed (<see cref="WriteBasis"/>); null if none.</param>
     /// <param name="untilApplied">See <see cref="PendingWrite.UntilApplied"/>.</param>
-    /// <param name="revoked">Refuses the write as too slow if it is held for the disks.</param>
+    /// <param name="revoked">When cancelled, the write is refused as too slow if it is held for the disks.</param>
     internal (PendingWrite? Write, WriteResult? Refusal) Queue(
         Command command,
         Acks acks,
@@ -269,7 +269,7 @@ public sealed partial class Node : IHostedService, IDisposable
 
     private bool PostPeerRequest(RequestReceived received) => Post(() => OnPeerRequest(received));
 
-    /// <summary>Returns null if too many reads wait, or the node is stopping.</summary>
+    /// <summary>Queues a read for confirmation. Returns null if too many reads wait, or the node is stopping.</summary>
     private PendingRead? StartRead(TimeSpan timeout)
     {
         var now = NodeClock.Elapsed;

@@ -49,7 +49,7 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
     }
 
     /// <summary>
-    /// Returns a step for each index that is being checked, and one that removes unique entries. Null if the file cannot be read.
+    /// Returns a step for each index that is being checked, and a step that removes unique entries. Null if the file cannot be read.
     /// </summary>
     private List<ConstraintChange>? FindSteps(ConstraintSet constraints)
     {

@@ -6,13 +6,16 @@ namespace RestReplicas.Replication.Pending;
 /// </summary>
 internal sealed class CommitWait
 {
-    /// <summary>With fewer writes in progress, processors are not the limit, and a wait would only add latency.</summary>
+    /// <summary>
+    /// The number of writes in progress from which proposals wait. With fewer writes, processors are not the limit, and a wait would only
+    /// add latency.
+    /// </summary>
     public const int ManyWrites = 16;
 
-    /// <summary>One short round trip counts for this long, because busy processors lengthen most others.</summary>
+    /// <summary>One short round trip counts for this long, because busy processors lengthen most other round trips.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
 
-    /// <summary>A commit that takes longer waits for something else than a quick save.</summary>
+    /// <summary>The longest wait for a commit. A slower commit is not just waiting for a quick save.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(20);
 
     private TimeSpan _nearUntil;

@@ -35,7 +35,9 @@ internal sealed class Proposer
 
     public PendingWrites Writes { get; }
 
-    /// <summary>Whether new writes need an iteration. False during a wait, because the iteration that ends it takes them.</summary>
+    /// <summary>
+    /// Whether new writes need an iteration. False during a wait, because the iteration that ends the wait takes the writes.
+    /// </summary>
     public bool AreDue => !_isSaving && !_gate.IsClosed && !Inbox.IsEmpty;
 
     public void QueueArrived() => Inbox.Take().ForEach(Writes.Queue);
@@ -60,7 +62,10 @@ internal sealed class Proposer
         Writes.RefuseQueued();
     }
 
-    /// <summary>A write with <c>acks=leader</c> ignores the window, because its client does not wait for other nodes.</summary>
+    /// <summary>
+    /// Whether queued writes can be proposed now. A write with <c>acks=leader</c> ignores the window, because its client does not wait for
+    /// other nodes.
+    /// </summary>
     private bool CanPropose(ReplicaView view, TimeSpan now) =>
         Writes.QueuedCount > 0
         && !_isSaving

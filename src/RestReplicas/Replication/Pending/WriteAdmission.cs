@@ -1,12 +1,15 @@
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Decides which writes may be proposed as far as the disks go (PROTOCOL.md, Slow disks). A write is charged only when it is applied. So
-/// while a kind is short of budget, its writes go in portions, each after the one before is applied. Owned by the loop.
+/// Decides which writes the disks' budget admits (PROTOCOL.md, Slow disks). A write is charged only when it is applied. So while a kind is
+/// short of budget, its writes go in portions, each after the one before is applied. Owned by the loop.
 /// </summary>
 internal sealed class WriteAdmission
 {
-    /// <summary>A portion takes about a quarter of a second of the budget of a cloud's standard disk. It has at least one write.</summary>
+    /// <summary>
+    /// The size of a portion in pages. A portion takes about a quarter of a second of the budget of a cloud's standard disk. It has at
+    /// least one write.
+    /// </summary>
     private const int PortionPages = 256;
 
     /// <summary>The time for which a kind counts as short of budget after it was held.</summary>
@@ -35,7 +38,7 @@ internal sealed class WriteAdmission
     /// <summary>Whether a write of one of these kinds would be admitted.</summary>
     public bool AdmitsAny(DiskWork kinds) => Array.Exists(_accounts, account => kinds.HasFlag(account.Kind) && Admits(account));
 
-    /// <summary>If this returns true, the write must be part of the next proposal.</summary>
+    /// <summary>Tries to admit a write. An admitted write must be part of the next proposal.</summary>
     public bool TryAdmit(PendingWrite write)
     {
         if (_short == DiskWork.None)

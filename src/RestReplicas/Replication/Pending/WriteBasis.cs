@@ -10,7 +10,7 @@ internal sealed class WriteBasis(IReadOnlyDictionary<int, PendingWrite> earlier,
     /// <summary>A version that no document has. No other version takes more bytes.</summary>
     private static readonly Position NoVersion = new(new Term(long.MaxValue), long.MaxValue);
 
-    /// <summary>Whether an earlier write is held. This one must not pass it.</summary>
+    /// <summary>Whether an earlier write is held. The new write must not overtake a held write.</summary>
     public bool IsHeld => earlier.Values.Any(write => write.IsHeld);
 
     /// <summary>Encodes the command with conditions that never hold, so that it is stale.</summary>
@@ -19,7 +19,7 @@ internal sealed class WriteBasis(IReadOnlyDictionary<int, PendingWrite> earlier,
     /// <summary>Encodes the command as the write with that number in a batch, which is appended from a position on.</summary>
     public ReadOnlyMemory<byte> EncodeIn(List<PendingWrite> batch, int number, Position first) => Encode(write =>
     {
-        // After a failure, the earlier write has no position, or one that another entry may get.
+        // Make the command stale if the earlier write has failed: that write has no position, or another entry may get its position.
         if (write.Result is not (null or WriteResult.Applied or WriteResult.AcksIncomplete))
         {
             return NoVersion;

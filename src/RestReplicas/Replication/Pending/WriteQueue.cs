@@ -2,13 +2,13 @@ namespace RestReplicas.Replication.Pending;
 
 /// <summary>
 /// The writes that are not proposed yet, in the order of their arrival. Writes that <see cref="WriteAdmission"/> refuses are held, and
-/// those of other kinds pass them. Owned by the loop.
+/// writes of other kinds overtake them. Owned by the loop.
 /// </summary>
 internal sealed class WriteQueue
 {
     private readonly Queue<PendingWrite> _arrived = new();
 
-    /// <summary>They are older than all that are in <see cref="_arrived"/>.</summary>
+    /// <summary>The held writes. They are older than all writes in <see cref="_arrived"/>.</summary>
     private readonly Queue<PendingWrite> _held = new();
 
     /// <summary>At least the kinds of the held writes.</summary>
@@ -28,7 +28,7 @@ internal sealed class WriteQueue
         _leaderAckCount += write.Acks == Acks.Leader ? 1 : 0;
     }
 
-    /// <summary>Removes as many of the oldest admitted writes as fit. A single one always fits.</summary>
+    /// <summary>Removes as many of the oldest admitted writes as fit. A single write always fits.</summary>
     /// <param name="timedOut">Called with each write that is removed instead, because its time is over.</param>
     public List<PendingWrite> TakeBatch(int maxBytes, TimeSpan now, Action<PendingWrite> timedOut)
     {

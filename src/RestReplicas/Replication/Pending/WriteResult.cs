@@ -45,7 +45,7 @@ public abstract record WriteResult
     /// <summary>The timeout passed before this leader could propose the write. Nothing was written.</summary>
     public sealed record TooSlow : WriteResult
     {
-        /// <summary>Whether it has waited because the disks had no budget for it.</summary>
+        /// <summary>Whether the write has waited because the disks had no budget for it.</summary>
         public bool WasHeld { get; init; }
     }
 

@@ -8,7 +8,7 @@ namespace RestReplicas.Replication.Snapshots;
 
 /// <summary>
 /// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. The disk holds at most
-/// one.
+/// one snapshot.
 /// </summary>
 [LogCategory("RestReplicas.Storage.Snapshots.SnapshotCreator")]
 public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
@@ -40,7 +40,9 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         }
     }
 
-    /// <summary>Null if there is no such snapshot. An open file can be read to its end even if the snapshot is dropped.</summary>
+    /// <summary>
+    /// Opens a snapshot's file; null if there is no such snapshot. An open file can be read to its end even if the snapshot is dropped.
+    /// </summary>
     public FileStream? Open(Guid id)
     {
         lock (_lock)
@@ -49,7 +51,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         }
     }
 
-    /// <summary>Called when the node has stopped.</summary>
+    /// <summary>Cancels the snapshot's creation, and waits for its thread. Called when the node has stopped.</summary>
     public void Dispose()
     {
         _cancel.Cancel();
@@ -72,7 +74,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         _thread.Start();
     }
 
-    /// <summary>Null on failure.</summary>
+    /// <summary>Creates a snapshot. Returns null on failure.</summary>
     private Snapshot? Create(CancellationToken cancellation)
     {
         var id = Guid.NewGuid();
@@ -136,8 +138,8 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     }
 
     /// <summary>
-    /// Whether a snapshot with the history fits on the disk. It stays there until it is installed, so it must also leave room for a
-    /// backup, if a snapshot without the history would.
+    /// Whether a snapshot with the history fits on the disk. The snapshot stays there until it is installed, so it must also leave room for
+    /// a backup, if a snapshot without the history would.
     /// </summary>
     private bool HasRoomForHistory(SqliteConnection connection, long room)
     {

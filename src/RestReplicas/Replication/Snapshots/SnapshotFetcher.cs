@@ -82,7 +82,10 @@ public sealed class SnapshotFetcher(
         }
     }
 
-    /// <summary>Returns false if the download failed. The reason is logged, and a partial download that can be continued is kept.</summary>
+    /// <summary>
+    /// Downloads the snapshot. Returns false if the download failed. The reason is logged, and a partial download that can be continued is
+    /// kept.
+    /// </summary>
     private async Task<bool> Fetch(FetchSnapshot order, CancellationToken cancellation)
     {
         var (from, snapshot) = order;
@@ -126,7 +129,10 @@ public sealed class SnapshotFetcher(
         ErrorReported?.Invoke($"The snapshot from {order.From} was not received: {why.TrimEnd('.')}.");
     }
 
-    /// <summary>Logs a lack of space only when it begins, because the snapshot is offered again every few seconds.</summary>
+    /// <summary>
+    /// Whether the rest of the snapshot fits on the disk. Logs a lack of space only when it begins, because the snapshot is offered again
+    /// every few seconds.
+    /// </summary>
     private bool HasSpaceFor(FetchSnapshot order, string file)
     {
         var missing = order.Snapshot.Bytes - (File.Exists(file) ? new FileInfo(file).Length : 0);

@@ -79,7 +79,10 @@ internal sealed class ViewWarnings(
                 + $"empty data directory, {votes}. DELETE /cluster/voters/{{name}} gives one up.";
     }
 
-    /// <summary>The leader cannot tell whether its own network is slow or everybody's: followers do not talk to each other.</summary>
+    /// <summary>
+    /// Returns the warning about a slow network. The leader cannot tell whether its own network is slow or everybody's: followers do not
+    /// talk to each other.
+    /// </summary>
     private string WarnOfNetwork() =>
         "The network is slow: messages from this leader to a majority of the voters and back take "
         + $"{slowRoundTrip.TotalMilliseconds:0} ms or more, and every write waits for that. "
