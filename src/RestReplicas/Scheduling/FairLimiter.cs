@@ -48,7 +48,7 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         return Wait(request, timeout > TimeSpan.FromDays(49) ? Timeout.InfiniteTimeSpan : timeout, cancelled);
     }
 
-    /// <summary>Returns null unless the seats are free, and nobody waits.</summary>
+    /// <summary>Takes the seats without waiting. Returns null if they are not free, or another request is waiting.</summary>
     public IDisposable? TakeIfFree(ClientId client, int wanted)
     {
         lock (_lock)
@@ -91,7 +91,7 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         return flow.Requests.AddLast(new Request(flow, wanted));
     }
 
-    /// <summary>Returns false if the request has got its turn meanwhile.</summary>
+    /// <summary>Removes a request from the queue. Returns false if the request has got its turn meanwhile.</summary>
     private bool TryWithdraw(LinkedListNode<Request> request)
     {
         lock (_lock)
@@ -114,14 +114,16 @@ public sealed class FairLimiter(int seats, TimeProvider clock)
         _waitingClients -= requests.Count == 0 ? 1 : 0;
     }
 
-    /// <summary>Gives free seats to the clients that are due first. Nobody passes one that needs more, or it could wait for ever.</summary>
+    /// <summary>
+    /// Gives free seats to the clients that are due first. Nobody passes a client that needs more seats, or it could wait for ever.
+    /// </summary>
     private void Dispatch()
     {
         while (FirstDue() is { } flow)
         {
             if (flow.Requests.First is not { } request)
             {
-                // It would be first anyway if it came back, so there is nothing to remember.
+                // Forget the client, because it would be first anyway if it came back.
                 _order.Remove(flow);
                 _flows.Remove(flow.Client);
                 continue;

@@ -1,8 +1,8 @@
 namespace RestReplicas.Scheduling;
 
 /// <summary>
-/// Lends free turns of a pool to a scan. A free turn is not enough, because most requests use a processor without one. So now and then, the
-/// scan reads a piece alone, and this class measures how many processors the node has used meanwhile.
+/// Lends free turns of a pool to a scan. A free turn is not enough, because most requests use a processor without a turn. So now and then,
+/// the scan reads a piece alone, and this class measures how many processors the node has used meanwhile.
 /// </summary>
 internal sealed class IdleProcessors(WorkPool pool, ClientId client) : IScanHelpers
 {
@@ -16,10 +16,10 @@ internal sealed class IdleProcessors(WorkPool pool, ClientId client) : IScanHelp
     private TimeSpan _usedBefore;
     private int _idle;
 
-    /// <summary>Each helper needs a connection with a cache of its own.</summary>
+    /// <summary>The maximum number of helpers. Each helper needs a connection with a cache of its own.</summary>
     public int MaxCount => Math.Min(pool.Turns.Seats - 1, 3);
 
-    /// <summary>About a turn's work.</summary>
+    /// <summary>The number of rows in a piece, which is about one turn's work.</summary>
     public int PieceRows => 4096;
 
     public bool MustYield => pool.Turns.HasWaiting;

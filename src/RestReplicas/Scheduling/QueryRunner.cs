@@ -12,7 +12,7 @@ public sealed class QueryRunner(Scheduler scheduler, DataDirectory directory)
     /// <summary>Returns the helpers for one query.</summary>
     internal Func<ClientId, IScanHelpers> HelpersOf { get; set; } = client => new IdleProcessors(scheduler.Reads, client);
 
-    /// <param name="query">It may be called again, after its pause has thrown an exception.</param>
+    /// <param name="query">The query. It may be called again, after its pause has thrown an exception.</param>
     /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
     public async ValueTask<T> Run<T>(ClientId client, Deadline deadline, Func<QueryPause, T> query, CancellationToken cancelled)
     {
@@ -30,7 +30,7 @@ public sealed class QueryRunner(Scheduler scheduler, DataDirectory directory)
         }
     }
 
-    /// <summary>For queries whose callers hold locks: one that finds no seat ends with what it has.</summary>
+    /// <summary>Runs a query without restarts, for callers that hold locks. A query that finds no seat ends with what it has.</summary>
     /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
     public ValueTask<T> RunOnce<T>(ClientId client, Deadline deadline, Func<QueryPause, T> query) =>
         new QueryTurns(scheduler, directory.Readers, client, CancellationToken.None).Run(deadline, query);

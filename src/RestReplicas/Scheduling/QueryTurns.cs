@@ -8,7 +8,7 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
 {
     private static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(3);
 
-    /// <summary>A query is long once its turns have taken so much.</summary>
+    /// <summary>The total time of its turns after which a query counts as long.</summary>
     private static readonly TimeSpan BriefTime = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan LittleTime = TimeSpan.FromSeconds(1);
@@ -91,7 +91,7 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
 
         var deadline = Deadline.After(left);
 
-        // The first turn may be long only because the machine is busy, or the disk was read.
+        // Never count a query as long after its first turn, which a busy machine or a disk read may have slowed.
         var isLong = _reader is not null && used > BriefTime;
         var isInLane = _reader is not null && (_reader.IsLong || !isLong);
         var hasSeat = isInLane || TryTakeSeat(isLong, deadline) || (isLong && MayStayBrief(used, left));
@@ -162,7 +162,7 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
 }
 
 /// <summary>Ends an attempt of a query, and with it its snapshot.</summary>
-/// <param name="deadline">The end of its wait, which leaves time for an answer in part.</param>
+/// <param name="deadline">The end of the query's wait, which leaves time for an answer in part.</param>
 internal sealed class QueryMustWaitException(bool isLong, Deadline deadline) : OperationCanceledException
 {
     public bool IsLong => isLong;
