@@ -10,7 +10,7 @@ public enum ConstraintState
     Checking = 0,
     Ready = 1,
 
-    /// <summary>Those documents broke the unique index. It enforces nothing.</summary>
+    /// <summary>Existing documents broke the unique index. The index enforces nothing.</summary>
     Failed = 2,
 }
 
@@ -60,7 +60,7 @@ internal sealed record ConstraintRow(
         };
     }
 
-    /// <summary>Returns null if there is no such constraint, as in all files of earlier levels.</summary>
+    /// <summary>Returns the constraint with a name; null if there is none, as in all files of earlier levels.</summary>
     public static ConstraintRow? Find(SqliteConnection connection, string collection, string name)
     {
         if (!FileFormat.Of(connection).HasConstraints)

@@ -8,7 +8,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
 {
     private ConstraintSet? _constraints;
 
-    /// <summary>The table is read only when needed, because damage to it must not prevent reading the log.</summary>
+    /// <summary>All constraints. The table is read only when needed, because damage to it must not prevent reading the log.</summary>
     public ConstraintSet Constraints => _constraints ??= ReadAll(connection);
 
     /// <summary>Discards what is in memory, after a rollback.</summary>
@@ -56,7 +56,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
         return version is null ? new Outcome.NotFound(0) : new Outcome.Done([ChangeResult.Deleted], [change.Id]);
     }
 
-    /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>Reads all constraints. Throws <see cref="DamagedStateException"/>.</summary>
     public static ConstraintSet ReadAll(SqliteConnection connection)
     {
         var constraints = ConstraintSet.None;

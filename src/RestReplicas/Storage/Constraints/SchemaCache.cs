@@ -2,7 +2,9 @@ using RestReplicas.Schemas;
 
 namespace RestReplicas.Storage.Constraints;
 
-/// <summary>Keeps compiled schemas, one for each collection. When it is full, the largest go. Any thread can use it.</summary>
+/// <summary>
+/// Keeps compiled schemas, one for each collection. When the cache is full, the largest schemas are evicted. Any thread can use it.
+/// </summary>
 internal sealed class SchemaCache
 {
     private const long MaxBytes = 64 << 20;
@@ -11,11 +13,13 @@ internal sealed class SchemaCache
     private readonly Lock _compiling = new();
     private long _bytes;
 
-    /// <summary>Returns null unless the schema with that number is compiled.</summary>
+    /// <summary>Returns the compiled schema with that number; null if it is not in the cache.</summary>
     public StoredSchema? Find(string collection, long number) =>
         _schemas.TryGetValue(collection, out var schema) && schema.Number == number ? schema : null;
 
-    /// <summary>May take half a second. One schema is compiled at a time, because that may take much memory.</summary>
+    /// <summary>
+    /// Compiles a schema, which may take half a second. One schema is compiled at a time, because that may take much memory.
+    /// </summary>
     public StoredSchema Compile(ConstraintRow row)
     {
         if (Find(row.Collection, row.Number) is { } known)
@@ -60,10 +64,12 @@ internal sealed class SchemaCache
 /// <param name="Bytes">The approximate size of the compiled schema.</param>
 internal sealed record StoredSchema(long Number, CompiledSchema Compiled, long Bytes)
 {
-    /// <summary>A document whose check takes too much work cannot be written either, so it does not fit.</summary>
+    /// <summary>
+    /// Whether a document fits the schema. A document whose check takes too much work cannot be written either, so it does not fit.
+    /// </summary>
     public bool Fits(ReadOnlyMemory<byte> body) => Compiled.Validate(body, new(CompiledSchema.DefaultBudget)) is ValidationResult.Valid;
 
-    /// <summary>Returns null if the document fits.</summary>
+    /// <summary>Returns why a document violates the schema; null if the document is valid.</summary>
     public string? ExplainViolation(ReadOnlyMemory<byte> body) => Compiled.Validate(body, new(CompiledSchema.DefaultBudget)) switch
     {
         ValidationResult.Valid => null,

@@ -62,7 +62,7 @@ internal sealed class UniqueEntryTable(
                 former.AddRange(StoredEntries(document, stored.Number).Select(entry => (document, entry)));
             }
 
-            // The leader limits the steps of a bulk change itself, and could not act on a refusal.
+            // Bulk changes are exempt: the leader limits their steps itself, and could not act on a refusal.
             if (former.Count > UniqueDefinition.MaxFormerValuesInEntry && command.Kind != CommandKind.BulkChange)
             {
                 return new Outcome.TooManyValues(number, constraints.Constraints[document.Collection].Enforced[0].Row.Name);
@@ -134,7 +134,7 @@ internal sealed class UniqueEntryTable(
         return new Outcome.Done([ChangeResult.Checked], [removal.Id]);
     }
 
-    /// <summary>Returns null if the change does not concern a unique index.</summary>
+    /// <summary>Returns the changed document with its unique entries; null if the change does not concern a unique index.</summary>
     private IndexedDocument? DocumentOf(Change change) => (change, constraints.Constraints[change.Collection].Enforced) switch
     {
         (_, []) => null,
@@ -167,7 +167,7 @@ internal sealed class UniqueEntryTable(
         return uniqueEntries;
     }
 
-    /// <summary>Releases a value of a document's stored row, unless the document keeps it, or another one has taken it.</summary>
+    /// <summary>Releases a value of a document's stored row, unless the document keeps it, or another document has taken it.</summary>
     private void Release(IndexedDocument document, UniqueEntry entry)
     {
         if (!document.Wants(entry) && UniqueEntryRow.Find(connection, entry) is { } held && held.Id == document.Id)

@@ -27,7 +27,7 @@ internal sealed partial class DiskReserve
 
     public bool IsAllocated => _isAllocated;
 
-    /// <summary>Returns true if a write that has found no space may find some now.</summary>
+    /// <summary>Releases the reserve. Returns true if a write that has found no space may find space now.</summary>
     public bool Release()
     {
         if (_bytes == 0 || !_isAllocated)

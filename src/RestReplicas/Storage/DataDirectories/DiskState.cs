@@ -61,7 +61,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     public long DatabaseLimit =>
         options.MaxDatabaseBytes > 0 && _reserve.IsAllocated ? options.MaxDatabaseBytes - options.Reserve : options.MaxDatabaseBytes;
 
-    /// <summary>Indexes can wait, so they get no space that the log may need.</summary>
+    /// <summary>Whether the work may use the reserve. Index builds may not, because they can wait and the log may need the space.</summary>
     public static bool MayUseReserve(StorageWork work) => work != StorageWork.BuildIndexes;
 
     public bool MayRun(StorageWork work) =>
@@ -100,10 +100,10 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         }
     }
 
-    /// <summary>Returns null unless a copy keeps the WAL from restarting.</summary>
+    /// <summary>Returns the time and space left for running copies; null unless a copy keeps the WAL from restarting.</summary>
     public CopyOutlook? MeasureCopies() => directory.Copies.HoldWalFor is { } time ? new(time, WalRoom: MeasureSpareBytes()) : null;
 
-    /// <summary>Called after a write has found no space. Returns true if there may be some now, so that it should be repeated.</summary>
+    /// <summary>Releases the reserve after a write has found no space. Returns true if the write should be repeated.</summary>
     public bool ReleaseReserve()
     {
         lock (_checking)
@@ -153,7 +153,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         Volatile.Write(ref _measuredFreeBytes, freeOnDisk);
         var belowLimit = options.MaxDatabaseBytes == 0 ? long.MaxValue : options.MaxDatabaseBytes - database.Used;
 
-        // A commit that waits needs more space than there is beside the reserve.
+        // Do not restore the reserve while the disk is full, because a waiting commit needs that space.
         _reserve.Check(mayRestore: Level != DiskLevel.Full && Math.Min(freeOnDisk, belowLimit) >= 2 * options.Reserve);
 
         var level = LevelWith(free: Math.Min(freeOnDisk + database.Unused, belowLimit), history);
@@ -171,7 +171,9 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         _measured!(new DiskReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
     }
 
-    /// <summary>The last result stays while a copy is on the disk, because that copy takes the room which is meant for it.</summary>
+    /// <summary>
+    /// Checks whether a copy would fit. The last result stays while a copy is on the disk, because that copy already uses the space.
+    /// </summary>
     private void MeasureRoomForCopies(long freeOnDisk, long copyBytes)
     {
         var isScarce = freeOnDisk - (2 * options.Reserve) < options.RoomForCopies * copyBytes;

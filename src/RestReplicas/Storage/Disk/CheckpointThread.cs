@@ -43,7 +43,7 @@ internal sealed class CheckpointThread : IDisposable
     /// <summary>Whether <see cref="EndRound"/> does not wait.</summary>
     public bool IsDone => _done.CurrentCount > 0;
 
-    /// <param name="isRetry">Whether the last round has copied nothing, so that this one begins after a pause.</param>
+    /// <param name="isRetry">Whether the last round has copied nothing, so that this round begins after a pause.</param>
     public void BeginRound(bool isRetry)
     {
         _isRetry = isRetry;

@@ -80,7 +80,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
             return false;
         }
 
-        // The new part takes one call. In chunks, a transaction that does not fit would use up the rest of the disk.
+        // Allocate the new part in one call. With chunks, a transaction that does not fit would use up the rest of the disk.
         var start = Math.Max(known, neededBefore);
         var wholeChunks = ((bytes / ChunkBytes) + 1) * ChunkBytes;
         if (TryAllocate(start, wholeChunks))

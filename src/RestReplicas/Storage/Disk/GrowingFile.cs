@@ -8,7 +8,7 @@ internal sealed class GrowingFile(string path) : IDisposable
     private SafeFileHandle? _file;
     private long _written;
 
-    /// <summary>Returns the file's length. The file need not exist yet.</summary>
+    /// <summary>Sends the new part to the disk, and returns the file's length. The file need not exist yet.</summary>
     public long WriteNewPart()
     {
         var length = new FileInfo(path) is { Exists: true } file ? file.Length : 0;
@@ -16,7 +16,8 @@ internal sealed class GrowingFile(string path) : IDisposable
         {
             _file ??= File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
 
-            // From the start, because SQLite writes the inner pages of a tree late. Thousands of them would be left to one sync.
+            // Write from the start of the file, because SQLite writes the inner pages of a tree late. Thousands of pages would be left to
+            // one sync.
             WriteBack.Range(_file, start: 0, length);
             _written = length;
         }

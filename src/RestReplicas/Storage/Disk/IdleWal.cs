@@ -6,16 +6,18 @@ namespace RestReplicas.Storage.Disk;
 /// </summary>
 internal sealed class IdleWal(TimeSpan idleTime)
 {
-    /// <summary>A node that writes less within the time counts as idle, so that a lease or a monitor's writes make no difference.</summary>
+    /// <summary>
+    /// A node that writes fewer bytes within the idle time counts as idle, so that a lease or a monitor's writes make no difference.
+    /// </summary>
     private const long IdleBytes = 1 << 20;
 
-    /// <summary>A shorter file is not worth a checkpoint.</summary>
+    /// <summary>The smallest WAL file that is truncated. A shorter file is not worth a checkpoint.</summary>
     private const long MinFileBytes = 8 << 20;
 
     private TimeSpan _busyAt;
     private long _writtenWhenBusy;
 
-    /// <summary>Returns the time at which the file should be truncated; null if it is short.</summary>
+    /// <summary>Returns the time at which the file should be truncated; null if the file is short.</summary>
     /// <param name="written">All bytes that were ever written to the WAL.</param>
     public TimeSpan? DueAt(long fileBytes, long written, TimeSpan now)
     {
@@ -28,6 +30,6 @@ internal sealed class IdleWal(TimeSpan idleTime)
         return fileBytes >= MinFileBytes ? _busyAt + idleTime : null;
     }
 
-    /// <summary>Called after an attempt. If readers have made it fail, the next one waits for the same time again.</summary>
+    /// <summary>Records an attempt to truncate the file. If readers made it fail, the next attempt waits for the idle time again.</summary>
     public void RecordAttempt(TimeSpan now) => _busyAt = now;
 }

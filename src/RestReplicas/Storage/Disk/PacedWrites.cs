@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.Disk;
 /// </summary>
 internal sealed unsafe class PacedWrites : IDisposable
 {
-    /// <summary>A sync of the WAL may wait for so many operations: a hundredth of a second on a cloud's standard disk.</summary>
+    /// <summary>The number of operations in a part, for which a sync of the WAL may wait: 10 ms on a cloud's standard disk.</summary>
     private const double PartOperations = 32;
 
     private readonly NativeFile* _file;
@@ -22,8 +22,8 @@ internal sealed unsafe class PacedWrites : IDisposable
     private long _partStart;
     private long _end = long.MaxValue;
 
-    /// <param name="connection">It must be closed after this object.</param>
-    /// <param name="handle">Another handle of its database file.</param>
+    /// <param name="connection">The connection, which must be closed after this object.</param>
+    /// <param name="handle">Another handle of the connection's database file.</param>
     public PacedWrites(SqliteConnection connection, SafeFileHandle handle, DiskBrake brake)
     {
         _brake = brake;
@@ -55,7 +55,7 @@ internal sealed unsafe class PacedWrites : IDisposable
         NativeMemory.Free(_replaced);
     }
 
-    /// <summary>Parts consist of whole blocks, so that no block is written twice.</summary>
+    /// <summary>Adds a write to the current part. Parts consist of whole blocks, so that no block is written twice.</summary>
     private void Add(long offset, int length)
     {
         var start = offset / DiskCost.BlockBytes * DiskCost.BlockBytes;

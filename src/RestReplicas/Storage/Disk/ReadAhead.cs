@@ -10,13 +10,13 @@ namespace RestReplicas.Storage.Disk;
 /// </summary>
 internal sealed unsafe class ReadAhead : IDisposable
 {
-    /// <summary>Pages count as consecutive if at most so much lies between them, such as a page of another tree.</summary>
+    /// <summary>The largest gap in bytes between pages that count as consecutive. A page of another tree may lie in the gap.</summary>
     private const int MaxGap = 4096;
 
     private readonly NativeFile* _file;
     private readonly ReplacedMethods* _replaced;
 
-    /// <param name="connection">It must be closed after this object.</param>
+    /// <param name="connection">The connection, which must be closed after this object.</param>
     public ReadAhead(SqliteConnection connection, int chunkBytes = 32 << 10)
     {
         _file = NativeFile.DatabaseOf(connection.Handle!);
@@ -28,7 +28,7 @@ internal sealed unsafe class ReadAhead : IDisposable
         _replaced->Methods.Read = &Read;
     }
 
-    /// <summary>The transaction must have read something already, so that its snapshot is fixed.</summary>
+    /// <summary>Starts reading ahead. The transaction must have read something already, so that its snapshot is fixed.</summary>
     public void Begin()
     {
         _replaced->Loaded = default;
@@ -87,10 +87,13 @@ internal sealed unsafe class ReadAhead : IDisposable
         /// <summary>The last page that was read by itself.</summary>
         public Extent LastSingle;
 
-        /// <summary>Returns null if the page does not continue earlier reads.</summary>
+        /// <summary>Returns the chunk to read for a page; null if the page does not continue earlier reads.</summary>
         public readonly Extent? ChunkFor(Extent page) => Continue(Loaded, page) ?? Continue(LastSingle, page);
 
-        /// <summary>Each read is twice as long as the one before, so that the few pages of one document cost little.</summary>
+        /// <summary>
+        /// Returns the next extent to read if the page continues an earlier read. Each read is twice as long as the one before, so that the
+        /// few pages of one document cost little.
+        /// </summary>
         private readonly Extent? Continue(Extent earlier, Extent page)
         {
             var length = Math.Min(2 * earlier.Length, ChunkBytes);

@@ -3,8 +3,8 @@ using RestReplicas.Common;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Knows the queries that keep a snapshot between their turns. The WAL restarts only while nobody reads it, which overlapping queries would
-/// prevent for ever. So <see cref="WalCheckpointer"/> closes this gate until they have ended. Queries still pass if the
+/// Tracks the queries that keep a snapshot between their turns. The WAL restarts only while nobody reads it, which overlapping queries
+/// would prevent for ever. So <see cref="WalCheckpointer"/> closes this gate until the queries have ended. Queries still pass if the
 /// checkpoint cannot end before them anyway.
 /// </summary>
 public sealed class ReaderGate
@@ -56,7 +56,7 @@ public sealed class ReaderGate
         }
     }
 
-    /// <summary>Returns null if the gate is closed, and the query could delay the checkpoint.</summary>
+    /// <summary>Registers a query. Returns null if the gate is closed, and the query could delay the checkpoint.</summary>
     public GateReader? TryEnter(bool isLong, Deadline deadline)
     {
         lock (_lock)

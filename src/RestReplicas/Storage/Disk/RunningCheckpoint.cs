@@ -3,12 +3,14 @@ using RestReplicas.Storage.Pacing;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Keeps the books of one checkpoint: what its rounds have copied, and what is left. The parameters named <c>operations</c> are the
-/// readings of <see cref="PacedWrites.Operations"/>.
+/// Tracks one checkpoint: what its rounds have copied, and what is left. The parameters named <c>operations</c> are the readings of
+/// <see cref="PacedWrites.Operations"/>.
 /// </summary>
 internal sealed class RunningCheckpoint
 {
-    /// <summary>The number of rounds before a last round that clients notice. On a fast disk, they make it shorter at no cost.</summary>
+    /// <summary>
+    /// The number of rounds before a last round that clients notice. On a fast disk, these rounds make the last round shorter at no cost.
+    /// </summary>
     private const int MinRounds = 3;
 
     /// <summary>The time that the last round may take. Saves wait for it.</summary>
@@ -56,7 +58,7 @@ internal sealed class RunningCheckpoint
         var leftInRound = Math.Max(0, _roundOperations - (operations - _operationsAtRound));
         var isCopying = IsCopyingAt(operations);
 
-        // Queries end at the fixed limit. Work that is under way must still fit below it.
+        // While waiting for queries, stay below the fixed limit at which they end, and leave space for work in progress.
         var limit = isCopying ? _maxWalBytes : _limits.Max - (UsualRoom / 4);
         var left = leftInRound + _wal.Operations;
         return new(isCopying, Done: operations - _operationsAtBegin, left, WalRoom: limit - _wal.Length, QueryTime: default);
@@ -69,7 +71,9 @@ internal sealed class RunningCheckpoint
         return rest <= FewOperations || (_rounds >= MinRounds && rest <= LastRoundSeconds * pace);
     }
 
-    /// <summary>While rounds copy nothing, the changed pages are not counted again, because the same ones would count many times.</summary>
+    /// <summary>
+    /// Begins a round. While rounds copy nothing, the changed pages are not counted again, because the same pages would count many times.
+    /// </summary>
     public void BeginRound(double operations)
     {
         _roundOperations += HasAdvanced ? _wal.TakeOperations() : 0;
@@ -94,6 +98,8 @@ internal sealed class RunningCheckpoint
         }
     }
 
-    /// <summary>If readers have let the WAL grow, writes still get half of the usual room while the checkpoint copies it.</summary>
+    /// <summary>
+    /// Raises the WAL's limit if readers have let it grow, so that writes get half of the usual space during the checkpoint.
+    /// </summary>
     private void KeepRoom() => _maxWalBytes = Math.Max(_limits.Max, _wal.Length + (UsualRoom / 2));
 }

@@ -120,7 +120,7 @@ internal static class SqliteConnections
 
     private static OwningConnection Open(string file, SqliteOpenMode mode, string setup)
     {
-        // Without the driver's pool, because closing the last connection must copy the WAL to the file.
+        // Disable the driver's pool, because closing the last connection must copy the WAL to the file.
         var settings = new SqliteConnectionStringBuilder
         {
             DataSource = DataSourceOf(file),

@@ -103,8 +103,8 @@ internal sealed class SqliteStatement : IDisposable
     }
 
     /// <summary>
-    /// For frequent calls, where counting the references to the safe handle takes a tenth of an aggregation. The connection keeps the
-    /// statement alive, and only one thread uses both.
+    /// The raw handle, for frequent calls, where counting the references to the safe handle takes a tenth of an aggregation. The connection
+    /// keeps the statement alive, and only one thread uses both.
     /// </summary>
     private nint Handle =>
         _statement.IsClosed ? throw new ObjectDisposedException(nameof(SqliteStatement)) : _statement.DangerousGetHandle();

@@ -5,9 +5,9 @@ internal sealed class StepCounter
 {
     private int _count;
 
-    /// <summary>The count wraps around. Can be read from any thread.</summary>
+    /// <summary>The number of steps, which wraps around. Can be read from any thread.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Called by the thread that does the work.</summary>
+    /// <summary>Counts a step. Called by the thread that does the work.</summary>
     public void Add() => Volatile.Write(ref _count, unchecked(_count + 1));
 }

@@ -5,9 +5,9 @@ namespace RestReplicas.Storage.Disk;
 
 /// <summary>
 /// Limits the size of the WAL, and never makes the writer wait for more than a short last round. A background thread copies the WAL to the
-/// database file in rounds. Each leaves the pages that were written meanwhile, which <see cref="DiskBudget"/> keeps few. When they are few
-/// enough, and no query reads the WAL, the writer copies them itself, so that the WAL can restart. Only the user of the write connection
-/// calls this class.
+/// database file in rounds. Each round leaves the pages that were written meanwhile, which <see cref="DiskBudget"/> keeps few. When those
+/// pages are few enough, and no query reads the WAL, the writer copies them itself, so that the WAL can restart. Only the user of the write
+/// connection calls this class.
 /// </summary>
 /// <param name="onDiskFull">Called to free space if the file cannot grow.</param>
 /// <param name="wake">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
@@ -25,7 +25,7 @@ internal sealed class WalCheckpointer(
     private readonly QueryDrain _queries = new(readers);
     private readonly long _startedAt = Stopwatch.GetTimestamp();
 
-    /// <summary>Null between checkpoints.</summary>
+    /// <summary>The running checkpoint; null between checkpoints.</summary>
     private RunningCheckpoint? _running;
 
     /// <summary>After a checkpoint that could not restart the WAL, the length of the WAL at which the next one begins.</summary>
@@ -46,7 +46,7 @@ internal sealed class WalCheckpointer(
     /// <summary>The time after which a checkpoint truncates the WAL's file unless much is written; null if the file is short.</summary>
     public TimeSpan? IdleIn => idle.DueAt(wal.PeakLength, wal.WrittenBytes, Now) - Now;
 
-    /// <summary>Null between checkpoints.</summary>
+    /// <summary>The progress of the running checkpoint; null between checkpoints.</summary>
     public CheckpointOutlook? Outlook =>
         _running is null ? null : _running.OutlookAt(Operations) with { QueryTime = readers.LongestTime };
 

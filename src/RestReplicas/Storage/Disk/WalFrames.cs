@@ -44,7 +44,9 @@ internal sealed class WalFrames(int pageSize)
 
     public static bool IsCommit(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadUInt32BigEndian(header[4..]) != 0;
 
-    /// <summary>Must be called for each of SQLite's writes: the file's header, a frame's header, or a page.</summary>
+    /// <summary>
+    /// Records a write to the WAL. Must be called for each of SQLite's writes: the file's header, a frame's header, or a page.
+    /// </summary>
     public void RecordWrite(ReadOnlySpan<byte> bytes, long offset)
     {
         WrittenBytes += bytes.Length;
@@ -70,7 +72,9 @@ internal sealed class WalFrames(int pageSize)
         UnsyncedBytes = 0;
     }
 
-    /// <summary>Must be called when a checkpoint has copied all frames, and the next commit will restart the WAL.</summary>
+    /// <summary>
+    /// Marks the WAL as empty. Must be called when a checkpoint has copied all frames, and the next commit will restart the WAL.
+    /// </summary>
     public void Clear()
     {
         Length = 0;
@@ -94,7 +98,10 @@ internal sealed class WalFrames(int pageSize)
         return cost;
     }
 
-    /// <summary>A block needs an operation of its own, unless it extends a run. One that joins two runs saves an operation.</summary>
+    /// <summary>
+    /// Counts the operations for a changed page. A block needs an operation of its own, unless it extends a run. A block that joins two
+    /// runs saves an operation.
+    /// </summary>
     private void RecordPage(long page)
     {
         var block = (page - 1) / _pagesPerBlock;

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace RestReplicas.Storage.Disk;
 
 /// <summary>
-/// Sends a file's changes to the disk in small parts. A sync of them all would fill the disk's queue, and the syncs of the WAL, and so all
-/// clients' writes, would wait behind it.
+/// Sends a file's changes to the disk in small parts. A sync of all changes together would fill the disk's queue, and the syncs of the WAL,
+/// and so all clients' writes, would wait behind it.
 /// </summary>
 internal static class WriteBack
 {

@@ -121,7 +121,7 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         }
     }
 
-    /// <summary>Returns null if the previous version is not stored.</summary>
+    /// <summary>Returns the previous version; null if it is not stored.</summary>
     private DocumentRow? Previous(DocumentRow row)
     {
         var number = VersionTrail.Last(row.Meta.Trail);

@@ -5,8 +5,8 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.History;
 
 /// <summary>
-/// The table <c>histories</c>: for each collection, the size of its history and the index from which that is complete. What was added since
-/// the last lasting restore point is written to the table only at the next one, which saves most writes a row update.
+/// The table <c>histories</c>: for each collection, the size of its history and the index from which the history is complete. What was
+/// added since the last lasting restore point is written to the table only at the next such point, which saves most writes a row update.
 /// </summary>
 internal sealed class HistorySizes(SqliteConnection connection)
 {
@@ -125,7 +125,10 @@ internal sealed class HistorySizes(SqliteConnection connection)
             """,
             new { Overhead, firstRecent = VersionTrail.FirstNumber(lastPoint) });
 
-    /// <summary>A new collection gets its row with the next <see cref="Write"/>, so that <see cref="Load"/> finds its versions.</summary>
+    /// <summary>
+    /// Returns a collection's size record, and creates it if needed. A new collection gets its row with the next <see cref="Write"/>, so
+    /// that <see cref="Load"/> finds its versions.
+    /// </summary>
     private Size SizeOf(string collection)
     {
         if (!_sizes.TryGetValue(collection, out var size))

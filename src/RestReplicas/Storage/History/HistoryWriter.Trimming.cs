@@ -104,7 +104,7 @@ internal sealed partial class HistoryWriter
     /// <summary>Removes some of the versions that are marked as forgotten. Returns false if there are none.</summary>
     private bool RemoveForgotten()
     {
-        // Without the limit, Dapper would read all rows.
+        // Limit the query, because Dapper would otherwise read all rows.
         var (marked, kept) = connection.QueryFirstOrDefault<(long, long)>(
             $"SELECT number, {(RecordsLives ? "kept" : "0")} FROM forgotten LIMIT 1");
         var next = marked;

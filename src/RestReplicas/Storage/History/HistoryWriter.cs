@@ -44,7 +44,7 @@ internal sealed partial class HistoryWriter(
         _isDue = IsActive;
     }
 
-    /// <summary>Must be called before an entry is applied.</summary>
+    /// <summary>Prepares the history for an entry. Must be called before an entry is applied.</summary>
     /// <inheritdoc cref="RestorePointTable.Begin"/>
     public void Begin(Entry entry, long before, Command? command)
     {
@@ -130,7 +130,7 @@ internal sealed partial class HistoryWriter(
 
         if (hasExpired && metadata.EarlierLife is { } earlier && earlier.LastVersion == previous.Number)
         {
-            // Nothing of this life is stored, so the earlier one is the last again.
+            // Nothing of this life is stored, so the earlier life is the last again.
             rows.SetFormerMetadata(previous.Number, previous.Meta with { IsIdReused = false }, earlier.EndedAt);
             return;
         }
@@ -207,7 +207,10 @@ internal sealed partial class HistoryWriter(
         }
     }
 
-    /// <summary>Below <see cref="ClusterLevel.Lives"/>, every bulk change counts: only a restore writes an expired document.</summary>
+    /// <summary>
+    /// Whether a put restores an expired document. Below <see cref="ClusterLevel.Lives"/>, every bulk change counts: only a restore writes
+    /// an expired document.
+    /// </summary>
     private bool UndoesExpiry(Change.Put put) => RecordsLives ? put.UndoesExpiry : _kind == CommandKind.BulkChange;
 
     /// <param name="lastVersion">0 if no version is stored.</param>
@@ -226,7 +229,9 @@ internal sealed partial class HistoryWriter(
     /// <summary>Below <see cref="ClusterLevel.ExactUndo"/>, a version also counts as expired if its collection was emptied first.</summary>
     private bool HasExpired(in DocumentRow.Metadata metadata, LogPoint end) => metadata.ExpiresAt <= (RecordsEnds ? end.Time : _entry.Time);
 
-    /// <summary>Counts the size of a new version. Returns false if no history is stored now: it then begins after this entry.</summary>
+    /// <summary>
+    /// Counts the size of a new version. Returns false if no history is stored now: the history then begins after this entry.
+    /// </summary>
     private bool Reserve(string collection, long bodyBytes)
     {
         if (IsShort || options.Keep <= TimeSpan.Zero)
@@ -267,7 +272,9 @@ internal sealed partial class HistoryWriter(
         return found;
     }
 
-    /// <summary>A version ends with the entry that changes its row, unless its collection was emptied before.</summary>
+    /// <summary>
+    /// Returns the entry that ends a version. A version ends with the entry that changes its row, unless its collection was emptied before.
+    /// </summary>
     private LogPoint EndOf(string collection, in DocumentRow.Header row)
     {
         if (!removals.Hidden.WasEmptied(collection, row.Version))

@@ -234,7 +234,7 @@ internal sealed class IdempotencyKeys(
         return mayBeForgotten ? new Outcome.KeyForgotten() : null;
     }
 
-    /// <summary>The caller holds the lock, so that no other thread sees half of the keys.</summary>
+    /// <summary>Loads the keys. The caller holds the lock, so that no other thread sees half of the keys.</summary>
     private void Load()
     {
         if (!_isLoaded && FileFormat.Of(connection).HasKeysInMemory)

@@ -25,7 +25,7 @@ internal sealed class RecentKeys
     private readonly ByteWriter _new = new();
     private long _forgotten;
 
-    /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>Loads the saved keys. Throws <see cref="DamagedStateException"/>.</summary>
     public RecentKeys(SqliteConnection connection, string table, TimeSpan longest, int most)
     {
         _longest = longest;
@@ -65,7 +65,7 @@ internal sealed class RecentKeys
         return _forgotten;
     }
 
-    /// <summary>Returns null if the key is not known.</summary>
+    /// <summary>Returns the outcome for a key; null if the key is not known.</summary>
     public Outcome? Find(KeyHash key, long now)
     {
         Forget(now);
@@ -74,7 +74,7 @@ internal sealed class RecentKeys
             return null;
         }
 
-        // The index compares only half of the name.
+        // Compare the whole name, because the index compares only half of it.
         var found = Read(index);
         if (found.Key.Name != key.Name)
         {

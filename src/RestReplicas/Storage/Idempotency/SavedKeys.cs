@@ -58,7 +58,10 @@ internal static class SavedKeys
         insert.Bind(1, gap.Last).Bind(2, gap.After).Bind(3, hash).Run();
     }
 
-    /// <summary>There is no gap before the first row, because rows are deleted when their keys have expired.</summary>
+    /// <summary>
+    /// Finds the ranges of entries whose keys are not saved. There is no gap before the first row, because rows are deleted when their keys
+    /// have expired.
+    /// </summary>
     private static List<Gap> FindGaps(SqliteConnection connection, string table, long mustReach)
     {
         var gaps = new List<Gap>();

@@ -3,14 +3,14 @@ using System.Runtime.CompilerServices;
 namespace RestReplicas.Storage.Indexes;
 
 /// <summary>
-/// Sorts the entries of an index by their keys, with an external merge sort. Those with equal keys keep their order. Unlike SQLite's
-/// sorter, it works in short steps, between which the connection does other transactions.
+/// Sorts the entries of an index by their keys, with an external merge sort. Entries with equal keys keep their order. Unlike SQLite's
+/// sorter, this class works in short steps, between which the connection does other transactions.
 /// </summary>
-/// <param name="scratchFile">It is created only if there is more than one run.</param>
+/// <param name="scratchFile">The file for sorted runs. It is created only if there is more than one run.</param>
 /// <param name="runBytes">The memory for entries that are not sorted yet.</param>
 internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposable
 {
-    /// <summary>While the runs are merged, each has so much in memory.</summary>
+    /// <summary>The bytes of each run that are in memory while the runs are merged.</summary>
     private const int ChunkBytes = 32 << 10;
 
     private readonly ScratchRuns _scratch = new(scratchFile);
@@ -25,7 +25,7 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
     /// <summary>Whether <see cref="StoreRun"/> or <see cref="TakeNext"/> must be called before more is added.</summary>
     public bool IsRunFull => _unsorted.WrittenCount >= runBytes;
 
-    /// <summary>Must not be called after <see cref="TakeNext"/>.</summary>
+    /// <summary>Adds an entry. Must not be called after <see cref="TakeNext"/>.</summary>
     public void Add(IndexEntry entry)
     {
         _offsets.Add(_unsorted.WrittenCount);
@@ -38,7 +38,7 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
 
     public void StoreRun() => _runs.Add(_scratch.Store(SortRun()));
 
-    /// <summary>Returns null after the last entry.</summary>
+    /// <summary>Returns the next entry in key order; null after the last entry.</summary>
     public IndexEntry? TakeNext()
     {
         _merging ??= BeginMerging();

@@ -8,7 +8,8 @@ namespace RestReplicas.Storage.Indexes;
 /// document's sorted entries void. Nothing of this is stored, so a build begins again after a restart or a rollback.
 /// </summary>
 /// <param name="room">
-/// Returns the bytes that the disk can spare. When the runs and their entries in the index would not both fit, those are stored early.
+/// Returns the bytes that the disk can spare. When the runs and their entries in the index would not both fit, the entries are stored
+/// early.
 /// </param>
 internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> room) : IDisposable
 {
@@ -64,8 +65,8 @@ internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> ro
 
     public void RecordChange(long row) => _changedRows.Add(row);
 
-    /// <summary>Returns false after the last entry.</summary>
-    /// <param name="entry">Null if it is void.</param>
+    /// <summary>Takes the next sorted entry. Returns false after the last entry.</summary>
+    /// <param name="entry">The entry; null if a write to its document has made it obsolete.</param>
     public bool TryTake(out IndexEntry? entry)
     {
         entry = _sorter.TakeNext();
@@ -84,7 +85,9 @@ internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> ro
 
     public void Dispose() => _sorter.Dispose();
 
-    /// <summary>The entries need about their size once more in the index, and once in the WAL.</summary>
+    /// <summary>
+    /// Stores the run, or starts merging if disk space is short. The entries need their size again in both the index and the WAL.
+    /// </summary>
     private void EndRun()
     {
         IsMerging = room() < (2 * _sorter.Bytes) + runBytes;

@@ -116,7 +116,7 @@ internal sealed partial class IndexContents
         NoteShape(content, document);
     }
 
-    /// <summary>Returns whether all are stored.</summary>
+    /// <summary>Stores sorted entries in the index. Returns whether all entries are stored.</summary>
     private bool StoreEntries(Content content, IndexBuild build, Func<bool> isOver)
     {
         while (build.TryTake(out var entry))

@@ -24,7 +24,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly List<Content> _unfinished = [];
 
-    /// <summary>By the numbers of their indexes. They outlast <see cref="ForgetDefinitions"/>.</summary>
+    /// <summary>The running builds, by index number. They outlast <see cref="ForgetDefinitions"/>.</summary>
     private readonly Dictionary<long, IndexBuild> _builds = [];
     private bool _isLoaded;
     private InstantForms _instants;
@@ -39,7 +39,8 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     public void ForgetDefinitions() => _isLoaded = false;
 
     /// <summary>
-    /// Also gives up the builds. Must be called after a rollback, after a change of the level, and before the file is closed.
+    /// Discards the cached definitions and the builds. Must be called after a rollback, after a change of the level, and before the file is
+    /// closed.
     /// </summary>
     public void Reset()
     {
@@ -61,7 +62,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         }
     }
 
-    /// <summary>Must be called before the old body is replaced.</summary>
+    /// <summary>Updates a document's index entries. Must be called before the old body is replaced.</summary>
     public void Replace(string collection, long number, in ListedDocument document)
     {
         var contents = Covering(collection, document.Id);
@@ -84,7 +85,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         _rows.Reset();
     }
 
-    /// <summary>Must be called before the body is deleted.</summary>
+    /// <summary>Removes a document's index entries. Must be called before the body is deleted.</summary>
     public void Delete(string collection, string id, long number)
     {
         var contents = Covering(collection, id);
@@ -131,7 +132,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         var keys = content.Paths!.KeysOf(document, _instants);
         if (content.State == IndexState.Converting || !keys.SequenceEqual(oldKeys, ValueKey.Comparer))
         {
-            // Until an index is complete, it is unknown which of the old keys it has.
+            // Keep unchanged keys only in a complete index. An incomplete index may lack some of the old keys.
             var mayKeep = content.State == IndexState.Complete && content.Paths.HasEach;
             content.Build?.RecordChange(number);
             Remove(content, mayKeep ? oldKeys.Except(keys, ValueKey.Comparer) : oldKeys, document.Id);
@@ -232,13 +233,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
         public IndexState State { get; set; }
 
-        /// <summary>Null unless the index is being built. Its state is <see cref="IndexState.Clearing"/> meanwhile.</summary>
+        /// <summary>
+        /// The running build; null unless the index is being built. The index's state is <see cref="IndexState.Clearing"/> meanwhile.
+        /// </summary>
         public IndexBuild? Build { get; set; }
 
         /// <inheritdoc cref="IndexBuild.Progress"/>
         public long Documents { get; set; }
 
-        /// <summary>Null if the index was deleted.</summary>
+        /// <summary>The index's collection; null if the index was deleted.</summary>
         public string? Collection { get; set; }
 
         public IndexPaths? Paths { get; set; }

@@ -5,13 +5,15 @@ namespace RestReplicas.Storage.Indexes;
 /// <summary>The state of an index on this node. The numbers are stored.</summary>
 internal enum IndexState
 {
-    /// <summary>Its entries are incomplete. After a start, they are removed, and it is built unless it was deleted.</summary>
+    /// <summary>
+    /// The index's entries are incomplete. After a start, they are removed, and the index is built again unless it was deleted.
+    /// </summary>
     Clearing = 0,
 
     /// <summary>Only earlier releases store this: the index has the documents up to an id. It is built again.</summary>
     Building = 1,
 
-    /// <summary>It has exactly the entries of every document of its collection.</summary>
+    /// <summary>The index has exactly the entries of every document of its collection.</summary>
     Complete = 2,
 
     /// <summary>

@@ -10,8 +10,8 @@ internal sealed class ScratchRuns(string path) : IDisposable
     private FileStream? _file;
 
     /// <summary>
-    /// Writes a run, and syncs it, so that the kernel does not write many at once later. Reports a full disk as SQLite does. Returns the
-    /// same chunks, which are read when they are needed.
+    /// Writes a run, and syncs it, so that the kernel does not write many runs together later. Reports a full disk as SQLite does. Returns
+    /// the same chunks, which are read when they are needed.
     /// </summary>
     public IEnumerable<byte[]> Store(List<byte[]> chunks)
     {

@@ -102,7 +102,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
             }
         }
 
-        // Forgetting removes the row of a hidden document, but is not what deleted it.
+        // Report no author for a Forget: it removes the row of a hidden document, but did not delete the document.
         var hasAuthor = !command.Author.IsEmpty && command.Changes is not [Change.Forget];
         return new(entry.Position, entry.Timestamp, made) { Author = hasAuthor ? Encoding.UTF8.GetString(command.Author.Span) : null };
     }

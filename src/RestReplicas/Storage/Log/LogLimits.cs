@@ -2,13 +2,13 @@ namespace RestReplicas.Storage.Log;
 
 /// <summary>One measurement of the space that the log competes for.</summary>
 /// <param name="Used">The bytes in the database's used pages, including the log.</param>
-/// <param name="Spare">The bytes by which they can grow before the disk is short of space.</param>
+/// <param name="Spare">The bytes by which the used pages can grow before the disk is short of space.</param>
 internal sealed record LogSpace(long Used, long Spare);
 
 /// <summary>The bytes of log that are kept after each of the <see cref="LogBounds"/>.</summary>
 internal readonly record struct LogLimits(long Idle, long Away, long Full, long Hard, long Spare)
 {
-    /// <param name="space">Null if it is not measured, as without a reserve.</param>
+    /// <param name="space">The measured space; null if it is not measured, as without a reserve.</param>
     public static LogLimits For(StorageOptions options, long logBytes, LogSpace? space)
     {
         var window = options.LogWindowBytes;

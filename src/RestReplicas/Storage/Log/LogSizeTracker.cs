@@ -23,7 +23,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// <summary>The latest measurement. Can be set from any thread.</summary>
     public LogSpace? Space { get; set; }
 
-    /// <summary>Can be read from any thread.</summary>
+    /// <summary>How far the log may be trimmed. Can be read from any thread.</summary>
     public LogBounds Bounds
     {
         get

@@ -20,7 +20,7 @@ internal sealed class UnappliedEntries(long maxBytes)
 
     public Entry? Find(long index) => _entries.GetValueOrDefault(index);
 
-    /// <summary>Returns the size of the entries other than this one.</summary>
+    /// <summary>Returns the size of the entries other than the entry at this index.</summary>
     public long BytesBeside(long index) => _bytes - (Find(index) is { } entry ? Cost(entry) : 0);
 
     public void Remove(long index)

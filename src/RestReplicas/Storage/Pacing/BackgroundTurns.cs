@@ -1,8 +1,9 @@
 namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
-/// Lets one kind of background work yield the write connection to clients' writes. After a step, it pauses for as long as those have had
-/// the connection since the step before. So it runs at full speed on an idle node, and keeps a quarter of the time on a saturated one.
+/// Lets one kind of background work yield the write connection to clients' writes. After a step, the work pauses for as long as clients'
+/// writes have had the connection since the step before. So it runs at full speed on an idle node, and keeps a quarter of the time on a
+/// saturated one.
 /// </summary>
 internal sealed class BackgroundTurns
 {

@@ -2,29 +2,29 @@ namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
 /// Makes a checkpoint or a copy pause between its parts while small syncs of the WAL are slow. A throttled disk grants its operations for
-/// each tenth of a second or so. Without pauses, that work uses them at once, and every save waits for the next grant. With them, it gets
-/// as many.
+/// each tenth of a second or so. Without pauses, the checkpoint or copy uses a grant immediately, and every save waits for the next grant.
+/// With pauses, it still gets as many operations.
 /// </summary>
 internal sealed class DiskBrake
 {
-    /// <summary>A larger sync may be slow because of its own size.</summary>
+    /// <summary>The size of the largest sync that counts as small. A larger sync may be slow because of its own size.</summary>
     private const long MaxSmallBytes = 512 << 10;
 
     /// <summary>The part of a sync's delay by which the pause grows.</summary>
     private const double Gain = 0.05;
 
-    /// <summary>The factor by which it shrinks after each part.</summary>
+    /// <summary>The factor by which the pause shrinks after each part.</summary>
     private const double Decay = 0.99;
 
     private static readonly TimeSpan TolerableSync = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A disk whose syncs are always slow must still get its checkpoints done.</summary>
+    /// <summary>The longest pause, so that checkpoints finish even on a disk whose syncs are always slow.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(25);
 
     private long _delayTicks;
     private TimeSpan _pause;
 
-    /// <summary>Called on the writer's thread.</summary>
+    /// <summary>Records the duration of a sync. Called on the writer's thread.</summary>
     public void RecordSync(TimeSpan took, long bytes)
     {
         if (took > TolerableSync && bytes <= MaxSmallBytes)
@@ -33,10 +33,10 @@ internal sealed class DiskBrake
         }
     }
 
-    /// <summary>Forgets the syncs since the last round, which the checkpoint has not delayed. Called on its thread.</summary>
+    /// <summary>Forgets the syncs since the last round, which the checkpoint has not delayed. Called on the checkpoint's thread.</summary>
     public void BeginRound() => Volatile.Write(ref _delayTicks, 0);
 
-    /// <summary>Called on the work's thread, after each part.</summary>
+    /// <summary>Returns the length of the next pause. Called on the work's thread, after each part.</summary>
     public TimeSpan NextPause()
     {
         var pause = (_pause * Decay) + (TimeSpan.FromTicks(Interlocked.Exchange(ref _delayTicks, 0)) * Gain);

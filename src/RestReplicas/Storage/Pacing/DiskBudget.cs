@@ -16,7 +16,9 @@ internal sealed class DiskBudget
     /// <summary>The debt with which work still goes on, as the time that repays it. So a short checkpoint delays nobody.</summary>
     private const double AllowanceSeconds = 0.2;
 
-    /// <summary>The same for entries that a follower has saved. Its leader holds writes earlier, if it needs this follower.</summary>
+    /// <summary>
+    /// The allowed debt for entries that a follower has saved. Its leader holds writes earlier, if it needs this follower.
+    /// </summary>
     private const double FollowerAllowanceSeconds = 1;
 
     /// <summary>The time for which the WAL's room must last after the expected end of the checkpoint.</summary>
@@ -25,10 +27,10 @@ internal sealed class DiskBudget
     /// <summary>The time after which a measurement has lost two thirds of its weight.</summary>
     private const double MemorySeconds = 1;
 
-    /// <summary>Keeps the times finite while a disk hangs.</summary>
+    /// <summary>The lowest assumed pace. It keeps the computed times finite while a disk hangs.</summary>
     private const double MinPace = 10;
 
-    /// <summary>The WAL may always grow so fast beside a copy. If that fills the disk, the copy ends, and not the writes.</summary>
+    /// <summary>The rate at which the WAL may always grow during a copy. If the disk fills, the copy ends and writes continue.</summary>
     private const double MinWalBytesPerSecond = 256 << 10;
 
     /// <summary>The kinds that have debts share the budget in these proportions. They are in the order of <see cref="DiskWork"/>.</summary>
@@ -66,7 +68,7 @@ internal sealed class DiskBudget
     }
 
     /// <summary>
-    /// Whether a follower must wait before it applies more entries. They are in order, so their kinds make no difference.
+    /// Whether a follower must wait before it applies more entries. Entries are applied in order, so their kinds make no difference.
     /// </summary>
     public bool DelaysFollower =>
         _checkpoint is { IsWalFull: true }
@@ -142,7 +144,7 @@ internal sealed class DiskBudget
         _measuredSeconds = (_measuredSeconds * weight) + seconds;
     }
 
-    /// <summary>The part that one kind does not need goes to the others.</summary>
+    /// <summary>Divides the operations among the debts. The share that one kind of work does not need goes to the other kinds.</summary>
     private void Repay(double operations)
     {
         for (var pass = 0; pass < _debts.Length; pass++)

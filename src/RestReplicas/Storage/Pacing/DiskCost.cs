@@ -1,14 +1,16 @@
 namespace RestReplicas.Storage.Pacing;
 
 /// <summary>What transactions cost the disk.</summary>
-/// <param name="Operations">The work that they add to the next round of a checkpoint.</param>
-/// <param name="WalBytes">The bytes that they write to the WAL.</param>
+/// <param name="Operations">The work that the transactions add to the next round of a checkpoint.</param>
+/// <param name="WalBytes">The bytes that the transactions write to the WAL.</param>
 internal readonly record struct DiskCost(double Operations, long WalBytes)
 {
     /// <summary>The unit in which file systems write. Pages in the same block or in adjacent ones share an operation.</summary>
     public const int BlockBytes = 4096;
 
-    /// <summary>The bytes that count as one more operation. A cloud's standard disk writes about so many in the time of one.</summary>
+    /// <summary>
+    /// The bytes that count as one more operation. A cloud's standard disk writes about this many bytes in the time of one operation.
+    /// </summary>
     public const double BytesPerOperation = 32 * 1024;
 
     public DiskCost Plus(DiskCost other) => new(Operations + other.Operations, WalBytes + other.WalBytes);

@@ -3,18 +3,20 @@ namespace RestReplicas.Storage.Pacing;
 /// <summary>Sums up how the disk keeps up, for operators and for the choice of the leader. The class reads no clock and no file.</summary>
 internal sealed class DiskGauge
 {
-    /// <summary>Waiting for so long makes the disk the limit. It then stays so until nothing has waited for a minute.</summary>
+    /// <summary>
+    /// The waiting time after which the disk counts as the limit. The disk stays the limit until nothing has waited for a minute.
+    /// </summary>
     private const double LimitSeconds = 5;
 
     private const double RecoveryPerSecond = LimitSeconds / 60;
 
-    /// <summary>A short checkpoint with fewer says little about the pace, because its syncs take most of its time.</summary>
+    /// <summary>The number of operations that a short checkpoint needs to show the pace. With fewer, syncs take most of its time.</summary>
     private const double MinOperations = 1000;
 
     /// <summary>The interval between two values of <see cref="Pace"/>, and the time for which the last one stays.</summary>
     private static readonly TimeSpan PaceInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A checkpoint that works writes more often.</summary>
+    /// <summary>The time without a write after which a checkpoint counts as stalled.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMilliseconds(250);
 
     private CheckpointOutlook? _checkpoint;
@@ -63,7 +65,7 @@ internal sealed class DiskGauge
         IsLimit = _recentlyLimited >= LimitSeconds || (IsLimit && _recentlyLimited > 0);
     }
 
-    /// <summary>The mean of a whole checkpoint varies less than the pace of the budget.</summary>
+    /// <summary>Records the mean pace of the whole checkpoint, which varies less than the pace of the budget.</summary>
     private void RecordPace(TimeSpan elapsed, CheckpointOutlook? checkpoint)
     {
         _paceAge += elapsed;

@@ -2,7 +2,7 @@ namespace RestReplicas.Storage.Pacing;
 
 /// <summary>The budget from which a command is paid, and a guess at its cost before that is known.</summary>
 /// <param name="Kind">A single kind.</param>
-/// <param name="Pages">About the number of pages with documents that it changes.</param>
+/// <param name="Pages">About the number of pages with documents that the command changes.</param>
 internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
 {
     /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
@@ -14,10 +14,12 @@ internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
     private const int MaxSmallPages = 32;
     private const int PageBytes = 2048;
 
-    /// <summary>A step of a unique index is a single change, but handles about so many documents.</summary>
+    /// <summary>A step of a unique index is a single change, but handles about this many documents.</summary>
     private const int PagesOfStep = 200;
 
-    /// <summary>The removal of a few expired documents counts as small, because it also advances the cluster's time.</summary>
+    /// <summary>
+    /// Returns a command's weight. The removal of a few expired documents counts as small, because it also advances the cluster's time.
+    /// </summary>
     public static WriteWeight Of(IReadOnlyList<Change> changes, int payloadBytes)
     {
         var pages = Math.Max(changes.Count, 1 + (payloadBytes / PageBytes));

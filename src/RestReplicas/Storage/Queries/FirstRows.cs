@@ -16,7 +16,7 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
 
     public IEnumerable<RowAddress> Sorted => _lastFirst.UnorderedItems.OrderBy(item => item.Priority, order).Select(item => item.Element);
 
-    /// <param name="document">It needs to have only the first value of the sort, which rules out most rows.</param>
+    /// <param name="document">The document. It needs to have only the first value of the sort, which rules out most rows.</param>
     public void Offer(DocumentRow row, in ListedDocument document)
     {
         Offered++;

@@ -14,7 +14,7 @@ internal sealed class Prefiltered
 
     public long DroppedBytes { get; private set; }
 
-    /// <summary>Null if the whole range was read.</summary>
+    /// <summary>The unread rest of the range; null if the whole range was read.</summary>
     public ScanRange? Unread { get; set; }
 
     public void Add(DocumentRow row, int bytes, bool isKept)
@@ -36,10 +36,14 @@ internal sealed class Prefiltered
 /// <param name="bound">The position that a document must precede in the query's order; null if all matches are needed.</param>
 internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound)
 {
-    /// <summary>About a millisecond. A more costly document is left to the query, which counts its work.</summary>
+    /// <summary>
+    /// The work limit for one document: about a millisecond. A more costly document is left to the query, which counts its work.
+    /// </summary>
     private const long MaxDocumentWork = 1 << 20;
 
-    /// <summary>Returns null after any failure. The query then reads the range itself, and reports what is wrong.</summary>
+    /// <summary>
+    /// Reads and filters a range. Returns null after any failure. The query then reads the range itself, and reports what is wrong.
+    /// </summary>
     public Prefiltered? TryRead(SqliteConnection connection, ScanRange range, int maxKept, Func<bool> mustEnd)
     {
         try

@@ -5,16 +5,18 @@ namespace RestReplicas.Storage.Queries;
 /// <summary>Counts what a query reads, lets other work pass, and tells when a plan must give way or the query must stop.</summary>
 internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancelled)
 {
-    /// <summary>About a millisecond if all pages are in memory, in the units of <see cref="Json.WorkBudget"/>.</summary>
+    /// <summary>
+    /// The work between two pauses: about a millisecond if all pages are in memory, in the units of <see cref="Json.WorkBudget"/>.
+    /// </summary>
     private const long WorkBetweenPauses = 1 << 20;
 
-    /// <summary>Some rows. If they come from the disk, they take milliseconds.</summary>
+    /// <summary>The work between two clock readings: a few rows, which take milliseconds if they come from the disk.</summary>
     private const long WorkBetweenClockReadings = 4 << 10;
 
-    /// <summary>Each plan may do so much, however late it begins. So a small page is not cut short on a slow machine.</summary>
+    /// <summary>The work that each plan may do, however late it begins. So a small page is not cut short on a slow machine.</summary>
     private const long MinWork = 4 << 20;
 
-    /// <summary>Finding a row or a key takes as long as searching about so many bytes.</summary>
+    /// <summary>Finding a row or a key takes as long as searching about this many bytes.</summary>
     private const int RowOverhead = 256;
 
     private const int KeyOverhead = 64;
@@ -24,10 +26,10 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     /// <summary>The time after which a plan counts as having done <see cref="MinWork"/>, because its pages come from the disk.</summary>
     private static readonly TimeSpan MinWorkTime = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A longer time between two pauses counts only as so much, because the whole process may have stood still.</summary>
+    /// <summary>The longest time that is counted between two pauses, because the whole process may have stood still.</summary>
     private static readonly TimeSpan LongestStretch = MinWorkTime / 8;
 
-    /// <summary>Checking a document against a schema may take long, whatever its size.</summary>
+    /// <summary>The work charged for each row. It is high with a schema, because checking even a small document may take long.</summary>
     private readonly long _rowOverhead = query.UsesSchema ? MinWork : RowOverhead;
 
     private Deadline _deadline = Deadline.After(query.Limits.WholeTime);
@@ -46,7 +48,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     /// <summary>The number of documents that all plans have read.</summary>
     public long Rows { get; private set; }
 
-    /// <summary>Null while the query may go on.</summary>
+    /// <summary>Why the query must stop; null while the query may go on.</summary>
     public QueryStop? Stop => _rowsLeft <= 0 || _bytesLeft <= 0 || _keysLeft < 0 ? QueryStop.ScanLimit : _interruption;
 
     /// <summary>Whether the plan may read no further document.</summary>
@@ -70,7 +72,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     }
 
     /// <summary>Starts a phase of a plan, which ends some time before the deadline.</summary>
-    /// <param name="time">Returns that time; null for none.</param>
+    /// <param name="time">Returns the time to reserve; null for none.</param>
     public void Reserve(Func<TimeSpan>? time)
     {
         _reserve = time;
@@ -90,7 +92,9 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
         CountWork(bytes + _rowOverhead);
     }
 
-    /// <summary>Counts the documents that a helper has dropped. Returns false instead if a limit ends among those that it read.</summary>
+    /// <summary>
+    /// Counts the documents that a helper has dropped. Returns false instead if a limit ends among the documents that the helper read.
+    /// </summary>
     public bool TryCount(Prefiltered piece)
     {
         var rows = piece.Dropped + piece.Kept.Count;
@@ -113,7 +117,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
         return _interruption is null;
     }
 
-    /// <summary>Returns false if the query must stop.</summary>
+    /// <summary>Counts an index key. Returns false if the query must stop.</summary>
     public bool TryCountKey(int bytes)
     {
         _keysLeft--;

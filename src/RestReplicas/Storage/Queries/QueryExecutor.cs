@@ -30,7 +30,7 @@ internal sealed partial class QueryExecutor : IDisposable
     /// <summary>The position up to which earlier pages and plans have dealt with all documents.</summary>
     private QueryPosition? _after;
 
-    /// <summary>The indexes of the last plan that has got further with any, and then given way.</summary>
+    /// <summary>The indexes of the last plan that made progress with an index, and then gave way.</summary>
     private string? _earlierIndexes;
 
     /// <summary>The documents that the plan has found by their keys.</summary>
@@ -225,7 +225,7 @@ internal sealed partial class QueryExecutor : IDisposable
         }
     }
 
-    /// <summary>Returns false if the budget is spent before the page is full.</summary>
+    /// <summary>Fills the page from rows. Returns false if the budget is spent before the page is full.</summary>
     /// <param name="rows">Rows in the order of the list.</param>
     private bool Walk(IEnumerable<DocumentRow> rows)
     {

@@ -16,7 +16,7 @@ internal abstract record QueryPlan
         _ => null,
     };
 
-    /// <summary>Null if the plan uses no index.</summary>
+    /// <summary>The names of the plan's indexes; null if the plan uses no index.</summary>
     public string? IndexNames => this is Search(var sources) && sources.OfType<SearchSource.OfIndex>().ToList() is [_, ..] indexes
         ? string.Join(", ", indexes.Select(source => source.Slice.Name).Distinct())
         : Scanned?.Name;
@@ -31,7 +31,7 @@ internal abstract record QueryPlan
     public sealed record InOrder(IndexSlice Slice) : QueryPlan;
 
     /// <summary>Reads a slice whose free paths begin as the sort does, and sorts the documents that have the same values there.</summary>
-    /// <param name="SortedPaths">The number of paths that both begin with.</param>
+    /// <param name="SortedPaths">The number of paths that the slice and the sort begin with.</param>
     public sealed record PartlyInOrder(IndexSlice Slice, int SortedPaths) : QueryPlan;
 
     /// <summary>Reads an index on the sort's first path that is being converted: documents can be up to a day from their place.</summary>

@@ -9,13 +9,13 @@ namespace RestReplicas.Storage.Queries;
 internal sealed partial class QueryPlanner(
     SqliteConnection connection, DocumentQuery query, EntryCounter counter, IReadOnlySet<long> distrusted)
 {
-    /// <summary>Up to so many documents are read through an index even if they are most of the collection.</summary>
+    /// <summary>Up to this many documents are read through an index even if they are most of the collection.</summary>
     private const int FewDocuments = 10_000;
 
-    /// <summary>Reading a document through an index takes about as long as scanning so many.</summary>
+    /// <summary>Reading a document through an index takes about as long as scanning this many documents.</summary>
     private const int ScannedPerLookup = 3;
 
-    /// <summary>An aggregation repeats a search at most so often, because each time it reads all keys again.</summary>
+    /// <summary>An aggregation repeats a search at most this many times, because each time it reads all keys again.</summary>
     private const int MaxSearches = 4;
 
     private readonly IndexSlicer _slicer = new(counter, query.Order.Instants);
@@ -61,7 +61,9 @@ internal sealed partial class QueryPlanner(
             : new([PlanAll()], Resumable: null);
     }
 
-    /// <summary>If a cursor may be needed, all plans read in the order of ids, so that it can continue with any of them.</summary>
+    /// <summary>
+    /// Plans an aggregation. If a cursor may be needed, all plans read in the order of ids, so that the cursor can continue with any plan.
+    /// </summary>
     public QueryPlans PlanAggregation() =>
         query is { MustBeWhole: true, After: null } && Narrowest is [] && PlanAll() is QueryPlan.WholeTable table
             ? new([table], Resumable: null)
@@ -111,7 +113,8 @@ internal sealed partial class QueryPlanner(
             return PlanIds();
         }
 
-        // Many values grow with time, as row numbers do. A sort is quickest if it meets its best rows first.
+        // Scan in the direction of the sort. Many values grow with time, as row numbers do. A sort is quickest if it meets its best rows
+        // first.
         var isDescending = query.Order.Paths is [{ Descending: true }, ..];
         var table = ScanRange.OfNumbers.OfTable(connection, query.Collection, isDescending);
         return 2 * Documents >= table.Length ? new QueryPlan.WholeTable(table) : PlanIds();
@@ -128,7 +131,7 @@ internal sealed partial class QueryPlanner(
         var smallest = FindSmallest(sources, FewDocuments);
         if (smallest is null && sources is not [] && MaxLookups > FewDocuments)
         {
-            // Counting more entries takes long, so a page with little time first gets somewhere.
+            // Scan some rows first, so that a short timeout still makes progress. Counting more entries takes long.
             yield return PlansInOrder()[0] with { MaxRows = FewDocuments };
             smallest = FindSmallest(sources, Math.Min(MaxLookups, MaxSearches * QueryPlan.Search.MaxIdsInMemory));
         }
@@ -167,7 +170,7 @@ internal sealed partial class QueryPlanner(
         return query.Order.IsById ? [PlanIds()] : plans;
     }
 
-    /// <summary>Returns null if the slice does not even begin with the order of the list.</summary>
+    /// <summary>Returns the plan that reads a slice in order; null if the slice does not even begin with the order of the list.</summary>
     private QueryPlan? PlanInOrder(IndexSlice slice)
     {
         if (slice.Prefixes.Count > IndexSlicer.MaxCombinations)

@@ -3,17 +3,18 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>
-/// Reads ranges of present documents, in pieces. While the query examines one piece, helpers drop the documents of the next pieces that it
-/// does not need. It then examines the others itself, in order, so the documents of its result do not depend on the helpers.
+/// Reads ranges of present documents, in pieces. While the query examines one piece, helpers drop the documents of the next pieces that the
+/// query does not need. The query then examines the remaining documents itself, in order, so the documents of its result do not depend on
+/// the helpers.
 /// </summary>
-/// <param name="siblings">Returns up to so many further connections that see the same state; null if there can be none.</param>
+/// <param name="siblings">Returns up to the given number of further connections that see the same state; null if there can be none.</param>
 internal sealed class RangeScanner(
     SqliteConnection connection, DocumentQuery query, QueryBudget budget, Func<int, IReadOnlyList<SqliteConnection>>? siblings)
 {
-    /// <summary>A row that a helper keeps is read twice, so helpers pay only if they drop so many for each.</summary>
+    /// <summary>The number of rows that helpers must drop for each kept row to be worthwhile, because a kept row is read twice.</summary>
     private const int MinDroppedPerKept = 3;
 
-    /// <summary>The number of pieces that the query reads alone after helpers have not paid.</summary>
+    /// <summary>The number of pieces that the query reads alone after helpers have not been worthwhile.</summary>
     private const int PiecesAfterWaste = 32;
 
     /// <summary>The first piece is smaller by this factor, because after the next write, no other connection sees this state.</summary>
@@ -42,7 +43,7 @@ internal sealed class RangeScanner(
         return Helpers is { } helpers ? Pieces(range, helpers).SelectMany(piece => piece) : ReadAlone(range, long.MaxValue);
     }
 
-    /// <summary>Each piece must be read to its end before the next one is asked for.</summary>
+    /// <summary>Splits a range into pieces. Each piece must be read to its end before the next one is asked for.</summary>
     private IEnumerable<IEnumerable<DocumentRow>> Pieces(ScanRange range, IScanHelpers helpers)
     {
         yield return ReadAlone(range, helpers.PieceRows / FirstPieceDivisor);
@@ -69,7 +70,7 @@ internal sealed class RangeScanner(
         }
     }
 
-    /// <summary>The helpers read for as long as the query needs for its own piece. The last one has no other end.</summary>
+    /// <summary>Reads one piece while helpers read the next pieces. The helpers stop when the query has finished its own piece.</summary>
     private IEnumerable<IEnumerable<DocumentRow>> ReadTogether(ScanRange range, IScanHelpers helpers, List<SqliteConnection> connections)
     {
         var ranges = Split(range, helpers.PieceRows, most: 1 + connections.Count);

@@ -52,7 +52,7 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         return document;
     }
 
-    /// <summary>Returns false if the aggregation has no room for the document.</summary>
+    /// <summary>Adds a document to an aggregation. Returns false if the aggregation has no room for the document.</summary>
     public bool AddTo(IAggregation aggregation, in ListedDocument document)
     {
         _evaluator.Budget.Refill(query.DocumentWork);
@@ -94,7 +94,9 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         return matches && IsVisible(row);
     }
 
-    /// <summary>An index that is being converted can still have a time under the key of its text.</summary>
+    /// <summary>
+    /// Whether a key is one of the document's index keys. An index that is being converted can still have a time under the key of its text.
+    /// </summary>
     private bool HasKey(in ListedDocument document, IndexPaths paths, ReadOnlySpan<byte> key) =>
         IsAmong(key, paths.KeysOf(document, query.Order.Instants)) || IsAmong(key, paths.KeysOf(document, InstantForms.None));
 

@@ -15,7 +15,7 @@ internal abstract record ScanRange(string Collection)
     /// <summary>Returns the part of the range that follows one of its rows.</summary>
     public abstract ScanRange After(DocumentRow row);
 
-    /// <summary>Splits off about so many rows, without reading documents. The remainder is null if there are no more.</summary>
+    /// <summary>Splits off about the given number of rows, without reading documents. The remainder is null if there are no more.</summary>
     public abstract (ScanRange First, ScanRange? Remainder) Split(SqliteConnection connection, int rows);
 
     /// <param name="From">The lowest id, in UTF-8.</param>

@@ -20,7 +20,7 @@ public sealed partial class DocumentReader
         return (state.Position, row is null ? null : new StoredDocument(row.Name, row.Version, row.UpdatedAt, row.Definition));
     });
 
-    /// <summary>Returns null unless the schema with that number is compiled.</summary>
+    /// <summary>Returns the compiled schema with that number; null if it is not in the cache.</summary>
     internal StoredSchema? FindCompiledSchema(string collection, long number) => _schemas.Find(collection, number);
 
     /// <summary>Returns the schema of a collection on a leader; null if it has none. Compiling it may take half a second.</summary>

@@ -103,7 +103,10 @@ public sealed partial class DocumentReader
         }
     }
 
-    /// <summary>An emptying stores its author once, and not in each version that it ended.</summary>
+    /// <summary>
+    /// Adds the author to versions that ended when their collection was emptied. An emptying stores its author once, and not in each
+    /// version that it ended.
+    /// </summary>
     private static List<StoredDocument> WithEmptiers(SqliteConnection connection, IReadOnlyList<StoredDocument> versions) =>
     [
         .. versions.Select(version => version is { DeletedBy: null, End.Index: var end }

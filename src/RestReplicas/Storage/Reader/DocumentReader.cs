@@ -170,7 +170,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         }
     }
 
-    /// <summary>Returns null for a hidden document.</summary>
+    /// <summary>Returns the document; null if it is hidden.</summary>
     private static StoredDocument? Visible(CommittedState state, string collection, StoredDocument? document) =>
         document is not null && state.Hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
 }

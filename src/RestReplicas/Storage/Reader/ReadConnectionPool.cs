@@ -41,7 +41,7 @@ internal sealed class ReadConnectionPool : IDisposable
         }
     }
 
-    /// <summary>The caller must <see cref="Return"/> the connection.</summary>
+    /// <summary>Takes a connection from the pool. The caller must <see cref="Return"/> the connection.</summary>
     public ReadConnection Take()
     {
         ObjectDisposedException.ThrowIf(_disposed, this);

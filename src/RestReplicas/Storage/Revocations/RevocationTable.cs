@@ -21,7 +21,7 @@ internal sealed class RevocationTable(SqliteConnection connection, RunningDigest
         ? (row.Long(0), row.Text(1), row.Sum(2))
         : throw new DamagedStateException("The record of a revoked key does not match its hash.");
 
-    /// <summary>Throws <see cref="DamagedStateException"/>.</summary>
+    /// <summary>Reads the hashes of all revoked keys. Throws <see cref="DamagedStateException"/>.</summary>
     public static ImmutableHashSet<string> ReadAll(SqliteConnection connection)
     {
         if (!FileFormat.Of(connection).HasRevocations)

@@ -14,7 +14,7 @@ internal static class BackupKeys
     private static readonly Violation UnknownViolation =
         new("#", "The cluster was restored from a backup, which does not say where the document is wrong.");
 
-    /// <summary>The connection must overwrite what it deletes.</summary>
+    /// <summary>Removes the names of fields from the stored refusals. The connection must overwrite what it deletes.</summary>
     public static void RemoveDetails(SqliteConnection connection)
     {
         // Changing rows in their table can leave copies in its pages. Without a condition, DELETE clears them all.

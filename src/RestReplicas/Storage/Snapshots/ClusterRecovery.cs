@@ -187,7 +187,9 @@ internal static class ClusterRecovery
         return (cluster, term);
     }
 
-    /// <summary>These entries follow the new configuration, so no node catches up with the new cluster without them.</summary>
+    /// <summary>
+    /// Appends the revocations after the new configuration, so that no node catches up with the new cluster without them.
+    /// </summary>
     private static void AppendRevocations(SqliteConnection connection, List<string> hashes, Term term, StoredLog stored)
     {
         var index = stored.Log.LastIndex + 1;

@@ -21,7 +21,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     private volatile StepState _step = new(CopySteps.Preparing, TotalBytes: 0, StartedAt: 0);
     private long _pausedAtBytes;
 
-    /// <summary>Null for a copy outside a running node.</summary>
+    /// <summary>The node's running copies; null for a copy outside a running node.</summary>
     public RunningCopies? Owner { get; init; }
 
     public string Purpose { get; init; } = "";
@@ -58,7 +58,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
         Advance(0);
     }
 
-    /// <summary>Throws if the copy must end.</summary>
+    /// <summary>Records progress. Throws if the copy must end.</summary>
     /// <param name="bytes">All bytes of this step so far.</param>
     public void Advance(long bytes)
     {

@@ -59,7 +59,7 @@ internal static class CopySize
     }
 
     /// <summary>
-    /// A row fills whole pages, and its rest shares a page with other rests, without being split
+    /// Estimates the size of a table's rows. A row fills whole pages, and its rest shares a page with other rests, without being split
     /// (https://sqlite.org/fileformat2.html#b_tree_pages). So a rest of a little more than half a page takes a whole one.
     /// </summary>
     private static long OfRows(SqliteConnection connection, string table, List<string> columns, long pageSize)

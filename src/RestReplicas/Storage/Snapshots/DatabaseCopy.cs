@@ -17,7 +17,7 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
     {
     }
 
-    /// <summary>The size of the copy (<see cref="CopySize"/>); null for that of the source's used pages.</summary>
+    /// <summary>The size of the copy (<see cref="CopySize"/>); null for the size of the source's used pages.</summary>
     public long? ExpectedBytes { get; init; }
 
     public void WriteAll() => Write(source, () =>
@@ -59,7 +59,7 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
             return true;
         }
 
-        // The latest idempotency keys are only in the log, and so are the last configuration and timestamp.
+        // Copy the end of the log. The latest idempotency keys are only in the log, and so are the last configuration and timestamp.
         const string LastSaved = "ifnull(min((SELECT max(last) FROM old.client_keys), (SELECT max(last) FROM old.relay_keys)), 0)";
         WriteTables(new()
         {
@@ -71,7 +71,9 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
         return DropLog(into);
     }
 
-    /// <summary>Saves the idempotency keys of the log, and removes all else that may quote a document. It is overwritten.</summary>
+    /// <summary>
+    /// Saves the idempotency keys of the log, and removes all else that may quote a document. The removed data is overwritten.
+    /// </summary>
     /// <returns>Whether all keys could be read.</returns>
     private static bool DropLog(string file)
     {
@@ -88,14 +90,17 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
 
         BackupKeys.RemoveDetails(connection);
 
-        // Deleting rows one by one leaves copies of some in the table's first page. Without a condition, SQLite clears that page.
+        // Delete without a condition, so that SQLite clears the table's first page. Deleting row by row leaves copies of rows there.
         connection.Run("DELETE FROM log; DELETE FROM outcomes");
         transaction.Commit();
         return hasAllKeys;
     }
 
     /// <summary>Copies all tables but those of the history.</summary>
-    /// <param name="conditions">By table. Even WHERE TRUE would make SQLite decode each row, and build the table's indexes again.</param>
+    /// <param name="conditions">
+    /// The conditions for the copied rows, by table. Even WHERE TRUE would make SQLite decode each row, and build the table's indexes
+    /// again.
+    /// </param>
     private void WriteTables(Dictionary<string, string> conditions)
     {
         if (!FileFormat.Of(source).HasHistory)

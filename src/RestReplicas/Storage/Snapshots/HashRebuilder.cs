@@ -99,7 +99,10 @@ internal static class HashRebuilder
         return sum;
     }
 
-    /// <summary>Unique indexes check all documents again, because these may have changed. Returns the sum of the new hashes.</summary>
+    /// <summary>
+    /// Rebuilds the constraints. Unique indexes check all documents again, because the documents may have changed. Returns the sum of the
+    /// new hashes.
+    /// </summary>
     private static UInt128 RebuildConstraints(SqliteConnection connection)
     {
         var constraints = new List<ConstraintRow>();

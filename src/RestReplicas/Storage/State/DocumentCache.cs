@@ -101,7 +101,10 @@ internal sealed class DocumentCache(long maxBytes)
         }
     }
 
-    /// <summary>States are compared by reference, because the same position can occur again with another database.</summary>
+    /// <summary>
+    /// Whether the cache belongs to this state. States are compared by reference, because the same position can occur again with another
+    /// database.
+    /// </summary>
     private bool IsAt(CommittedState state) => ReferenceEquals(_state, state);
 
     /// <summary>Remembers this read. Not synchronised: if threads overwrite each other's slot, a document is cached later.</summary>

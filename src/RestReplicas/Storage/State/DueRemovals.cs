@@ -54,7 +54,10 @@ public sealed record DueRemovals(IReadOnlyList<Change.RemoveHidden> Due, Change.
         return new(due is [] ? [marker] : due, marker, Next: 0) { Author = ReadAuthor(connection, collection), IsFull = isFull };
     }
 
-    /// <summary>The rows of several emptyings are removed together, so they have an author only if all emptyings have the same.</summary>
+    /// <summary>
+    /// Returns who emptied a collection. The rows of several emptyings are removed together, so they have an author only if all emptyings
+    /// have the same author.
+    /// </summary>
     private static string? ReadAuthor(SqliteConnection connection, string collection)
     {
         if (!FileFormat.Of(connection).HasAuthors)

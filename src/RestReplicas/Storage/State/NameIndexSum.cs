@@ -12,7 +12,7 @@ internal sealed class NameIndexSum
 
     public void Add(string collection, string id, long number) => _sum += HashCode.Combine(collection, id, number);
 
-    /// <summary>Must be called when all documents were added.</summary>
+    /// <summary>Whether the index on names matches the documents. Must be called when all documents were added.</summary>
     public bool MatchesIndex(SqliteConnection connection)
     {
         using var entries = new SqliteStatement(connection, "SELECT collection, id, number FROM documents ORDER BY collection, id");

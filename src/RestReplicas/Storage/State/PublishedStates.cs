@@ -9,7 +9,9 @@ namespace RestReplicas.Storage.State;
 /// <param name="cacheBytes">The maximum size of cached documents (<see cref="StorageOptions.CacheBytes"/>).</param>
 internal sealed class PublishedStates(RevokedKeys revokedKeys, long cacheBytes)
 {
-    /// <summary>A reader looks for its state directly after its snapshot begins. It needs an older one only if it was preempted.</summary>
+    /// <summary>
+    /// The number of states kept in memory. A reader needs an older state only if it was preempted just after its snapshot began.
+    /// </summary>
     private const int Kept = 256;
 
     private readonly CommittedState?[] _recent = new CommittedState[Kept];
@@ -25,7 +27,7 @@ internal sealed class PublishedStates(RevokedKeys revokedKeys, long cacheBytes)
     /// <summary>The state that is being committed, or else <see cref="Current"/>. No reader sees a later one.</summary>
     public CommittedState Newest => _newest;
 
-    /// <summary>Returns null if the state is not in memory. The reader must then read it from its snapshot.</summary>
+    /// <summary>Returns the state at a position; null if it is not in memory. The reader must then read it from its snapshot.</summary>
     public CommittedState? Find(Position position)
     {
         var newestSlot = _newestSlot;
@@ -40,7 +42,7 @@ internal sealed class PublishedStates(RevokedKeys revokedKeys, long cacheBytes)
         return null;
     }
 
-    /// <summary>Must be called before readers can see the state. Its revocations are in force from now on.</summary>
+    /// <summary>Announces a state, and puts its revocations in force. Must be called before readers can see the state.</summary>
     /// <param name="changed">The documents that differ from <see cref="Current"/>.</param>
     public void Announce(CommittedState state, IEnumerable<(string Collection, string Id)> changed)
     {
@@ -48,7 +50,7 @@ internal sealed class PublishedStates(RevokedKeys revokedKeys, long cacheBytes)
         Add(state);
     }
 
-    /// <summary>Called with the state that the file has: after it was opened, after a commit, and after a rollback.</summary>
+    /// <summary>Publishes the state that the file has: after it was opened, after a commit, and after a rollback.</summary>
     public void Publish(CommittedState state)
     {
         if (!ReferenceEquals(state, _newest))

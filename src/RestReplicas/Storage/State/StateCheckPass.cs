@@ -134,7 +134,7 @@ internal sealed class StateCheckPass : IDisposable
         SavedKeys.Check(_connection);
     }
 
-    /// <summary>The cluster's level may rise during a pass, and the digest then covers more tables.</summary>
+    /// <summary>Adds the tables of a new level to the pass, because the cluster's level may rise during a pass.</summary>
     private void AddNewTables()
     {
         foreach (var table in StateTable.Of(FileFormat.Of(_connection)).Skip(_tables.Count))
@@ -198,7 +198,7 @@ internal sealed class StateCheckPass : IDisposable
         Indexes?.Check(collection, row.Number, document);
     }
 
-    /// <summary>Readers find a document by its name, so the index on names must contain it.</summary>
+    /// <summary>Checks that the index on names contains a document, because readers find documents by name.</summary>
     private void LookUp(string collection, string id, long number)
     {
         var isFound = _byName.Bind(1, collection).Bind(2, id).Step() && _byName.Long(0) == number;

@@ -109,7 +109,7 @@ internal sealed partial class StateChecker(
         return WaitForRestOf(PassEvery, started);
     }
 
-    /// <summary>Returns false if the checker is stopping.</summary>
+    /// <summary>Continues a pass for one interval. Returns false if the checker is stopping.</summary>
     private bool ReadForAWhile(StateCheckPass pass)
     {
         var stateBytes = pass.EstimateBytes();

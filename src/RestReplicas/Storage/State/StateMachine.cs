@@ -160,7 +160,8 @@ internal sealed class StateMachine
         _revocations.Reset();
         Indexes.Reset();
 
-        // Unchanged keys stay: there may be a million, and a leader must know them while a job finds no space every second.
+        // Reload the keys only if the rollback affected them: there may be a million, and a leader must know them while a job finds no
+        // space every second.
         if (hasLostEntries || !Keys.AreSavesStored())
         {
             Keys.Reload(LastIndex);
@@ -168,7 +169,8 @@ internal sealed class StateMachine
     }
 
     /// <summary>
-    /// <see cref="SavedKeys"/> accepts keys that end before a restore. With one more row, the loss of the row before it is a gap.
+    /// Writes a row of keys after a restore, so that a missing earlier row is detected. Without this row, <see cref="SavedKeys"/> accepts
+    /// keys that end before the restore.
     /// </summary>
     private void SaveKeysAtRestore(Entry configuration)
     {
@@ -220,7 +222,7 @@ internal sealed class StateMachine
         _ => ApplyDocuments(command, entry),
     };
 
-    /// <summary>The history has only plain indexes, because a restore must not bring a constraint back.</summary>
+    /// <summary>Deletes an index. The history has only plain indexes, because a restore must not bring a constraint back.</summary>
     private Outcome DeleteIndex(Change change, Entry entry)
     {
         if (Constraints[change.Collection].Find(change.Id) is null)
@@ -262,7 +264,8 @@ internal sealed class StateMachine
             }
         }
 
-        // The leader leaves conflicts out of a bulk change's step. If there is one, it has to compute the step again.
+        // The leader leaves conflicts out of a bulk change's step. If the step still has a conflict, the leader has to compute the step
+        // again.
         if (_uniqueEntries.Update(command, found) is { } conflict)
         {
             return command.Kind == CommandKind.BulkChange ? new Outcome.Stale(0) : conflict;
@@ -281,7 +284,7 @@ internal sealed class StateMachine
         return new Outcome.Done(results, ids);
     }
 
-    /// <summary>Returns null if the change can be applied.</summary>
+    /// <summary>Returns the refusal of a change; null if the change can be applied.</summary>
     private Outcome? Check(Change change, int number, Position? version)
     {
         if (!Condition.Holds(change.Condition, version))

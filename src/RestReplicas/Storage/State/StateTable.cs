@@ -84,7 +84,9 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
         return new(number, hash, key.Length);
     }
 
-    /// <summary>The digest does not contain these rows, because each node divides the keys into rows differently.</summary>
+    /// <summary>
+    /// Checks a row of idempotency keys. The digest does not contain these rows, because each node divides the keys into rows differently.
+    /// </summary>
     private static CheckedRow CheckKeys(SqliteStatement statement)
     {
         var row = new RecentKeys.Row(statement).Verified();
@@ -93,5 +95,5 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
 }
 
 /// <param name="Hash">What the row adds to the digest.</param>
-/// <param name="Bytes">The size of its content, which counts toward the speed limit of the check.</param>
+/// <param name="Bytes">The size of the row's content, which counts toward the speed limit of the check.</param>
 internal readonly record struct CheckedRow(long Number, UInt128 Hash, int Bytes);

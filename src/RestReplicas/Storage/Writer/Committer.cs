@@ -23,7 +23,7 @@ internal sealed class Committer(
     /// <summary>The time limit for applying entries in a transaction. It is short, because a vote may be waiting to be saved.</summary>
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The shorter limit for a transaction that also saves entries, because clients wait for these.</summary>
+    /// <summary>The shorter limit for a transaction that also saves entries, because clients wait for the saves.</summary>
     private static readonly TimeSpan ApplyLimitBesideSaves = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The saves that have found no space, or are behind one that has.</summary>
@@ -82,7 +82,9 @@ internal sealed class Committer(
         }
     }
 
-    /// <summary>Stops at a save that finds no space. The store fails if that save, or one behind it, must not wait.</summary>
+    /// <summary>
+    /// Commits each save separately. Stops at a save that finds no space. The store fails if that save, or one behind it, must not wait.
+    /// </summary>
     private void SaveOneByOne()
     {
         while (_unsaved.TryPeek(out var next))
@@ -102,7 +104,10 @@ internal sealed class Committer(
         }
     }
 
-    /// <summary>Deals with damage itself: if only the state is damaged, saving continues; otherwise the store fails.</summary>
+    /// <summary>
+    /// Commits the saves and applies together. Deals with damage itself: if only the state is damaged, saving continues; otherwise the
+    /// store fails.
+    /// </summary>
     private TransactionResult CommitTogether(List<QueuedSave> saves, long applyThrough)
     {
         if (saves.Count == 0 && !applier.CanApply(applyThrough))

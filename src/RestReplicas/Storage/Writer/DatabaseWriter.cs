@@ -27,7 +27,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private StoreCallbacks _callbacks = null!; // until Begin
     private LogBounds? _measuredBounds;
 
-    /// <summary>The parts that can refuse the file come first, and those with threads or handles last.</summary>
+    /// <summary>Creates the parts that can refuse the file first, and the parts with threads or handles last.</summary>
     private DatabaseWriter(StoreSetup setup, SqliteConnection connection, DiskState disk, Action wake)
     {
         var (directory, options, time, logger) = setup;
@@ -40,7 +40,8 @@ public sealed partial class DatabaseWriter : IDisposable
         StartState = StoreLoader.Read(connection) with { Damaged = PublishOpenedState() ?? directory.Damage };
         if (StartState.Configurations is [.., { Configuration.Voters.Count: 1 }])
         {
-            // No other voter could repair the state, so the node would never serve its intact documents again.
+            // Skip a damaged entry, and log it. No other voter could repair the state, so the node would never serve its intact documents
+            // again.
             _state.Keys.EntrySkipped = index => LogKeyUnknown(logger, index);
         }
 

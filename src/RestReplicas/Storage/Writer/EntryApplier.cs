@@ -4,7 +4,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Writer;
 
-/// <summary>Applies committed entries inside a transaction, and publishes the new state when that has committed.</summary>
+/// <summary>Applies committed entries inside a transaction, and publishes the new state when the transaction has committed.</summary>
 internal sealed class EntryApplier(
     LogStore log, StateMachine state, PublishedStates published, DamageLatch damage, StoreCallbacks callbacks, TimeProvider time)
 {

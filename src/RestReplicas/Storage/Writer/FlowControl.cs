@@ -55,8 +55,8 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     }
 
     /// <summary>
-    /// Divides the cost of a commit among the entries that it has applied. That of one that has only saved goes to the next entries. Must
-    /// be called before the node learns of the commit, and proposes more.
+    /// Divides the cost of a commit among the entries that it has applied. The cost of a commit that has only saved goes to the next
+    /// entries. Must be called before the node learns of the commit, and proposes more.
     /// </summary>
     public void ChargeCommit(ReadOnlySpan<WriteWeight> applied, TimeSpan took)
     {
@@ -130,7 +130,10 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
         }
     }
 
-    /// <summary>A follower that is behind can still save small writes, if a majority needs it, until they are overdrawn, too.</summary>
+    /// <summary>
+    /// Reports the disk's load to the node. A follower that is behind can still save small writes, if a majority needs it, until small
+    /// writes are overdrawn, too.
+    /// </summary>
     private void Report(CheckpointOutlook? checkpoint)
     {
         var isBehind = IsFollower && (checkpoint is { IsWalFull: true } || (_budget.LimitsClients && IsInDebt && hasBacklog()));

@@ -71,7 +71,7 @@ internal sealed class LogTrimming(WriteConnection connection, DiskState disk, Lo
 
     /// <summary>
     /// Saves the idempotency keys after the entries are removed, because a full database has no other pages for them. If the last step
-    /// found no space, this one exceeds its time limit until it has freed enough.
+    /// found no space, this step exceeds its time limit until it has freed enough.
     /// </summary>
     private void Trim(long through)
     {

@@ -41,8 +41,8 @@ internal sealed class Maintenance(DiskState disk, FlowControl flow, DamageLatch 
     }
 
     /// <summary>
-    /// Only repairs ignore the budget, and run on a damaged state. Even its log is not trimmed, which a restart needs if only a read has
-    /// failed.
+    /// Whether a job may run now. Only repairs ignore the budget, and run on a damaged state. The log of a damaged state is not trimmed,
+    /// because a restart needs the log if only a read has failed.
     /// </summary>
     private bool MayRun(IMaintenanceJob job) =>
         job.IsDue && disk.MayRun(job.Work) && (job.Work == StorageWork.Repair || (flow.AdmitsMaintenance && !damage.IsDamaged));

@@ -12,7 +12,9 @@ public sealed record Reopening
     /// <summary>Called with the new store, which waits for <see cref="StorageThread.Start"/>.</summary>
     public required Action<DatabaseWriter> Opened { get; init; }
 
-    /// <summary>Called after a failed attempt. Another one follows in a second, but only after a <see cref="StartupException"/>.</summary>
+    /// <summary>
+    /// Called after a failed attempt. Another attempt follows in a second, but only after a <see cref="StartupException"/>.
+    /// </summary>
     public required Action<Exception> NotOpened { get; init; }
 }
 
@@ -61,7 +63,7 @@ public sealed partial class StorageThread
         return _running;
     }
 
-    /// <summary>Stops, and waits for that. Must not be called from a callback.</summary>
+    /// <summary>Stops the thread, and waits until the file is closed. Must not be called from a callback.</summary>
     public void Dispose() => Stop().Wait();
 
     private void DropWork()
@@ -110,7 +112,9 @@ public sealed partial class StorageThread
         return reopening is not null;
     }
 
-    /// <summary>The database is replaced even if the node stops meanwhile, because the old one may not be trusted.</summary>
+    /// <summary>
+    /// Opens the store again. The database is replaced even if the node stops meanwhile, because the old database may not be trusted.
+    /// </summary>
     private void OpenAgain(Reopening reopening)
     {
         var replace = reopening.Replace;
@@ -142,7 +146,7 @@ public sealed partial class StorageThread
         while (WaitUntil(Environment.TickCount64 + ReopenMilliseconds));
     }
 
-    /// <summary>Returns false if the thread is stopped first.</summary>
+    /// <summary>Waits until the given time. Returns false if the thread is stopped first.</summary>
     private bool WaitUntil(long tickCount)
     {
         lock (_lock)

@@ -9,7 +9,9 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     /// <summary>How often the thread asks whether work that has found no space may try again.</summary>
     private const int PausedWorkPollMilliseconds = 250;
 
-    /// <summary>How often the thread looks again while a borrower has the connection, who wakes it only if work is due then.</summary>
+    /// <summary>
+    /// How often the storage thread polls while another thread has borrowed the connection. The borrower wakes it only if work is due.
+    /// </summary>
     private const int BorrowerPollMilliseconds = 10;
 
     private readonly object _lock = new();
@@ -20,7 +22,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
     private DatabaseWriter? _store;
     private Committer? _committer;
 
-    /// <summary>Null unless the store was started, and has not failed or begun to close.</summary>
+    /// <summary>The store's callbacks; null unless the store was started, and has not failed or begun to close.</summary>
     private StoreCallbacks? _callbacks;
 
     private enum ConnectionUser
@@ -30,7 +32,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         Borrower,
     }
 
-    /// <summary>Must be asked under the lock, while nobody else has the connection.</summary>
+    /// <summary>Whether any work is due. Must be asked under the lock, while nobody else has the connection.</summary>
     private bool HasWork =>
         _callbacks is not null
         && (_queue.Count > 0 || _committer!.IsDue(AdmittedThrough) || _store!.Maintenance.IsDue || _store.Flow.IsDue);
@@ -58,8 +60,8 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
 
     /// <summary>
     /// Runs <paramref name="request"/>, and then commits the requested saves and applies on this thread, which also gets the callbacks.
-    /// That saves waking the storage thread, but blocks for as long as the disk hangs. If that thread is busy, the commit is left to it. So
-    /// are large entries, maintenance and checkpoints, because the caller has a reply to send.
+    /// That saves waking the storage thread, but blocks for as long as the disk hangs. If the storage thread is busy, the commit is left to
+    /// it. So are large entries, maintenance and checkpoints, because the caller has a reply to send.
     /// </summary>
     public T CommitOnThisThread<T>(Func<T> request)
     {
@@ -103,7 +105,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         }
     }
 
-    /// <summary>Returns null if the store must be closed instead.</summary>
+    /// <summary>Waits until the store is started. Returns null if the store must be closed instead.</summary>
     private StoreCallbacks? WaitForStart()
     {
         lock (_lock)
@@ -117,7 +119,9 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         }
     }
 
-    /// <summary>Returns null if the store must be closed. Either way, this thread has the connection afterwards.</summary>
+    /// <summary>
+    /// Waits for work, and takes it. Returns null if the store must be closed. Either way, this thread has the connection afterwards.
+    /// </summary>
     private (List<QueuedSave> Saves, long ApplyThrough)? WaitForWork()
     {
         lock (_lock)
@@ -141,7 +145,9 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
         return (int)Math.Clamp(Math.Ceiling(flow?.TotalMilliseconds ?? poll), 1, poll);
     }
 
-    /// <summary>Takes both under one lock, so that earlier saves are written before an apply. Null if the store stops.</summary>
+    /// <summary>
+    /// Takes the saves and the apply index under one lock, so that earlier saves are written before an apply. Null if the store stops.
+    /// </summary>
     private (List<QueuedSave> Saves, long ApplyThrough)? TakeWork()
     {
         lock (_lock)
@@ -203,7 +209,7 @@ public sealed partial class StorageThread(StoreSetup setup) : IDisposable
 
     private void Wake() => Wake(static () => { });
 
-    /// <summary>Changes what the thread has to do, and wakes it. A borrower does that when it is done.</summary>
+    /// <summary>Changes what the thread has to do, and wakes it. A borrower wakes the thread when it returns the connection.</summary>
     private void Wake(Action change)
     {
         lock (_lock)

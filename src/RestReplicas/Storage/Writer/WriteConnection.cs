@@ -12,7 +12,7 @@ namespace RestReplicas.Storage.Writer;
 /// </summary>
 internal sealed class WriteConnection : IDisposable
 {
-    /// <summary>A transaction is synced after so many bytes without a sync, because the next save would wait for all of them.</summary>
+    /// <summary>A transaction is synced after this many bytes without a sync, because the next save would wait for all of them.</summary>
     private const long MaxUnsyncedBytes = 4 << 20;
 
     private readonly SqliteConnection _connection;
@@ -127,7 +127,9 @@ internal sealed class WriteConnection : IDisposable
         return Failure ?? result;
     }
 
-    /// <summary>Without the log, nothing can be saved. Without the state, entries and votes still can.</summary>
+    /// <summary>
+    /// Reloads the caches. If the log is unreadable, nothing can be saved. If only the state is, entries and votes can still be saved.
+    /// </summary>
     private void ReloadCaches()
     {
         Require(Try(_caches.ReloadLog));
@@ -196,7 +198,7 @@ internal sealed class WriteConnection : IDisposable
         _checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes, _checkpointer.SinceLastEnd);
     }
 
-    /// <summary>This pragma works only outside a transaction.</summary>
+    /// <summary>Sets whether commits are synced. Works only outside a transaction.</summary>
     private void SetDurability(bool syncs)
     {
         if (syncs != _syncs)
