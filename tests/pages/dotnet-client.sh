@@ -2,11 +2,11 @@
 # NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
-# The packages and the shop of docs/clients/dotnet-client.md, in empty projects outside the clone.
+# The packages and the first program of docs/clients/dotnet-client.md, and the shop of docs/build/recipes.md, in empty projects.
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
-example() { page docs/clients/dotnet-client.md 'The first ten minutes' "$1"; }
+example() { page docs/build/recipes.md 'A shop in ASP.NET Core' "$1"; }
 export TreatWarningsAsErrors=true
 
 # keeps_working RELEASE: for programs that were written for the client of that commit.
@@ -47,7 +47,7 @@ keeps_working() {
     [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
 }
 
-example 1
+page docs/clients/dotnet-client.md 'Getting started' 1
 if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
     step "skipped: this clone has no history to build the released clients from"
 else
@@ -56,11 +56,21 @@ else
     keeps_working 5edd1175
 fi
 
+step "The first program compiles in an empty project, without a warning, and prints what the page shows"
+(
+    cd /tmp
+    page docs/clients/dotnet-client.md 'Getting started' 2
+    block docs/clients/dotnet-client.md 'Getting started' 3 >Program.cs
+    dotnet build --nologo --verbosity quiet --output out
+    command dotnet out/books.dll >printed # in this network
+    block docs/clients/dotnet-client.md 'Getting started' 4 | diff - printed
+)
+
 step "The shop and its test compile in empty projects, without a warning, and the test passes"
 page docs/clients/dotnet-client.md Tests 1
 cd /tmp
-example 2
-block docs/clients/dotnet-client.md 'The first ten minutes' 3 >Program.cs
+example 1
+block docs/build/recipes.md 'A shop in ASP.NET Core' 2 >Program.cs
 cd /tmp
 page docs/clients/dotnet-client.md Tests 2
 block docs/clients/dotnet-client.md Tests 3 >UnitTest1.cs
@@ -71,7 +81,7 @@ if compgen -G '/tmp/restreplicas-test-*'; then exit 1; fi
 # sells TOTAL: the page's requests get the answers that it promises.
 sells() {
     local said
-    said=$(example 5)
+    said=$(example 4)
     echo "$said"
     [[ $said == *not-unique* && $said == *'"sold":300,'* && $said == *"{\"key\":\"edda\",\"value\":$1}"* && $said != *Saga* ]]
 }
@@ -95,7 +105,7 @@ stored() { has "$1" "http://127.0.0.1:8081/v1/$2" || has "$1" "http://127.0.0.1:
 step "It sells everything once, though the leader is killed; it has pages, and an invoice for each order"
 cd /tmp/shop
 export RestReplicas__Timeout=00:03:00 # a failover on a busy machine
-(unset -f dotnet && example 4) & # in this network
+(unset -f dotnet && example 3) & # in this network
 until_true 180 curl -so /dev/null http://127.0.0.1:5000
 (until_true 60 has '"sold":[1-9]' http://127.0.0.1:5000/products && until_true 60 kill_leader) &
 killing=$!
@@ -112,7 +122,7 @@ step "It does so as a native program, which migrates the products, and takes ove
 sed -i 's/<PropertyGroup>/&<PublishAot>true<\/PublishAot>/' shop.csproj
 sed -i 's|</Project>|<ItemGroup><TrimmerRootAssembly Include="RestReplicas.Client" /></ItemGroup>&|' shop.csproj # also warns of unused calls
 dotnet publish --nologo --output native -p:NativeDebugSymbols=false -p:DebugType=none -p:StripSymbols=false # symbols take long
-eval "$(block docs/clients/dotnet-client.md 'The first ten minutes' 4 | grep ^export)"
+eval "$(block docs/build/recipes.md 'A shop in ASP.NET Core' 3 | grep ^export)"
 native/shop --urls http://127.0.0.1:5001 &
 until_true 60 curl -so /dev/null http://127.0.0.1:5001
 fuser --kill -TERM --namespace tcp 5000
