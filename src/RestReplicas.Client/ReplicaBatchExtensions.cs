@@ -47,7 +47,7 @@ public static class ReplicaBatchExtensions
         var query = new QueryParts(collection.Format.Document).Where(condition);
         new ComputedConditions(query.Predicate).RefuseForPatch();
 
-        // A constant false would replace the whole filter, with its id.
+        // For an empty query, use a test that never holds. A constant false would replace the whole filter, including the id.
         var filter = query.IsEmpty ? new FieldTest(".version", "$in", "[]") : query.Filter;
         var single = collection.UpdateOfId(id, update, upsert: false, ifVersion: null);
         return batch.AddUpdate(collection, single with { Precondition = filter });

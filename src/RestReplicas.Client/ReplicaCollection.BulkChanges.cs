@@ -45,7 +45,7 @@ public sealed partial class ReplicaCollection<T>
         return new(result.Patched, result.Unfit);
     }
 
-    /// <summary>Converts documents of an earlier form. They read as before, so lambdas still select them, but strings may not.</summary>
+    /// <summary>Converts documents of an earlier form. Lambdas still select the converted documents, but string filters may not.</summary>
     private async Task ConvertAll(QueryParts query, IEnumerable<PatchStep> steps, CancellationToken cancelled)
     {
         var conversions = steps.Where(step => !query.HasStringAbout(step.Path)).SelectMany(step => step.Variants);

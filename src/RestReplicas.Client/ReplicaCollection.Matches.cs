@@ -14,7 +14,7 @@ public sealed partial class ReplicaCollection<T>
             yield break;
         }
 
-        // A node would count the unreadable documents that it skips, so that one page would overlap the next.
+        // With OnUnreadable, skip in the client. A node's offset counts unreadable documents too, so pages would overlap.
         var unskipped = _store.OnUnreadable is null ? 0 : window.Offset;
         var reader = ReaderOf(query, window.Offset - unskipped, cancelled);
         var wanted = window.Length + unskipped;

@@ -43,7 +43,7 @@ public sealed partial class ReplicaCollection<T>
             LogHint(request, page.Hint);
             groups = DocumentGroup.Merge(groups, page.Items);
 
-            // Each page may repeat all groups, so few long pages are much quicker than many short ones.
+            // Give the next page a long timeout. Each page may repeat all groups, so a few long pages are much quicker.
             next = (request with { BeginsLong = true }).After(page.Next);
         }
 
@@ -73,7 +73,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     /// <summary>Returns the documents of all pages.</summary>
-    /// <param name="request">Null if it is known that there are none.</param>
+    /// <param name="request">Null if it is known that no document matches.</param>
     /// <param name="id">The id of all items if they are versions of one document; otherwise null.</param>
     private async IAsyncEnumerable<Document<T>> List(Request? request, string? id, [EnumeratorCancellation] CancellationToken cancelled)
     {
@@ -91,7 +91,7 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    /// <summary>Converts the documents one by one, so that those before an unreadable one are returned.</summary>
+    /// <summary>Converts lazily, so that the documents before an unreadable document are still returned.</summary>
     private IEnumerable<Document<T>> DocumentsOf(ListPage page, Response answer, string? id)
     {
         foreach (var item in page.Items)

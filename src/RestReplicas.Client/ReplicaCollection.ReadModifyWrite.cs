@@ -43,7 +43,7 @@ public sealed partial class ReplicaCollection<T>
             }
             catch (Exception) when (!isConfirmed && !cancelled.IsCancellationRequested && !deadline.IsOver)
             {
-                // The node may lag, and the callback may accept the newest version.
+                // Retry with the newest version, because the callback may have refused a stale version from a lagging node.
                 var refused = document.Version;
                 document = await GetNewest(id, unknown, deadline, cancelled).ConfigureAwait(false);
                 if (document.Version == refused)
@@ -63,7 +63,7 @@ public sealed partial class ReplicaCollection<T>
             }
             catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)
             {
-                // A cache may still have the old version.
+                // Ask for at least the version that the refusal names, because a cache may still have the old version.
                 var newer = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
                 document = await GetExisting(id, newer, unknown, deadline, cancelled).ConfigureAwait(false);
             }

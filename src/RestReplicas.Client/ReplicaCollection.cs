@@ -167,7 +167,7 @@ public sealed partial class ReplicaCollection<T>
 
     private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, string more = "")
     {
-        // The cluster's guard is for misspelled strings. It would refuse the tests for missing fields that a lambda has.
+        // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
         var filters = FilterText.Split(TextOf(query));
         var skipsGuard = filters.Any(QueryBody.IsWhere) && !filters.Any(FilterText.HoldsIfMissing);
         string?[] parts =

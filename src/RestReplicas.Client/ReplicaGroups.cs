@@ -25,7 +25,7 @@ public sealed class ReplicaGroups<TKey, TRow>
         Expression<Func<TRow, TNumber>> number, CancellationToken cancellationToken = default) =>
         Run(_aggregation.Of(number), totals => totals, cancellationToken);
 
-    /// <summary>Returns the largest groups with their sizes, the largest first. Equal ones come in the order of their keys.</summary>
+    /// <summary>Returns the largest groups with their sizes, the largest first. Ties come in the order of their keys.</summary>
     /// <param name="count">The most groups to return.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<IReadOnlyList<KeyValuePair<TKey, long>>> TopAsync(int count, CancellationToken cancellationToken = default)
@@ -34,7 +34,7 @@ public sealed class ReplicaGroups<TKey, TRow>
         return Run(_aggregation with { Top = count }, totals => totals.Count, cancellationToken);
     }
 
-    /// <summary>Returns the groups with the greatest sums, the greatest first. Equal ones come in the order of their keys.</summary>
+    /// <summary>Returns the groups with the greatest sums, the greatest first. Ties come in the order of their keys.</summary>
     /// <param name="count">The most groups to return.</param>
     /// <param name="number">The property to add up: <c>o =&gt; o.Total</c>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -35,7 +35,7 @@ public sealed class ReplicaStoreOptions
     /// </summary>
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How fresh the data of a read must be, unless its call names a consistency. By default, that of a session.</summary>
+    /// <summary>How fresh the data of a read must be, unless its call names a consistency. By default, session consistency.</summary>
     /// <exception cref="ArgumentException">The consistency reads the history.</exception>
     public ReadConsistency Consistency
     {

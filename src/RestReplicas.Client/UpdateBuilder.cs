@@ -114,7 +114,7 @@ public sealed class UpdateBuilder<T>
         return Add(new("$rename", Targets.Find(member, _document), oldPath));
     }
 
-    /// <summary>Lets the changed document expire. Without this call, it keeps its expiry.</summary>
+    /// <summary>Lets the changed document expire. Without this call, the document keeps its expiry.</summary>
     /// <param name="lifetime">Counts from when the update is applied. Rounded up to whole seconds.</param>
     public UpdateBuilder<T> ExpireAfter(TimeSpan lifetime)
     {

@@ -29,7 +29,7 @@ internal sealed record Aggregation(
 
     public GroupKey Key { get; private init; } = GroupKey.None;
 
-    /// <summary>The list whose elements are the rows; null if the documents are.</summary>
+    /// <summary>The list whose elements are the rows; null if the documents are the rows.</summary>
     private StoredMember? List { get; init; }
 
     /// <summary>Null if the rows are only counted.</summary>
@@ -74,7 +74,7 @@ internal sealed record Aggregation(
             }
         }
 
-        // Rows that were read here can lift any group to the top, so all groups are needed then.
+        // Request all groups if rows were read here, because those rows can lift any group to the top.
         var parameters = FilterText.Query(Parameters(), groups.Count == 0 ? TopParameters() : null);
         foreach (var group in await Summarize(ofCluster, parameters, cancelled).ConfigureAwait(false))
         {
@@ -119,7 +119,7 @@ internal sealed record Aggregation(
         var paths = Key.Parts.Select(part => FilterText.Encode(PathOf(part)) + (part.Date is null ? "" : "[day]"));
         var group = Key.Parts is [] ? null : $"group={string.Join(',', paths.Distinct())}";
 
-        // The cluster counts elements only if a path leads into their array.
+        // Without a number, sum the row itself: the cluster counts elements only if a path leads into their array.
         var number = FilterText.Encode(PathOf(Number ?? Row));
         var isNeeded = Number is not null || IsKeyOfDocument || (List is not null && group is null);
         return FilterText.Query(group, isNeeded ? $"sum={number}&min={number}&max={number}" : null);
@@ -146,7 +146,7 @@ internal sealed record Aggregation(
             return Totals.None with { Count = 1 };
         }
 
-        // The cluster adds the digits that are written, of which a conversion from double would lose some.
+        // Convert the number through a string, to add the same digits as the cluster. A cast from double would lose some digits.
         var digits = (Number.ValueIn(outer: null, row) as IFormattable)?.ToString(null, CultureInfo.InvariantCulture);
         return digits is null ? Totals.None : Totals.Of(decimal.Parse(digits, NumberStyles.Float, CultureInfo.InvariantCulture));
     }

@@ -64,7 +64,7 @@ internal static class ConfigurationReader
             .MaxBy(setting => sources.FindLastIndex(source => source.TryGet(setting, out _))) ?? exact;
     }
 
-    /// <summary>Looks at values and arrays. An object may be the section of a named store.</summary>
+    /// <summary>Records unknown settings. Skips objects, because an object may be the section of a named store.</summary>
     private static void NoteUnknownSettings(IConfigurationSection section, ReplicaStoreOptions options)
     {
         var values = section.GetChildren().Where(setting => !string.IsNullOrEmpty(setting.Value ?? setting["0"]));
@@ -80,7 +80,9 @@ internal static class ConfigurationReader
         }
     }
 
-    /// <summary>The later source decides between a text and an array. If their order is not known, the text wins.</summary>
+    /// <summary>
+    /// Reads the nodes from a string or an array, whichever has the later source. If the order is unknown, the string wins.
+    /// </summary>
     private static string? ReadNodes(IConfiguration configuration, IConfigurationSection nodes, ReplicaStoreOptions options)
     {
         var elements = nodes.GetChildren().ToList();

@@ -28,7 +28,9 @@ internal sealed class SequenceJson<TOptions> : IPostConfigureOptions<TOptions>, 
         }
     }
 
-    /// <summary>A native program cannot make a generic method for a type, but it can call an instance of that type.</summary>
+    /// <summary>
+    /// Creates the contract through an uninitialized instance, because native AOT cannot construct a generic method at run time.
+    /// </summary>
     [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A program that returns a sequence has its constructor.")]
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options) =>
         type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ReplicaSequence<>)

@@ -65,7 +65,7 @@ public static class RestReplicasSubscriptionExtensions
         var registration = new object();
         services.TryAddSingleton(_ => new SubscriptionRegistry());
 
-        // AddHostedService would keep only the first service of a type.
+        // Use AddSingleton, because AddHostedService would keep only the first service of a type.
         return services.AddSingleton<IHostedService>(provider => new SubscriptionService(() => Subscribe(provider)));
 
         ReplicaSubscription? Subscribe(IServiceProvider provider)

@@ -17,7 +17,7 @@ internal static class DroppedValues
     public static IEnumerable<DroppedValue> Find(ReadOnlySpan<byte> json, object value, JsonTypeInfo? contract) =>
         MayDrop(contract) ? Find(JsonText.Parse(json), value, contract) : [];
 
-    /// <summary>Most types read all that they hold, and their documents need no comparison.</summary>
+    /// <summary>Whether reading the type can drop a value. Most types cannot, so their documents need no comparison.</summary>
     private static bool MayDrop([NotNullWhen(true)] JsonTypeInfo? contract) =>
         contract is not null && Dropping.GetValue(contract, static root => new StrongBox<bool>(ReachesUnread(root, seen: []))).Value;
 
@@ -91,7 +91,9 @@ internal static class DroppedValues
         return dropped;
     }
 
-    /// <summary>A value that only differs is the type's own computation, unless the program can have changed it.</summary>
+    /// <summary>
+    /// Whether reading has dropped the stored value. A different, non-empty value counts as computed, unless it is mutable.
+    /// </summary>
     private static bool IsDropped(JsonElement stored, object owner, StoredMember member, MemberInfo declaration)
     {
         try

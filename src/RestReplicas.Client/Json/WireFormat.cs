@@ -65,7 +65,7 @@ internal sealed record ListItem(
     string? UpdatedBy = null,
     string? DeletedBy = null);
 
-/// <param name="Next">As for a list.</param>
+/// <param name="Next">The cursor of the next page or step; null after the last.</param>
 /// <param name="Skipped">Null from nodes of earlier releases, which call it <paramref name="Changed"/>.</param>
 internal sealed record RestoreResponse(
     long Restored, long? Skipped, long Changed, long Conflicts, IReadOnlyList<RestoreConflict>? Conflicting, long Invalid, string? Next);

@@ -12,7 +12,9 @@ internal static class PrivateSetters
 {
     private const string WithReflection = "Only the default resolver adds setters, and trimmed programs do not have it.";
 
-    /// <summary>With <c>IgnoreReadOnlyProperties</c>, it adds none, because that would store values that the program leaves out.</summary>
+    /// <summary>
+    /// Adds the setters, except with <c>IgnoreReadOnlyProperties</c>: setters would store values that the program leaves out.
+    /// </summary>
     public static void Add(JsonTypeInfo contract)
     {
         foreach (var property in contract.Properties.Where(property => property is { Set: null, Get: not null, IsExtensionData: false }))
@@ -32,7 +34,7 @@ internal static class PrivateSetters
         var field = PrivateState.FieldOf(property);
         if (property.SetMethod is { IsPublic: false } setter)
         {
-            // An automatic property beside a field of its name is a view of that field, and setting it would detach it.
+            // An automatic property beside a field of the same name is a view of that field. A setter would detach the view.
             var isView = PrivateState.IsGenerated(setter) && field is not null && !PrivateState.IsGenerated(field);
             return isView ? null : (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
         }
@@ -42,7 +44,9 @@ internal static class PrivateSetters
             : null;
     }
 
-    /// <summary>A type that the serializer can only write, such as an interface, must not make the whole document unreadable.</summary>
+    /// <summary>
+    /// Whether the serializer can create the type. A setter for another type, such as an interface, would make the document unreadable.
+    /// </summary>
     private static bool CanCreate(Type type, JsonSerializerOptions options)
     {
         var plain = new JsonSerializerOptions(options) { TypeInfoResolver = JsonSerializerOptions.Default.TypeInfoResolver };
@@ -68,7 +72,9 @@ internal static class PrivateSetters
         type.GetConstructors() is [_]
         || type.GetTypeInfo().DeclaredConstructors.Any(constructor => constructor.IsDefined(typeof(JsonConstructorAttribute)));
 
-    /// <summary>The serializer reads the read-only interfaces as a list or a dictionary.</summary>
+    /// <summary>
+    /// Whether the field can hold the property's value. The serializer reads read-only interfaces as lists or dictionaries.
+    /// </summary>
     private static bool Accepts(Type field, Type property)
     {
         Type[] usual = [typeof(List<>), typeof(IList<>), typeof(ICollection<>), typeof(HashSet<>), typeof(Dictionary<,>)];
@@ -77,7 +83,7 @@ internal static class PrivateSetters
             || (isUsual && property.IsInterface && property.GenericTypeArguments.SequenceEqual(field.GenericTypeArguments));
     }
 
-    /// <summary>A set or a dictionary keeps the comparer of the field's initial value.</summary>
+    /// <summary>Converts a value to the field's type. A set or a dictionary keeps the comparer of the field's initial value.</summary>
     private static object? Convert(object? value, Type field, object? initial)
     {
         if (value is IEnumerable && initial?.GetType().GetProperty("Comparer")?.GetValue(initial) is { } comparer)

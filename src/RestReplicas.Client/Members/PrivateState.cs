@@ -21,7 +21,7 @@ internal static class PrivateState
             .Select(candidate => Properties.DeclarationOf(property, contract.Type, candidate.Name))
             .FirstOrDefault(candidate => candidate is not null);
 
-        // Only the declaring type shows a private setter.
+        // Look the member up in its declaring type, because only that type shows a private setter.
         return declared?.DeclaringType!.GetMember(declared.Name, OfInstance | BindingFlags.DeclaredOnly).FirstOrDefault() ?? declared;
     }
 
@@ -35,7 +35,7 @@ internal static class PrivateState
         || SpareFieldsOf(property).Any()
         || (!RuntimeFeature.IsDynamicCodeSupported && KindOf(property.PropertyType).IsCollection);
 
-    /// <summary>Narrows <see cref="MayHoldValue"/> for a single value: it must change when one of those fields does.</summary>
+    /// <summary>Narrows <see cref="MayHoldValue"/> for a single value: the property must change when a candidate field changes.</summary>
     /// <param name="owner">An object that was just read, and that the program does not have yet.</param>
     public static bool HoldsValue(MemberInfo member, object owner, object? stored) =>
         member is not PropertyInfo property

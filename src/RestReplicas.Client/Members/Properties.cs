@@ -51,7 +51,7 @@ internal static class Properties
             && IsWritten(property, declared));
     }
 
-    /// <summary>An override has the identity of the property that it overrides. A <c>new</c> property has its own.</summary>
+    /// <summary>Identifies a member. An override has the identity of the overridden property; a <c>new</c> property has its own.</summary>
     private static (Type? Owner, string Name) IdentityOf(MemberInfo member) => member switch
     {
         PropertyInfo { GetMethod: { } getter } => IdentityOf(getter),
@@ -93,7 +93,7 @@ internal static class Properties
 #if NET9_0_OR_GREATER
     private static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
 #else
-    /// <summary>A native program may know no constructors. The property then counts as stored.</summary>
+    /// <summary>Whether a constructor takes the member. If native AOT has kept no constructors, the property counts as stored.</summary>
     private static bool IsParameter(JsonTypeInfo contract, MemberInfo member)
     {
         var constructors = contract.Type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);

@@ -20,12 +20,14 @@ internal static class Samples
             return field.Omits(field.Default) ? [field.Default] : [];
         }
 
-        // A new instance reveals an initializer that changes slowly, such as DateTime.Today.
+        // Read a new instance too, to detect an initializer that changes slowly, such as DateTime.Today.
         var fresh = TryRead(samples[0].Contract, () => samples[0].Json, field.Property!);
         return fresh is null ? [] : [.. samples.Append(fresh).Select(sample => sample.Value)];
     }
 
-    /// <summary>The samples with all other fields satisfy constructors that refuse null, and reveal values that depend on them.</summary>
+    /// <summary>
+    /// Creates the samples. Some have all other fields, to satisfy constructors that refuse null and to reveal dependent values.
+    /// </summary>
     private static List<Sample> Create(StoredMember field)
     {
         var samples = new List<Sample?>();

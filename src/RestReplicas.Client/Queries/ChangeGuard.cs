@@ -31,7 +31,7 @@ internal static class ChangeGuard
         }
     }
 
-    /// <summary>Returns the refusal of a query that selects documents only because none has some fields; otherwise null.</summary>
+    /// <summary>Returns the refusal of a query that selects documents only through fields that no document has; otherwise null.</summary>
     /// <param name="written">The paths that a patch writes. A migration may select by the fields that it adds.</param>
     /// <param name="exists">Tells whether a query selects any document.</param>
     public static async Task<ReplicaStoreException?> FindUnknownFields(
@@ -39,7 +39,7 @@ internal static class ChangeGuard
     {
         var all = new QueryParts(query.Document);
 
-        // A string may be misspelled, so each one is judged alone.
+        // Check each string filter separately, because its path may be misspelled.
         var ofStrings = query.Given.SelectMany(FilterText.PathsHoldingIfMissing);
         foreach (var path in ofStrings.Where(path => !IsWritten(path, StringComparison.Ordinal)).Distinct())
         {
@@ -49,7 +49,7 @@ internal static class ChangeGuard
             }
         }
 
-        // Both spellings of a field are one path here. The object around a missing field narrows nothing.
+        // Treat both spellings of a field as one path. Ignore tests for the object around a missing field: they narrow nothing.
         var condition = NarrowingPartOf(query).Replace(leaf => leaf == FieldTest.HasType(PathOf(leaf), "object") ? True : leaf);
         var unknown = condition.Leaves().Select(PathOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
         unknown.RemoveWhere(path => IsWritten(path, StringComparison.OrdinalIgnoreCase));
@@ -77,7 +77,9 @@ internal static class ChangeGuard
 
     private static string PathOf(Condition leaf) => ((FieldTest)leaf).Path;
 
-    /// <summary>Returns the filter without searches for the empty string and their null checks; false if a string narrows it.</summary>
+    /// <summary>
+    /// Returns the filter without searches for the empty string and their null checks; false if a string filter narrows the query.
+    /// </summary>
     private static Condition NarrowingPartOf(QueryParts query)
     {
         if (!query.Given.All(FilterText.HoldsForEveryString))

@@ -38,7 +38,7 @@ internal static partial class FormGuard
             $"Matches store a {member.ValueType.Name} as a {other}, but this program writes it as {member.Write(value)}. "
             + "Use the same JsonConverter as the program that has stored them.");
 
-    /// <summary>The month 13 is a common upper bound for a year.</summary>
+    /// <summary>Matches a date or its prefix. Allows the month 13, which is a common upper bound for a year.</summary>
     [GeneratedRegex(@"\A(\d{4}(-((0\d|1[0-3])(-\d\d.*)?)?)?)?\z")]
     private static partial Regex BeginningOfTime();
 }

@@ -20,7 +20,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
     private long _nodeOffset = Math.Min(offset, MaxOffset);
     private long _maxLimit = MaxPageSize;
 
-    /// <summary>Null at the beginning and at the end.</summary>
+    /// <summary>The cursor of the next page; null before the first page and after the last.</summary>
     public string? Cursor { get; set; }
 
     public bool HasMore { get; private set; } = true;

@@ -48,10 +48,12 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>True for writes, and for a read that precedes a write: the leader has the newest state.</summary>
     public bool PrefersLeader { get => IsWrite || field; init; }
 
-    /// <summary>Whether the node may read many documents. It then always gets a timeout, so that it responds before it is left.</summary>
+    /// <summary>
+    /// Whether the node may read many documents. A query always has a timeout, so the node responds before the client gives up.
+    /// </summary>
     public bool IsQuery { get; init; }
 
-    /// <summary>Whether the attempt has the rest of the call's time, of which the node then gets nearly all.</summary>
+    /// <summary>Whether the attempt may use the rest of the call's time. The node's timeout is then nearly that long.</summary>
     public bool IsLong { get; init; }
 
     /// <summary>Whether the request continues a query that has just needed more time, so that its first attempt is long.</summary>

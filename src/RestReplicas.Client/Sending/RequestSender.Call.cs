@@ -23,7 +23,7 @@ internal sealed partial class RequestSender
         {
             while (true)
             {
-                // The position is sent only if the node is not known to have it: checking it costs the node as much as the read.
+                // Send the position only if the node may be behind, because the check costs the node as much as the read.
                 var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
                 var attempt = await Ask(minPosition).ConfigureAwait(false);
                 if (attempt.Response is { IsTemporary: false } answer)

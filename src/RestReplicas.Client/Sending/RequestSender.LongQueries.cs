@@ -5,7 +5,9 @@ namespace RestReplicas.Client.Sending;
 // usually goes to the same node, and risks half of that time.
 internal sealed partial class RequestSender
 {
-    /// <summary>A partial answer with a cursor needs no more time: the next request continues it.</summary>
+    /// <summary>
+    /// Whether the query needs a longer timeout. A partial response with a cursor does not: the next request continues from there.
+    /// </summary>
     private static bool NeedsMoreTime(Request request, Response? answer) => answer switch
     {
         { Status: HttpStatusCode.UnprocessableEntity } => answer.ReadProblem().Type == "needs-index" && !request.HasOwnTimeout,

@@ -18,7 +18,7 @@ internal sealed class EarlierForms
     private readonly List<Obstacle> _obstacles = [];
     private readonly HashSet<string> _containers = [];
 
-    /// <param name="compared">The members that an upsert compares with a value, which no missing field has for the cluster.</param>
+    /// <param name="compared">The members that an upsert compares with a value. In the cluster, a missing field equals no value.</param>
     public EarlierForms(TypedUpdate update, IEnumerable<StoredMember> compared)
     {
         foreach (var field in compared.SelectMany(member => member.Fields))
@@ -80,7 +80,9 @@ internal sealed class EarlierForms
         }
     }
 
-    /// <summary>The cluster creates a missing parent as an empty object, which is right only for a dictionary.</summary>
+    /// <summary>
+    /// Adds the forms of a parent. The cluster creates a missing parent as an empty object, which suits only a dictionary.
+    /// </summary>
     private void AddContainer(StoredMember container)
     {
         Refuse(Not(container.CastTest ?? True), $"has another type than {container.Type.Name} at '{container.Path}'.");
@@ -125,7 +127,9 @@ internal sealed class EarlierForms
         Refuse(field.IsRespelled, $"has '{field.Path}' under the name '{field.OtherName}'. {WriteAgain}");
     }
 
-    /// <summary>Operators start from a missing field, but not from null. So a null is removed if both read alike.</summary>
+    /// <summary>
+    /// Removes a stored null if it reads like a missing field, because operators can start from a missing field but not from null.
+    /// </summary>
     private void AddNull(StoredMember member)
     {
         if (!member.CanBeNull)

@@ -9,7 +9,9 @@ namespace RestReplicas.Client.Updates;
 /// <summary>Changes of a list's matching elements, which the cluster finds with an array filter. Paths begin at the element.</summary>
 internal sealed record ElementUpdate(Condition Match, TypedUpdate Changes)
 {
-    /// <summary>No patch can convert an element of an earlier form, so its document is refused.</summary>
+    /// <summary>
+    /// Returns the operation on a list. A document with an element of an earlier form is refused, because no patch can convert elements.
+    /// </summary>
     public UpdateOperation On(StoredMember list, Expression source)
     {
         new ComputedConditions(Match).RefuseForPatch();

@@ -10,7 +10,7 @@ namespace RestReplicas.Client.Updates;
 /// Writes the requests for an update of one document, and converts the document when a request has missed it. No request depends on
 /// what was read. So a repeated call sends the same requests again, and ends with the first call's outcome.
 /// </summary>
-/// <param name="mayBeRepeated">Whether an earlier call may have used the key. Its next request may then have succeeded.</param>
+/// <param name="mayBeRepeated">Whether an earlier call may have used the key. That call's next request may then have succeeded.</param>
 internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUpdate update, bool mayBeRepeated) : IAttempt
     where T : notnull
 {
@@ -62,7 +62,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
         var isMissing = refusal is { Operation: not null, CurrentVersion: null };
         if (isMissing && !HasSeeds)
         {
-            // The node advises an upsert, which would ignore the condition.
+            // With a condition, replace the node's message: the node advises an upsert, which would ignore the condition.
             var message = $"There is no document '{update.Id}' in '{collection.Name}', so the batch was not applied.";
             return update.Precondition.IsTrue ? refusal : refusal.With(message, refusal.Operation);
         }

@@ -29,7 +29,7 @@ internal sealed record UpdateOperation(string Operator, StoredMember Target, str
         _ => [new(Operator, Target.Path, AddsElements ? $$"""{"$each":[{{Operand}}]}""" : Operand)],
     };
 
-    /// <summary>Whether the operator makes the same of a missing field as of this JSON.</summary>
+    /// <summary>Whether the operator gives the same result for a missing field as for this JSON.</summary>
     public bool TakesMissingFor(string json) => Operator switch
     {
         _ when json == "null" => true,

@@ -105,7 +105,7 @@ internal sealed class Upsert
         return equality;
     }
 
-    /// <param name="initial">The JSON that the owner's initializer gives it; null if it has none.</param>
+    /// <param name="initial">The owner's initial value as JSON; null if there is no initializer.</param>
     private void Complete(StoredMember owner, string? initial, List<UpdateOperation> changes)
     {
         var parts = PartsOf(owner, changes).ToList();
