@@ -14,7 +14,10 @@ export interface ReplicaStoreOptions {
   actor?: string;
   /** How fresh reads are, unless a call names its own freshness. Default 'session'. watch, fetch and read do not use it. */
   consistency?: ReadOptions['consistency'];
-  /** Gets the hints of nodes, such as "no document has a field 'auther'". They are for people, and may change. Its errors are only logged. */
+  /**
+   * Gets the hints of nodes, such as "no document has a field 'auther'". Hints are for people, and may change. The callback's errors are
+   * only logged.
+   */
   onHint?: (hint: string) => void;
 }
 
@@ -42,11 +45,11 @@ export interface ReadOptions extends CallOptions {
 
 /** The options of every call that writes. */
 export interface ChangeOptions extends CallOptions {
-  /** The user for whom the program writes. From level 5 on, it is stored in updatedBy, after the key's name and a slash. */
+  /** The user for whom the program writes. From level 5 on, the actor is stored in updatedBy, after the key's name and a slash. */
   actor?: string;
   /** With the same key, the same call is applied only once within 24 hours, even after a restart of this program. */
   idempotencyKey?: string;
-  /** 'all': every voter has it on disk before the call returns. */
+  /** 'all': every voter has the write on disk before the call returns. */
   acks?: 'majority' | 'all';
 }
 
@@ -59,7 +62,10 @@ export interface WriteOptions extends ChangeOptions {
 }
 
 export interface PutOptions extends WriteOptions {
-  /** The document expires after this duration ('90s', '15m', '12h', '30d') or at this time. A later put without it removes the expiry. */
+  /**
+   * The document expires after this duration ('90s', '15m', '12h', '30d') or at this time. A later put without this option removes the
+   * expiry.
+   */
   expires?: string | Date;
 }
 
@@ -82,7 +88,7 @@ export interface PageOptions extends ReadOptions {
   count?: boolean;
 }
 
-/** Each takes paths, in an array or separated by commas. */
+/** The options group, sum, min, max and avg take paths, in an array or separated by commas. */
 export interface SummaryOptions extends ReadOptions {
   /** Documents with the same values are one group. 'date[month]' groups times by their month; so do [year], [week], [day] and [hour]. */
   group?: string | readonly string[];
@@ -99,12 +105,14 @@ export interface SummaryOptions extends ReadOptions {
 }
 
 export interface SelectionOptions extends ChangeOptions {
-  /** Confirms a filter that selects all documents because none has its field. Without filters, patchWhere and deleteWhere need it. */
+  /**
+   * Confirms a filter that selects all documents because none has its field. Without filters, patchWhere and deleteWhere need this option.
+   */
   all?: boolean;
 }
 
 export interface RestoreOptions extends SelectionOptions {
-  /** A time after the mistake, to undo changes too: documents that were last written before it get their earlier content back. */
+  /** A time after the mistake, to undo changes too: documents that were last written before this time get their earlier content back. */
   until?: string | Date;
 }
 
@@ -133,7 +141,7 @@ export interface SubscriptionOptions extends Pick<LeaseOptions, 'ttl' | 'holder'
   signal?: AbortSignal;
   /** For how many milliseconds stop() lets a running handler finish, before it aborts the handler's signal. Default 5,000. */
   stopTimeout?: number;
-  /** After how many milliseconds a running handler is reported as an error. It is not aborted. Default 60,000. */
+  /** After how many milliseconds a running handler is reported as an error. The handler is not aborted. Default 60,000. */
   slowHandlerTime?: number;
   /** Gets each failure, and is awaited for up to 30 s. The subscription then tries again, unless error.skip() was called. Default console.error. */
   onError?: (error: SubscriptionFailure) => void;
@@ -141,7 +149,9 @@ export interface SubscriptionOptions extends Pick<LeaseOptions, 'ttl' | 'holder'
 
 /** What the handler of a subscription gets beside the change. */
 export interface SubscriptionContext {
-  /** Takes the writes that must happen exactly once: up to 997. The subscription sends it with its position when the handler returns. */
+  /**
+   * Takes the writes that must happen exactly once: up to 997. The subscription sends the batch with its position when the handler returns.
+   */
   readonly batch: Omit<TypedBatch, 'execute'>;
   /** Aborts when the lease is lost, or a stop does not wait any longer. The change then comes again. */
   readonly signal: AbortSignal;
@@ -173,7 +183,7 @@ export interface SubscriptionFailure extends SubscriptionError {
 export interface SubscriptionLag {
   /** The number of changes that wait for the handler, counted up to 1,000. */
   changes: number;
-  /** The age of the oldest of them in milliseconds; 0 if there is none. */
+  /** The age of the oldest waiting change in milliseconds; 0 if there is none. */
   age: number;
   /** Whether the subscription still has to deliver the existing documents. Nothing is counted until then. */
   isListing: boolean;
@@ -279,7 +289,7 @@ export interface RestoreResult {
   changed: number;
   /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
   conflicts?: number;
-  /** The first 100 of these documents. */
+  /** The first 100 of the documents that `conflicts` counts. */
   conflicting?: Conflict[];
   /** The number of documents that were restored although they do not fit the schema. Missing if 0. */
   invalid?: number;
@@ -298,7 +308,7 @@ export interface Conflict {
 /** An index has `path` or `paths`. */
 export interface IndexDefinition {
   path?: string;
-  /** Up to four. The index serves equality on the first ones, with a range or a sort on the following ones. */
+  /** Up to four paths. The index serves equality on the first paths, with a range or a sort on the following paths. */
   paths?: readonly string[];
   /** No two documents may have the same values. Such a write fails with the problem 'not-unique'. */
   unique?: boolean;
@@ -316,30 +326,30 @@ export interface Index {
   path: string;
   paths: string[];
   version: string;
-  /** 'building': the node that responded does not use it yet; 'checking' and 'failed' are states of unique indexes. */
+  /** 'building': the node that responded does not use the index yet; 'checking' and 'failed' are states of unique indexes. */
   state: 'building' | 'ready' | 'checking' | 'failed';
-  /** From 0 to 1. */
+  /** The progress, from 0 to 1. */
   progress: number;
   unique?: boolean;
   ignoreCase?: boolean;
   where?: string;
-  /** In the nodes' language, as jsonFilter() takes it. */
+  /** The index's filter in the nodes' language, as jsonFilter() takes it. */
   filter?: object;
-  /** If it has failed: stored documents that break it. */
+  /** With the state 'failed': the ids of stored documents that violate the index. */
   ids?: string[];
 }
 
 /** The right of one instance of a program to lead. It is renewed, and keeps the process running, until it is released or lost. */
 export interface Lease {
   readonly name: string;
-  /** The position at which the lease was acquired. Each later holder has a later one. */
+  /** The position at which the lease was acquired. Each later holder has a later position. */
   readonly token: string;
   /**
    * Aborts when the lease is released or lost, and before it can expire. A frozen process learns that too late, so only
    * ReplicaBatch.fence is a guarantee.
    */
   readonly signal: AbortSignal;
-  /** Lets the next instance have the lease. If it is lost already, or the cluster does not respond within the ttl, that is no error. */
+  /** Lets the next instance have the lease. Does not fail if the lease is already lost, or the cluster does not respond within the ttl. */
   release(): Promise<void>;
 }
 
@@ -931,7 +941,7 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   restore(
     at: string | Date, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
   ): Promise<RestoreCounts>;
-  /** Creates an index. For a unique one, it waits until the stored documents are checked. */
+  /** Creates an index. For a unique index, the call waits until the stored documents are checked. */
   putIndex(
     name: string, definition: IndexPath<T> | readonly IndexPath<T>[] | IndexOf<T>, options?: ChangeOptions
   ): Promise<{ hint?: string }>;
@@ -1146,7 +1156,7 @@ type UrlFiltersOf<All extends [string, unknown]> =
   & { [Path in PathTo<All, string | readonly string[]> as `${Path}[like]`]?: string | readonly string[] }
   & { [Entry in All as `${Entry[0]}[exists]`]?: boolean };
 
-/** The shape alone fits a T that is a type parameter. */
+/** A query in URL form. The second alternative lets a query without filters compile if T is a type parameter. */
 type UrlQuery<T, F> = (OrComputed<UrlFilters<T>> & PageShape<T, F>) | PageShape<T, F>;
 
 type UrlValue<V> = unknown extends V ? FilterValue : Extract<Operand<V> | V, FilterValue>;

@@ -19,7 +19,7 @@ import { updateText } from './updates/translation.js';
 /** @typedef {[collection: unknown, id: unknown, content: unknown, options?: unknown]} OperationArguments */
 
 /**
- * Programs pass the same options to a single write and to an operation. Only execute uses a signal and a timeout.
+ * Operations accept a signal and a timeout, so that programs can reuse a write's options. Only execute uses these two.
  * @type {OptionNames}
  */
 const OPERATION_OPTIONS = [...CALL_OPTIONS, 'ifVersion'];
@@ -154,7 +154,7 @@ export class ReplicaBatch {
         throw error;
       }
 
-      // A node names only the first refused operation, and the next holder's work may be the reason for it.
+      // Also look for an aborted lease: a node names only the first refusal, which the next holder may have caused.
       const failedCheck = checks[(error.operation ?? -1) - own.length];
       const lost = failedCheck?.fence ?? [...this.#fences].find(fence => fence.signal.aborted);
       throw lost ? fencedOff(lost, error) : error;

@@ -80,7 +80,7 @@ export interface StoreRequest {
   beginsLong?: boolean;
   /** Whether the request is a read that the leader should answer, whatever its method. */
   readsFromLeader?: boolean;
-  /** Whether later reads go to another node if this one answers with a state that may be old. */
+  /** Whether later reads go to another node if the asked node responds with a state that may be old. */
   leavesStaleNode?: boolean;
   /** Whether the caller wants the body as bytes instead of text. */
   wantsBytes?: boolean;

@@ -14,7 +14,7 @@ import { isRedirect, isTemporary, setbackOfFailure, setbackOfReply } from './set
 
 const MAX_REDIRECTS = 5;
 
-/** More attempts do not help if the request causes the error. */
+/** Limits the attempts that end in a server error, because retries do not help if the request causes the error. */
 const MAX_CRASHES = 3;
 
 /** A silent node may only be slow, so the limit of the next attempt is doubled, up to this many milliseconds. */
@@ -24,7 +24,7 @@ const MAX_SILENCE = 30_000;
 const BACKOFF_STEP = 20;
 const MAX_BACKOFF = 480;
 
-/** A large body gets more time: that of a connection with a megabyte a second. */
+/** A large body gets one more second for each megabyte. */
 const BYTES_PER_MILLISECOND = 1_000;
 
 /** Sends a request to one node after the other, until an answer is final or the time is over. */
@@ -146,7 +146,7 @@ export class Call {
   }
 
   /**
-   * Returns the node that has responded. It is not the asked one if the runtime has followed a redirect.
+   * Returns the node that has responded. After a followed redirect, that node differs from the asked node.
    * @param {KnownNode} asked
    * @param {Reply} reply
    */
@@ -155,7 +155,7 @@ export class Call {
   }
 
   /**
-   * Returns the session's position if the node is behind it, and was not yet asked to wait for it.
+   * Returns the session's position if the node is behind that position, and was not yet asked to wait.
    * @param {Reply} reply
    */
   #missedPosition(reply) {
@@ -212,7 +212,7 @@ export class Call {
   }
 
   /**
-   * Whether a reply may be returned. If it is older than what the session has seen, the next attempt asks for more.
+   * Whether a reply may be returned. After a stale reply, the next attempt asks for the session's position.
    * @param {Reply} reply
    */
   #satisfiesSession(reply) {
@@ -236,7 +236,7 @@ export class Call {
 
   /**
    * @param {KnownNode} node
-   * @param {Reply} reply a final one
+   * @param {Reply} reply a final reply
    */
   #learnFrom(node, reply) {
     const { nodes, session, discovery } = this.#connection;
@@ -247,12 +247,12 @@ export class Call {
       nodes.leader = node;
     }
 
-    // A node that is cut off keeps answering, and its feed would stay empty.
+    // Leave a stale node: a node that is cut off keeps responding, but its feed stays empty.
     if (this.#request.leavesStaleNode && reply.isStale) {
       nodes.leaveReader(node);
     }
 
-    // Behind a load balancer for several clusters, the store would learn the nodes of only one.
+    // Skip discovery behind a load balancer for several clusters, or the store would learn only one cluster's nodes.
     if (clusterOf(reply) === undefined) {
       discovery.refreshFrom(node);
     }
@@ -267,7 +267,7 @@ export class Call {
       return reply;
     }
 
-    // A refusal says nothing about earlier attempts, unless it went through the log, which knows their key.
+    // Clear the doubt only if the refusal went through the log, which knows the key of earlier attempts.
     this.#isInDoubt &&= reply.position === undefined;
     const { problem } = reply;
     const detail = this.#request.explain?.(problem)

@@ -33,7 +33,7 @@ export function choosesTimeout(request) {
 
 /**
  * Sends a request with the longest timeout that the node accepts. Returns undefined if that gains no time.
- * @param {number} timeLeft the call's
+ * @param {number} timeLeft the call's remaining time
  * @param {number} shortLimit
  * @param {(limit: number, timeout: number) => Promise<Reply | Failure>} send
  */
@@ -50,9 +50,9 @@ export async function sendWithLongestTimeout(timeLeft, shortLimit, send) {
 }
 
 /**
- * Runs an attempt, and ends it as a silent one if its node does not respond to a probe.
+ * Runs an attempt, and ends it like a timeout if the node does not respond to a probe.
  * @param {{ transport: Transport, address: string, interval: number }} probes a probe's limit is the interval, too
- * @param {AbortSignal | undefined} signal the program's
+ * @param {AbortSignal | undefined} signal the program's signal
  * @param {(signal: AbortSignal) => Promise<Reply | Failure>} send
  * @returns {Promise<Reply | Failure>}
  */
@@ -75,7 +75,7 @@ export async function sendWhileAlive(probes, signal, send) {
 }
 
 /**
- * Any status shows that the node is alive.
+ * Probes the node until a probe fails. A response with any status shows that the node is alive.
  * @param {Parameters<typeof sendWhileAlive>[0]} probes
  * @param {AbortSignal} signal
  */

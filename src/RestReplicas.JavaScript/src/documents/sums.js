@@ -118,7 +118,7 @@ function finishGroup({ by, count, sum, min, max, skipped }, summed, averaged) {
 }
 
 /**
- * A node may escape other characters in a path than the program did.
+ * Whether the paths include a path, ignoring escapes: a node may escape other characters than the program did.
  * @param {string[]} paths
  * @param {string} path
  */

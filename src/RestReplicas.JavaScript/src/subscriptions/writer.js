@@ -36,7 +36,7 @@ export class SubscriptionWriter {
    * @param {Connection} connection
    * @param {SubscriptionSettings} settings
    * @param {{ lease: api.Lease, signal: AbortSignal, interrupted: AbortSignal, failures: SubscriptionFailures }} tenure
-   * interrupted is the handler's signal, which a stop aborts later than the other one
+   * interrupted is the handler's signal, which a stop aborts later than the tenure's signal
    */
   constructor(connection, settings, tenure) {
     this.#connection = connection;
@@ -114,7 +114,7 @@ export class SubscriptionWriter {
     try {
       const filled = await ReplicaBatch.fill(this.#connection, batch => handler(change, { batch, signal, isReplay }));
 
-      // A handler may return early because of its signal, without the change's effects.
+      // Do not commit after an abort, because the handler may have returned early without the change's effects.
       signal.throwIfAborted();
       return filled;
     } finally {
@@ -123,7 +123,7 @@ export class SubscriptionWriter {
     }
   }
 
-  /** False during an outage, and after an earlier batch has arrived late. Any change would fail then. */
+  /** Whether the progress is known to be unchanged. False in an outage, or after a late batch: any change would fail then. */
   async #isProgressUnchanged() {
     try {
       const newest = await readProgress(this.#connection, this.#settings, this.#tenure.signal);
