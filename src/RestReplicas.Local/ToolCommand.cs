@@ -93,7 +93,7 @@ internal static class ToolCommand
         return Math.Max(code, 1);
     }
 
-    /// <summary>Runs a node. It lives long, so it does not load the tool's own commands.</summary>
+    /// <summary>Runs a node without loading the tool's other commands, because the process is long-lived.</summary>
     public static int Serve(string[] args)
     {
         var host = new ToolHost();

@@ -9,7 +9,7 @@ internal static class CatchUpWait
 {
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);
 
-    /// <returns>The obstacle that was left; null if the node is ready, or if it or the leader is gone.</returns>
+    /// <returns>The remaining obstacle; null if the node is ready, or if the node or the leader is gone.</returns>
     public static Task<string?> Until(ClusterApi api, string name, CancellationToken stop)
     {
         var progress = "";

@@ -10,10 +10,10 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
     /// <summary>The time for an election, or for another change to end.</summary>
     private static readonly TimeSpan ChangeLimit = TimeSpan.FromSeconds(15);
 
-    /// <summary>A new leader raises the level only after 30 seconds.</summary>
+    /// <summary>The time limit for raising the level. A new leader raises the level only after 30 seconds.</summary>
     private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(45);
 
-    /// <summary>The last release whose refusal to remove a node without a vote has no field that says so.</summary>
+    /// <summary>The last release that refuses to remove a non-voter without naming the reason in a field.</summary>
     private static readonly Version LastWithoutParameter = new(1, 0, 1785);
 
     public async Task Promote(string name)
@@ -62,7 +62,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             await Transfer(to: null);
         }
 
-        // The request is also sent for a node without a vote, because the leader may be keeping one for its new disk.
+        // The request is also sent for a node without a vote, because the leader may be keeping a vote for the node's new disk.
         await Repeat($"{name} was not removed", ChangeLimit, async state =>
         {
             var refusal = await api.Change(state, HttpMethod.Delete, VoterPath(name), stop);
@@ -131,7 +131,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             return true;
         }
 
-        // The status is less exact: it does not show whether the leader keeps a vote for the node's new disk.
+        // For earlier releases, fall back on the status. It does not show whether the leader keeps a vote for the node's new disk.
         var wouldNameIt = Version.TryParse(state.Find(state.Leader!)?.Version, out var release) && release > LastWithoutParameter;
         return !wouldNameIt && state.Quorum && state.Nodes.Count(node => node.Voter && node.Name != name) == state.Voters;
     }

@@ -43,7 +43,7 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
             throw ClusterChanges.UnknownNode(state, unknown);
         }
 
-        // A node that is behind or low on space comes first, because the others cannot leave without it.
+        // Compact a node that is behind or low on space first, because the majority needs that node while the others compact.
         var chosen = state.Nodes.Where(node => names.Length == 0 || names.Contains(node.Name));
         var left = new Queue<NodeState>(chosen.OrderBy(node => (node.Name == state.Leader, node.IsReady, node.StorageLow != true)));
         if (left.FirstOrDefault(node => !node.Reachable) is { } absent)

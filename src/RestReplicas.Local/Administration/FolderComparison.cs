@@ -100,7 +100,7 @@ internal sealed class FolderComparison(ClusterFolder folder, NodeState node, Nod
                 + $"If there is no newer one, run '{RepeatCommand(name)}' here.");
         }
 
-        // The name may have new keys by now, which the command must leave valid.
+        // Suggest only a command that leaves the name's newer keys valid.
         string? RepeatCommand(string name) => keys.GetValueOrDefault(name)?.Hashes().Except(_revoked).Except(record.Hashes()).Count() switch
         {
             null or 0 => $"key revoke {name}",

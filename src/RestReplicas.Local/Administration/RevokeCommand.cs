@@ -52,7 +52,9 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         Console.WriteLine("No file was changed. To remove the entry, run this again in the cluster's folder, or with --file.");
     }
 
-    /// <summary>The files are first: their guards must precede what cannot be undone, and their record outlasts an interruption.</summary>
+    /// <summary>
+    /// Changes the files first: their checks must precede the irreversible revocation, and their record survives an interruption.
+    /// </summary>
     private async Task RevokeAndRecord(KeysEditor editor)
     {
         var removed = revocation.RemoveFrom(editor, FindOwnKey());

@@ -16,7 +16,7 @@ internal sealed class SecretChange(ClusterFolder folder)
 
     private string PreviousFile => folder.PathOf(FileNames.PreviousSecret);
 
-    /// <summary>A repeated call makes no third secret, because some nodes may still have only the first.</summary>
+    /// <summary>Begins the change. A repeated call makes no third secret, because some nodes may still have only the first.</summary>
     public void Begin()
     {
         using var folderLock = folder.Lock();
@@ -27,7 +27,7 @@ internal sealed class SecretChange(ClusterFolder folder)
             AtomicFile.Copy(SecretFile, PreviousFile);
         }
 
-        // The setting is first, so that no interruption leaves a folder that has only the new secret.
+        // Save the setting first, so that no interruption leaves a folder that has only the new secret.
         folder.Description.AcceptsPreviousSecret = true;
         folder.Save();
         if (HasNewSecret())
@@ -60,7 +60,7 @@ internal sealed class SecretChange(ClusterFolder folder)
             CheckDelivery(name, nodes.Find(node => node.Name == name));
         }
 
-        // An empty file overwrites the installed one, which a delivery would not delete.
+        // Empty the file instead of deleting it, because a delivery overwrites installed files but does not delete them.
         AtomicFile.Write(PreviousFile, "");
         folder.Description.AcceptsPreviousSecret = false;
         folder.Save();

@@ -23,7 +23,7 @@ internal sealed class StatusCollector(ClusterApi api)
         var views = replies.Select(reply => reply.State).OfType<ClusterState>().ToList();
         var state = views.Count == 0 ? null : await api.PreferLeader(views.Find(view => view.Leader is not null) ?? views[0], stop);
 
-        // A node that the leader does not reach may still tell this machine why. A leader of an earlier release omits fingerprints.
+        // Include the reports of the nodes: a node may know why the leader cannot reach it, and older leaders omit fingerprints.
         var nodes = (state?.Nodes ?? [])
             .Concat(views.Select(view => view.Own))
             .Concat(api.Folder?.Description.Nodes.Keys.Select(name => new NodeState(name)) ?? [])
@@ -111,7 +111,7 @@ internal sealed class StatusCollector(ClusterApi api)
         return validity;
     }
 
-    /// <summary>No node sees the balancer's certificate, so only this check can warn of its end.</summary>
+    /// <summary>Warns before the balancer's certificate expires. No node sees that certificate, so no node can warn.</summary>
     private async Task CheckBalancer(List<string> warnings, List<string> notes, CancellationToken stop)
     {
         if (api.Folder?.Description.Balancer?.Endpoint.PublicUrl is not { } url)

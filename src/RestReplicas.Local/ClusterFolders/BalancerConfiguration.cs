@@ -60,11 +60,11 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
 
     private string HaproxyServer(string line, string name, string certifiedName)
     {
-        // HAProxy verifies the name that it sends, if it sends one. So the name is never left to a default.
+        // Always set the name explicitly, because HAProxy verifies the certificate against any name that it sends.
         var tls = $"ssl verify required ca-file {HaproxyDirectory}/{FileNames.AuthorityCopy} "
             + $"verifyhost {certifiedName} sni str({certifiedName}) check-sni {certifiedName}";
 
-        // Without this, one host name that does not resolve keeps HAProxy from starting.
+        // Let HAProxy start even if a host name does not resolve.
         var lookup = IPAddress.TryParse(nodes[name].Endpoint.Host, out _) ? "" : " init-addr libc,none";
         return new StringBuilder(line)
             .Replace("server held1 ", $"server held:{name} ")

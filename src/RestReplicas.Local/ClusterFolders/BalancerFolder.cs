@@ -62,7 +62,9 @@ internal sealed class BalancerFolder(ClusterFolder cluster, BalancerDescription 
 
     private string PathOf(string file) => Path.Combine(Root, file);
 
-    /// <summary>HAProxy ignores the IP addresses in a certificate, but accepts its common name.</summary>
+    /// <summary>
+    /// Returns the name that HAProxy verifies. HAProxy ignores a certificate's IP addresses, but accepts its common name.
+    /// </summary>
     private string CertifiedNameOf(string node)
     {
         var host = Nodes[node].Endpoint.Host;

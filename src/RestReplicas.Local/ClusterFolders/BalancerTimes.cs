@@ -7,7 +7,7 @@ namespace RestReplicas.Local.ClusterFolders;
 /// <param name="Longest">The wait for a feed, or for the largest <c>timeout</c>.</param>
 internal sealed record BalancerTimes(int Usual, int Longest)
 {
-    /// <summary>The times in the files of <c>compose/</c>. Adapting a file fails if it has others.</summary>
+    /// <summary>The times in the files of <c>compose/</c>. Adapting a file fails if the file has other times.</summary>
     public static readonly BalancerTimes Defaults = Of(new ReadOptions(), new WriteOptions(), new ChangeOptions());
 
     public static BalancerTimes Of(ClusterDescription cluster)

@@ -20,7 +20,7 @@ internal sealed class ClusterDescription
 
     public required Dictionary<string, NodeDescription> Nodes { get; init; }
 
-    /// <summary>Null if there is none. The field is then left out, because release 1.0.1785 refuses unknown fields.</summary>
+    /// <summary>The balancer, or null. The field is then left out, because release 1.0.1785 refuses unknown fields.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public BalancerDescription? Balancer { get; set; }
 
@@ -127,7 +127,9 @@ internal sealed class ClusterDescription
         }
     }
 
-    /// <summary>Extends the operator's lists. Proxies can only be IP addresses, and an empty list of hosts allows all hosts.</summary>
+    /// <summary>
+    /// Adds the balancer to the access settings. Proxies can only be IP addresses, and an empty list of hosts allows all hosts.
+    /// </summary>
     private void Admit(BalancerDescription balancer, JsonObject access)
     {
         var nodes = Nodes.Values.Select(node => node.Endpoint.Host).Where(host => IPAddress.TryParse(host, out _));

@@ -24,7 +24,7 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
     public BalancerFolder? Balancer => Description.Balancer is { } balancer ? new BalancerFolder(this, balancer) : null;
 
-    /// <summary>Null if a node has that folder's name.</summary>
+    /// <summary>The folder for Prometheus and Grafana; null if a node has the same name as that folder.</summary>
     public MonitoringFolder? Monitoring =>
         Description.Nodes.Keys.Contains(FileNames.Monitoring, StringComparer.OrdinalIgnoreCase) ? null : new MonitoringFolder(this);
 
@@ -108,7 +108,9 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
 
     public void WriteDescription() => AtomicFile.Write(PathOf(FileNames.Description), Description.ToJson());
 
-    /// <summary>Refuses a file that is not a number, because counting from the start would make the newest folder the oldest.</summary>
+    /// <summary>
+    /// Refuses a revision file without a number, because restarting the count would make the newest folder look the oldest.
+    /// </summary>
     public void ValidateRevision()
     {
         var file = PathOf(FileNames.Revision);

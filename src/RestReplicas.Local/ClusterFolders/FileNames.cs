@@ -36,7 +36,7 @@ internal static class FileNames
     /// <summary>The API key with which <c>service install</c> reads the cluster's status.</summary>
     public const string MonitorKey = FolderContent.MonitorKey;
 
-    /// <summary>A node's certificate and its key. One file cannot be replaced by half.</summary>
+    /// <summary>A node's certificate and its key, in one file so that both are replaced atomically.</summary>
     public const string Certificate = "tls.pem";
 
     /// <summary>The files of the cluster's folder of which each node gets a copy.</summary>

@@ -31,7 +31,7 @@ internal sealed class FolderKeysEditor : KeysEditor
         RefuseLockout(keys, FileNames.MonitorKey, ["monitor"]);
         _folder.ValidateRevision();
 
-        // The cluster's own file is last, so that an interrupted command can be repeated.
+        // Write the cluster's own file last, so that an interrupted command can be repeated.
         foreach (var node in _folder.NodeFolders.Where(node => Directory.Exists(node.Root)))
         {
             AtomicFile.Copy(_folder.PathOf(FileNames.MonitorKey), node.PathOf(FileNames.MonitorKey));
@@ -59,7 +59,7 @@ internal sealed class FolderKeysEditor : KeysEditor
         }
     }
 
-    /// <summary>Refuses to take a key, or its scopes, from the folder's own commands.</summary>
+    /// <summary>Refuses to remove a key or a scope that the folder's own commands need.</summary>
     private void RefuseLockout(IReadOnlyDictionary<string, KeyOptions> keys, string keyFile, string[] scopes)
     {
         var path = _folder.PathOf(keyFile);

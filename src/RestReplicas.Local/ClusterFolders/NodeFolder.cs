@@ -47,7 +47,9 @@ internal sealed class NodeFolder(string root)
 
     public void WriteSettings(string json) => AtomicFile.Write(SettingsFile, WithHeader(json));
 
-    /// <summary>Returns the names of the settings that differ in another folder. All differ if its file is damaged.</summary>
+    /// <summary>
+    /// Returns the names of the settings that differ in another folder. All settings differ if that folder's file is damaged.
+    /// </summary>
     public List<string> FindChangedSettings(NodeFolder other)
     {
         var settings = ReadValues().ToHashSet();
@@ -57,7 +59,7 @@ internal sealed class NodeFolder(string root)
         }
         catch (UserErrorException)
         {
-            // This folder may be meant to repair that file.
+            // Ignore the damaged file, because this folder may be meant to repair it.
         }
 
         var names = settings.Select(setting => Regex.Replace(setting.Key, @":\d+$", ""));

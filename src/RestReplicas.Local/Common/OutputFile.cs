@@ -48,7 +48,9 @@ internal sealed class OutputFile : IDisposable
         }
     }
 
-    /// <summary>A file goes to the disk as it grows. One sync of gigabytes would stop a node on the same disk.</summary>
+    /// <summary>
+    /// The output stream. A file is flushed as it grows, because one sync of gigabytes would stall a node on the same disk.
+    /// </summary>
     public Stream Content => field ??= Unfinished is null ? _stream : new WriteBackStream((FileStream)_stream);
 
     /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>

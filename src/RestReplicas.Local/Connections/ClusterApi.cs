@@ -65,7 +65,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
             return (new ChangeRefusal(Status: null, "The cluster has no leader. 'restreplicas cluster status' says why."), "");
         }
 
-        // The leader's own address may be out of reach, as behind a load balancer.
+        // Fall back on any node that responds: the leader's own address may be out of reach, as behind a load balancer.
         var url = state.Node == state.Leader && urls.Contains(leader) ? leader : (await AskAny(stop)).Url;
         try
         {

@@ -27,7 +27,7 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
 
     public bool HasMixedReleases => Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1;
 
-    /// <summary>The advice for a leader that other nodes hear, and that has not answered this program; null if it has.</summary>
+    /// <summary>The advice if other nodes reach the leader but this program does not; otherwise null.</summary>
     public string? LeaderObstacle => this is { Leader: { } name, LeaderUrl: { } url } && name != Node
         ? LeaderPortWatch.Describe(name, url.GetLeftPart(UriPartial.Authority))
         : null;
@@ -45,7 +45,7 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
 
 internal sealed record NodeState(string Name)
 {
-    /// <summary>A healthy follower is a heartbeat behind.</summary>
+    /// <summary>The largest acceptable lag. A healthy follower is only a heartbeat behind.</summary>
     private const double MaxLagMs = 10_000;
 
     public bool Reachable { get; init; }
@@ -58,7 +58,7 @@ internal sealed record NodeState(string Name)
 
     public Uri? PublicUrl { get; init; }
 
-    /// <summary>The last index of its log that is on disk.</summary>
+    /// <summary>The last index of the node's log that is on disk.</summary>
     public long? Saved { get; init; }
 
     public string? Applied { get; init; }

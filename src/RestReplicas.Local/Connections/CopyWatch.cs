@@ -4,7 +4,7 @@ using RestReplicas.CommandLine;
 
 namespace RestReplicas.Local.Connections;
 
-/// <summary>Waits for a response for which a node copies its database. Shows the progress, and waits while there is some.</summary>
+/// <summary>Waits for a response while a node copies its database. Shows the progress, and waits as long as the copy advances.</summary>
 /// <param name="http">A client without a time limit.</param>
 /// <param name="purpose">See <see cref="ClusterState.DescribeCopies"/>.</param>
 internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
@@ -13,7 +13,7 @@ internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
 
     private volatile string _progress = "";
 
-    /// <summary>It is long, because earlier releases report no progress.</summary>
+    /// <summary>How long to wait without progress. The limit is long, because earlier releases report no progress.</summary>
     public TimeSpan StallLimit { get; init; } = TimeSpan.FromHours(1);
 
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
@@ -36,7 +36,7 @@ internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
         return await response;
     }
 
-    /// <summary>Looks at all nodes, because a load balancer may have chosen any. Returns null if there is no status.</summary>
+    /// <summary>Reads the progress of all nodes, because a balancer may have chosen any node. Returns null if there is no status.</summary>
     private async Task<string?> ReadProgress(CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -6,7 +6,7 @@ namespace RestReplicas.Local.Deployment;
 /// <summary>Refuses a deployment before it has changed any machine.</summary>
 internal static partial class DeploymentChecks
 {
-    /// <summary>A user's <c>ProxyCommand</c> passes the destination to a shell, so only plain characters are allowed.</summary>
+    /// <summary>Allows only plain characters in destinations, because a user's <c>ProxyCommand</c> passes them to a shell.</summary>
     public static void CheckDestinations(ClusterDescription description)
     {
         var names = new Dictionary<string, string>();

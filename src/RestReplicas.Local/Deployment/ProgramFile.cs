@@ -12,7 +12,7 @@ internal sealed class ProgramFile(string path, byte[] content)
     /// <summary>The offset of <c>e_machine</c> in an ELF header.</summary>
     private const int ProcessorOffset = 18;
 
-    /// <summary>A smaller executable only starts the files beside it.</summary>
+    /// <summary>The minimum size of a single-file build. A smaller executable is only a launcher for the files beside it.</summary>
     private const int MinBytes = 1 << 20;
 
     public ReadOnlyMemory<byte> Content => content;

@@ -36,7 +36,7 @@ internal sealed record NodeDifference
 {
     public required string Version { get; init; }
 
-    /// <summary>Null if no program is installed, or the same one.</summary>
+    /// <summary>The version of the installed program; null if no program is installed, or if it stays the same.</summary>
     public string? ReplacedVersion { get; init; }
 
     public bool IsInstalled { get; init; }
@@ -57,7 +57,7 @@ internal sealed record NodeDifference
 
     public IReadOnlyList<string> ChangedFiles { get; init; } = [];
 
-    /// <summary>Only names, because values may be secret.</summary>
+    /// <summary>The names of the changed settings. Values are left out, because they may be secret.</summary>
     public IReadOnlyList<string> ChangedSettings { get; init; } = [];
 
     /// <summary>A sentence for each kind of change to the API keys.</summary>

@@ -15,7 +15,9 @@ internal sealed class SshConnection : IDisposable
     /// <summary>The exit code with which ssh reports its own errors.</summary>
     private const int ConnectionFailure = 255;
 
-    /// <summary>The prompt ends its line, so that it can be read as a message.</summary>
+    /// <summary>
+    /// The shell code that becomes root. The password prompt ends with a line break, so that it can be read as a message.
+    /// </summary>
     private const string AsRoot =
         $"""exec 2>&1; test "$(id -u)" = 0 && exec "$@"; exec sudo -S -p "$(echo {Marker}password; echo " ")" -- "$@" """;
 
@@ -78,7 +80,7 @@ internal sealed class SshConnection : IDisposable
         }
     }
 
-    /// <summary>The end of its input ends the session, which first completes a restart that it has begun.</summary>
+    /// <summary>Ends the session by closing its input. The session first completes a restart that is in progress.</summary>
     public void Dispose()
     {
         _ssh.StandardInput.BaseStream.Dispose();

@@ -98,7 +98,9 @@ internal sealed class ConsistentState : IDisposable
         SyncAfter(BytesBesideBody + (document.Body?.Length ?? 0));
     }
 
-    /// <summary>Sends the file to the disk in parts. The system would write a gigabyte together, and delay a node there.</summary>
+    /// <summary>
+    /// Syncs the file in parts. Otherwise the system would write a gigabyte in one burst, and delay a node on the same disk.
+    /// </summary>
     private void SyncAfter(int addedBytes)
     {
         _unsyncedBytes += addedBytes;

@@ -21,7 +21,7 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
 
     public List<string> FindChangedFiles() => [.. Content.Where(IsChanged)];
 
-    /// <summary>Returns the file that has now what the service will find at a path of its settings.</summary>
+    /// <summary>Maps a path in the settings to the file whose content the service will find there after the delivery.</summary>
     public string Locate(string path) => FindCopied(path) is { } name ? Source.PathOf(name) : Path.GetFullPath(path, Installed.Root);
 
     /// <summary>Whether the file at a path of the settings comes with the folder.</summary>
@@ -50,7 +50,7 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
     /// <summary>Copies only the API keys. The revision stays, because the node still lacks the other changes.</summary>
     public void CopyKeys(Action<string>? setAccess = null) => CopyFiles([FileNames.Keys, FileNames.MonitorKey], setAccess);
 
-    /// <summary>A deployment's record precedes its files, so that an outdated folder cannot undo even a part of them.</summary>
+    /// <summary>Copies the deployment's record and then the files, so that an outdated folder cannot undo even a partial copy.</summary>
     private void CopyFiles(IEnumerable<string> names, Action<string>? setAccess)
     {
         MergeRevokedKeys(setAccess);

@@ -60,7 +60,7 @@ internal static class InstallChecks
         }
     }
 
-    /// <summary>The service's user must exist.</summary>
+    /// <summary>Checks the files that the settings name. The service's user must exist.</summary>
     public static void CheckFiles(FolderDelivery delivery, bool isForced)
     {
         var files = new ServiceFiles(delivery);
@@ -103,7 +103,7 @@ internal static class InstallChecks
             return;
         }
 
-        // Each secret can be replaced, but a folder that shares none is from another 'cluster init'.
+        // Require one secret in common. Each secret can be replaced, but a folder that shares none is from another 'cluster init'.
         string[] secrets = [FileNames.Authority, FileNames.Secret, FileNames.BackupKey];
         if (!SystemdService.IsInstalledFor(source.Settings) || !secrets.Any(IsSame))
         {
@@ -116,7 +116,7 @@ internal static class InstallChecks
             File.Exists(installed.PathOf(file)) && File.ReadAllText(installed.PathOf(file)) == File.ReadAllText(source.PathOf(file));
     }
 
-    /// <summary>Finds the folder of another machine, whose node could not listen here.</summary>
+    /// <summary>Refuses the folder of another machine, whose node could not listen here.</summary>
     private static void CheckAddress(NodeOptions node)
     {
         foreach (var url in node.PublicListener.Addresses.Where(url => url.HostNameType != UriHostNameType.Dns))

@@ -92,7 +92,9 @@ internal sealed class ServiceFiles(FolderDelivery delivery)
             : $"{ExplainDates(file, certificate, utcNow)} Then get a new one, from 'cluster renew' or your own authority, and deploy it.";
     }
 
-    /// <summary>One valid certificate is enough, because the file keeps the old authority while a new one replaces it.</summary>
+    /// <summary>
+    /// Checks the authority's file. One valid certificate is enough, because the file keeps the old authority while a new one replaces it.
+    /// </summary>
     private string? CheckAuthority(string? path, DateTime utcNow)
     {
         if (path is null)

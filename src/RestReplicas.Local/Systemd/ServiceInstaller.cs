@@ -17,7 +17,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     /// <summary>The file that identifies the program and the settings with which the service was last started here.</summary>
     private const string StampFile = $"{SystemdService.SettingsDirectory}/.started";
 
-    /// <summary>A replaced disk gets its vote after 30 seconds.</summary>
+    /// <summary>How long to wait for a majority. A replaced disk gets its vote after 30 seconds.</summary>
     private static readonly TimeSpan MajorityLimit = TimeSpan.FromSeconds(40);
 
     /// <summary>The time in which a node reads changed keys and certificates.</summary>
@@ -37,7 +37,9 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     /// <summary>False if the node runs with this program and these settings.</summary>
     public bool NeedsStart => !IsRunning || !File.Exists(StampFile) || File.ReadAllText(StampFile) != Stamp || WasChangedByHand;
 
-    /// <summary>The node may have been restarted with such a change, which the stamp does not show.</summary>
+    /// <summary>
+    /// Whether the installed files differ. The node may have been restarted after a manual change, which the stamp does not show.
+    /// </summary>
     private bool WasChangedByHand => _delivery.IsChanged(FileNames.Settings) || _program.DiffersFromInstalledFile();
 
     /// <summary>Makes the checks of <see cref="Run"/> that change nothing. Access to files is checked only if the user exists.</summary>
@@ -118,7 +120,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
             _before = reply.State;
             InstallChecks.CheckLevel(_before);
 
-            // A follower does not reach a node that has moved until it has the new settings. The leader does.
+            // Prefer the leader's view, because a follower cannot reach a moved node until the follower has the new settings.
             if (_before is not null && await api.PreferLeader(_before, stop) is var view && view.Find(_before.Node) is not null)
             {
                 reply = reply with { State = view with { Node = _before.Node } };
@@ -142,7 +144,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
             + $"settings in {_installed.Root}, data in {SystemdService.DataDirectory}.");
         File.Delete(StampFile);
 
-        // The node stops right after the check of the majority, so that the same check on another machine sees it.
+        // Stop the node right after the majority check, so that the check on another machine sees the node as down.
         if (SystemdService.HasUnit)
         {
             SystemdService.Control("stop");
@@ -165,7 +167,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
 
     private void InstallFiles()
     {
-        // A known directory is left alone. If it is missing now, its disk is not mounted, and backups must not fill another one.
+        // Do not create a known directory again. If it is missing, its disk is not mounted, and backups would fill another disk.
         var backups = BackupDirectory.Of(source.Settings);
         if (backups is not null && !(_installed.Exists && SystemdService.IsInstalledWith(backups)))
         {
