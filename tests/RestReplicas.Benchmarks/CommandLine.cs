@@ -20,7 +20,7 @@ namespace RestReplicas.Benchmarks;
 /// <summary>The benchmarks as commands, each with its options and examples.</summary>
 internal static class CommandLine
 {
-    /// <summary>Longer than ending all processes takes; after that, the kernel ends them with us.</summary>
+    /// <summary>The time to end all child processes. After this limit, the kernel ends them together with this process.</summary>
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(15);
 
     public static string Artifacts => Path.Combine(Programs.Repository, "artifacts", "benchmarks");

@@ -25,13 +25,13 @@ internal sealed record DiskPlan(int Documents, int Runs, IReadOnlyList<DiskRow> 
 /// <summary>Runs the stores one after the other on the same three disks. main.mjs makes the loads.</summary>
 internal sealed class DiskBenchmark(DiskPlan plan)
 {
-    /// <summary>The disks count as idle if each writes less in a second.</summary>
+    /// <summary>The disks count as idle if each writes fewer bytes than this in a second.</summary>
     private const long IdleBytes = 1 << 20;
 
     private static readonly string Script = Path.Combine(Programs.Repository, "tests", "RestReplicas.Benchmarks", "Disks", "main.mjs");
     private static readonly TimeSpan StepLimit = TimeSpan.FromMinutes(60);
 
-    /// <summary>More than it takes to store an order with its expiry, on disks without limits.</summary>
+    /// <summary>An upper bound for the time to store an order with its expiry, on disks without limits.</summary>
     private static readonly TimeSpan TimeToStore = TimeSpan.FromMilliseconds(0.2);
 
     private readonly string _node = Needed.NodeWithMongoDriver;

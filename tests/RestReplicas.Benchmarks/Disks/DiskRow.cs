@@ -2,11 +2,11 @@ using RestReplicas.Harness.Disks;
 
 namespace RestReplicas.Benchmarks.Disks;
 
-/// <param name="Word">Its name in <c>--only</c> and in main.mjs.</param>
+/// <param name="Word">The row's name in <c>--only</c> and in main.mjs.</param>
 /// <param name="Seconds">The duration of a load that has no end of its own.</param>
 internal sealed record DiskRow(string Word, string Title, int Seconds = 0, bool HasMongo = true)
 {
-    /// <summary>It comes before the others, on disks without limits, and without users.</summary>
+    /// <summary>The row that runs first, on disks without limits, and without users.</summary>
     public static readonly DiskRow Load = new("load", "loading, without limits");
 
     public static readonly IReadOnlyList<DiskRow> All =

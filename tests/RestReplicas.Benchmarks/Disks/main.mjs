@@ -10,7 +10,7 @@ import { entryOf, fifth, openStore, randomUpdate, step } from './step.mjs';
 const BATCH_SIZE = 1_000;
 const UPDATERS = 64;
 
-/** More than one run imports. */
+/** An upper bound for the number of orders that one run imports. */
 const IMPORTED_PER_RUN = 2_000_000;
 
 const endOfFifth = entryOf(fifth)[1].at;

@@ -17,10 +17,10 @@ internal sealed class MongoBenchmark(MongoPlan plan)
     private static readonly string Script = Path.Combine(Programs.Repository, "tests", "RestReplicas.Benchmarks", "Mongo", "main.mjs");
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Far more than loading the most documents takes.</summary>
+    /// <summary>A generous upper bound for the time to load the documents.</summary>
     private static readonly TimeSpan SpareTime = TimeSpan.FromMinutes(30);
 
-    /// <summary>More than a round of a row with whole answers takes, with the loading of the deleted orders.</summary>
+    /// <summary>The time limit for one round of a row with whole answers, including the reloading of deleted orders.</summary>
     private static readonly TimeSpan WholeRoundLimit = TimeSpan.FromMinutes(3);
 
     public async Task Run(CancellationToken cancelled)

@@ -1,7 +1,7 @@
 namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>A row of the comparison with MongoDB.</summary>
-/// <param name="Word">Its name for <c>--only</c>.</param>
+/// <param name="Word">The row's name for <c>--only</c>.</param>
 /// <param name="Call">The name of its call in orders.mjs, workers.mjs or whole-answers.mjs.</param>
 internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {

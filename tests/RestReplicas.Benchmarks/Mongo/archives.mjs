@@ -13,7 +13,7 @@ import { gte } from 'restreplicas';
  * @property {(orders: [id: string, order: OrderWithLines][]) => Promise<unknown>} load
  * @property {(status: string) => Promise<number>} count
  * @property {(total: number) => Promise<number>} countFromTotal
- * @property {(path: string, unique: boolean) => Promise<void>} buildIndex Ends when it is ready.
+ * @property {(path: string, unique: boolean) => Promise<void>} buildIndex Ends when the index is ready.
  * @property {(limit: number) => Promise<string[]>} largest Returns the ids.
  * @property {(name: string) => Promise<string[]>} withName Returns the ids.
  * @property {() => Promise<Group[]>} totalsByCustomer

@@ -16,7 +16,7 @@ import { workerRounds } from './workers.mjs';
  * @property {string[]} mongoHosts
  * @property {number} documents
  * @property {number} rounds
- * @property {number} milliseconds Of each side in each round.
+ * @property {number} milliseconds The time of each side in each round.
  * @property {Row[]} rows
  */
 

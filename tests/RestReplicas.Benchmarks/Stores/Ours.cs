@@ -1,7 +1,7 @@
 namespace RestReplicas.Benchmarks.Stores;
 
 /// <summary>Three replicas and one Redis.</summary>
-/// <param name="extra">More for the environment of its replicas.</param>
+/// <param name="extra">Additional environment variables for the replicas.</param>
 internal class Ours(
     Testbed testbed, string logs, IReadOnlyDictionary<string, string?>? extra = null, int documentBytes = Samples.Bytes)
     : HttpStore(testbed, logs)
@@ -32,7 +32,7 @@ internal class Ours(
         await base.Begin(cancelled);
     }
 
-    /// <summary>Redis too, if there is one.</summary>
+    /// <summary>The process ids of the nodes, and of Redis if it runs.</summary>
     public override IEnumerable<int> Processes => _redisProcess is null ? base.Processes : base.Processes.Append(_redisProcess.Id);
 
     public override Exchange Put { get; } = new("PUT", AnyDocument, Samples.OfLength(documentBytes), KeyDigits);
@@ -70,14 +70,14 @@ internal class Ours(
     /// <summary>Takes a follower's vote away.</summary>
     public Task MakeLearner(int leader, int member) => Done("Making a voter a learner", Http.DeleteAsync(new Uri(Urls[leader], $"/cluster/voters/{Name(member)}")));
 
-    /// <summary>Of a member that does not run.</summary>
+    /// <summary>Deletes the data directory of a stopped node.</summary>
     public void Wipe(int member) => Directory.Delete(Folder(member), recursive: true);
 
     /// <summary>Megabytes (10⁶ bytes) in a member's data directory; a file that goes meanwhile counts for nothing.</summary>
     public double DiskMegabytes(int member) =>
         new DirectoryInfo(Folder(member)).EnumerateFiles("*", SearchOption.AllDirectories).Sum(LengthOf) / 1e6;
 
-    /// <summary>The index up to which each member has applied the log; null where the one that is asked does not know.</summary>
+    /// <summary>The index up to which each member has applied the log; null where the asked node does not know.</summary>
     public async Task<IReadOnlyList<long?>> Applied(int asked)
     {
         try

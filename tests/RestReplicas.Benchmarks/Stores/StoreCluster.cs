@@ -2,7 +2,7 @@ using RestReplicas.Peers;
 
 namespace RestReplicas.Benchmarks.Stores;
 
-/// <summary>A cluster of some store, with default settings, in a data directory that goes with it.</summary>
+/// <summary>A cluster of some store, with default settings, in a data directory that is deleted with the cluster.</summary>
 internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
@@ -33,10 +33,10 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
     /// <summary>Null without TLS between the members.</summary>
     protected TlsFiles? PeerTls { get; private set; }
 
-    /// <summary>For questions; never waits long.</summary>
+    /// <summary>The client for status requests, with a short timeout.</summary>
     protected HttpClient Http { get; } = new(new ConnectErrorHandler(new() { UseProxy = false, UseCookies = false })) { Timeout = AnswerLimit };
 
-    /// <summary>Everything that runs of it, for what it costs.</summary>
+    /// <summary>The ids of the cluster's running processes, for measuring their resource use.</summary>
     public virtual IEnumerable<int> Processes => _processes.OfType<ChildProcess>().Where(p => !p.Ended).Select(p => p.Id);
 
     /// <summary>What a generator sends to a member.</summary>
@@ -75,7 +75,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     public ChildProcess Process(int member) => _processes[member]!;
 
-    /// <summary>Until it ended by itself; then its output is closed too.</summary>
+    /// <summary>Waits until a node's process has exited and its output is closed.</summary>
     public async Task Ended(int member)
     {
         await Process(member).WaitForExit(ExitLimit);
@@ -101,7 +101,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
         return leader!.Value;
     }
 
-    /// <summary>All members up to date, under a leader.</summary>
+    /// <summary>Waits until there is a leader and all nodes are up to date.</summary>
     public async Task WaitUntilWhole(CancellationToken cancelled)
     {
         await Eventually.Holds(
@@ -141,7 +141,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     private string WithPeerScheme(Uri url) => HasPeerTls ? $"https://{url.Authority}" : Origin(url);
 
-    /// <summary>Whoever does not answer does not: a member may just be starting.</summary>
+    /// <summary>Returns false if the request fails, because the node may still be starting.</summary>
     private static async Task<bool> Answers(Func<Task<bool>> question)
     {
         try
