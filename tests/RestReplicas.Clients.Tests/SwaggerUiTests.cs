@@ -9,7 +9,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 {
     private readonly ConcurrentQueue<(int Status, string Url)> _answers = [];
 
-    /// <summary>One page for all of it: to show every operation is most of the work.</summary>
+    /// <summary>All checks share one page, because rendering every operation takes most of the time.</summary>
     [Fact, Trait("Speed", "Slow")]
     public async Task Swagger_UI_on_a_follower_follows_redirects_and_shows_response_headers_and_problem_details()
     {
@@ -117,7 +117,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         Assert.Contains((409, $"{leader.Url}/cluster/transfer?to=n9"), _answers);
     }
 
-    /// <summary>With every operation in view, and all nodes to choose from.</summary>
+    /// <summary>Opens the page, with every operation in view and all nodes to choose from.</summary>
     private async Task Open(string node)
     {
         Page.Response += (_, response) => _answers.Enqueue((response.Status, response.Url));
