@@ -10,7 +10,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
 {
     private const int Clients = 8;
 
-    /// <summary>Shared by two clients each.</summary>
+    /// <summary>The number of arrays. Two clients share each array.</summary>
     private const int Arrays = Clients / 2;
 
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(2.5);
@@ -21,7 +21,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
     private readonly List<(string Fault, InjectedFault Inject)> _struck = [];
     private int _round;
 
-    /// <summary>As they go with the shape of the cluster.</summary>
+    /// <summary>Returns the kinds of faults that the testbed supports.</summary>
     public static IReadOnlyList<FaultKind> Kinds(Testbed? testbed) =>
         [FaultKind.Kill, FaultKind.Freeze, FaultKind.Isolate, FaultKind.Terminate, .. testbed?.Spaces is null ? Array.Empty<FaultKind>() : [FaultKind.PullCable]];
 
@@ -37,7 +37,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
 
     public int Answered => _clients.Sum(c => c.Exchanges.Count(e => e.Error is null));
 
-    /// <summary>Documents that were made, as it was answered.</summary>
+    /// <summary>The number of documents whose creation was acknowledged.</summary>
     public int Created => _clients.Sum(c => c.Created);
 
     public async Task Run(int faults, IReadOnlyList<FaultKind> kinds, CancellationToken stop = default)
@@ -104,7 +104,7 @@ internal sealed class BalancerCampaign(TestCluster cluster, IReadOnlyList<string
         tell(string.Create(CultureInfo.InvariantCulture, $"{_struck.Count,3} {kind} {(atLeader ? "leader" : "follower")} {node.Name}"));
     }
 
-    /// <summary>New ones for each fault: a long array makes each append to it dear.</summary>
+    /// <summary>Creates new arrays for each fault, because appending to a long array is slow.</summary>
     private async Task NextArrays()
     {
         for (var i = 0; i < Arrays; i++)

@@ -68,7 +68,7 @@ public sealed class PrometheusTests : ClusterTest
         Task Finds(string query, string? instance) => Eventually.Holds(
             () => IsFound(query, instance), () => $"{query} finds {instance ?? "nothing"}\n{string.Join('\n', prometheus.Output)}");
 
-        // One series, of that replica; null: none.
+        // Whether the query returns exactly one series, of the instance. A null instance expects no series.
         async Task<bool> IsFound(string query, string? instance)
         {
             try

@@ -17,7 +17,9 @@ public sealed class ReleasedReplayTests : ClusterTest
     /// <summary>These tables have the ids and the term that <c>recover</c> chooses at random.</summary>
     private static readonly string[] TablesOfNewCluster = ["node", "base", "log", "terms"];
 
-    /// <summary>Each node builds its own indexes. This build stores one that is not built yet as cleared, and without a shape.</summary>
+    /// <summary>
+    /// Each node builds its own indexes. This build stores an index that is not built yet as cleared, and without a shape.
+    /// </summary>
     private static readonly string[] TablesOfIndexBuilds = ["index_contents", "index_shapes"];
 
     private string Location => Path.Combine(Folder, "backups");
