@@ -13,12 +13,12 @@ internal sealed class Disk : IAsyncDisposable
         _image = Path.Combine(folder, "image");
     }
 
-    /// <summary>For the replica.</summary>
+    /// <summary>The replica's data directory.</summary>
     public string Data => Path.Combine(_mount, "data");
 
     private string Filler => Path.Combine(_mount, "filler");
 
-    /// <returns>Null: this machine, or this user, cannot have one.</returns>
+    /// <returns>Null if this machine or user cannot mount a disk.</returns>
     public static async Task<Disk?> TryMake(string folder)
     {
         if (Environment.UserName != "root" || Needs.Find("mkfs.ext4") is null || Needs.Find("fsfreeze") is null)
@@ -51,12 +51,12 @@ internal sealed class Disk : IAsyncDisposable
         }
     }
 
-    /// <summary>Whoever writes or syncs waits; whoever reads does not.</summary>
+    /// <summary>Freezes the file system: writes and syncs block, but reads continue.</summary>
     public Task Hang() => Shell.Do("fsfreeze", $"--freeze {_mount}");
 
     public Task Resume() => Shell.Do("fsfreeze", $"--unfreeze {_mount}");
 
-    /// <summary>To the last block.</summary>
+    /// <summary>Fills the disk to the last block.</summary>
     public async Task Fill()
     {
         var free = new DriveInfo(_mount).TotalFreeSpace / 1024;

@@ -29,7 +29,7 @@ internal sealed class LimitedDisk : IAsyncDisposable
 
     public string Folder => Path.Combine(_home, "mounted");
 
-    /// <summary>Since the disk was created (https://docs.kernel.org/block/stat.html).</summary>
+    /// <summary>The writes since the disk was created (https://docs.kernel.org/block/stat.html).</summary>
     public DiskWrites Writes
     {
         get

@@ -16,7 +16,7 @@ internal sealed class SmallDisk : IDisposable
 
     private string Filler => System.IO.Path.Combine(Path, "filler");
 
-    /// <summary>Null: this user, or this machine, mounts nothing.</summary>
+    /// <summary>Returns null if this user or machine cannot mount a file system.</summary>
     public static SmallDisk? TryMount(int megabytes)
     {
         if (Xfs.IsSelected)
@@ -42,7 +42,7 @@ internal sealed class SmallDisk : IDisposable
         return new(path);
     }
 
-    /// <summary>To the last byte.</summary>
+    /// <summary>Fills the disk to the last byte.</summary>
     public void Fill()
     {
         using var file = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
