@@ -9,13 +9,13 @@ internal sealed partial class ReplicaDriver
     private readonly Dictionary<int, long> _lastIndexByDisk = [];
     private readonly PriorityQueue<Send, TimeSpan> _inFlight = new();
 
-    /// <summary>The disks of those whose first one was lost.</summary>
+    /// <summary>The new disks of the nodes that have lost their first disk.</summary>
     public Dictionary<int, int> Disks { get; } = [];
 
-    /// <summary>The newest level that they read, if it is not the first.</summary>
+    /// <summary>The newest level that each peer reads, unless that is the first level.</summary>
     public Dictionary<int, int> MaxLevel { get; } = [];
 
-    /// <summary>How quick the machines of the others are, if they say that.</summary>
+    /// <summary>The machine speeds that the peers report.</summary>
     public Dictionary<int, MachineReport> Machines { get; } = [];
 
     /// <summary>The others whose disks are low on space.</summary>
@@ -33,10 +33,10 @@ internal sealed partial class ReplicaDriver
     /// <summary>This node's disk saves nothing until a test says so.</summary>
     public bool IsDiskBlocked { get; set; }
 
-    /// <summary>Who answers nothing.</summary>
+    /// <summary>The peers that never respond.</summary>
     public HashSet<int> Unresponsive { get; } = [];
 
-    /// <summary>Who answers heartbeats, and fails every batch.</summary>
+    /// <summary>The peers that respond to heartbeats, but fail every batch.</summary>
     public HashSet<int> FailingBatches { get; } = [];
 
     /// <summary>
@@ -78,7 +78,7 @@ internal sealed partial class ReplicaDriver
 
     public FollowerView? Follower(int number) => View.Followers.SingleOrDefault(f => f.Name == Peers.Name(number));
 
-    /// <summary>What comes of carrying these out, and of carrying that out.</summary>
+    /// <summary>Executes the effects recursively, and returns the effects that result.</summary>
     private List<Effect> ExecuteAll(List<Effect> effects)
     {
         List<Effect> all = [];

@@ -93,7 +93,7 @@ public sealed class SlowDiskTests : ReplicaTestBase
         Assert.Equal(Small, Driver.View.HeldWork);
     }
 
-    /// <param name="successor">Who is to lead; 0: nobody else.</param>
+    /// <param name="successor">The expected new leader; 0 if the leader stays.</param>
     [Theory]
     [InlineData(true, 2500, 2700, 3)]
     [InlineData(true, 2500, 900, 0)] // a write would wait for n1 or n3 all the same

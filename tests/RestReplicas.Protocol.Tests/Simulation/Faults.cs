@@ -146,7 +146,7 @@ internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRa
     }
 
     /// <summary>
-    /// Of the voters of every configuration all but this one are sound: else no majority can say what is right.
+    /// Allows damage only if all other voters of every configuration are intact, so that a majority knows the right state.
     /// </summary>
     private bool MayDamage()
     {
@@ -191,7 +191,7 @@ internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRa
         cluster.Schedule.In(_random.Delay(1500), cluster.Network.Heal);
     }
 
-    /// <summary>Two camps, for long enough that both may have a leader: one of the past, with followers that still hear it.</summary>
+    /// <summary>Partitions the cluster for long enough that both sides may have a leader. The old leader keeps some followers.</summary>
     private void Split()
     {
         var here = cluster.Nodes.Where(_ => _random.Chance(0.5)).ToList();
@@ -220,7 +220,7 @@ internal sealed class Faults(SimCluster cluster, FaultMix mix, SimRandom yieldRa
         node.WallError = mayBeFarOff && _random.Chance(0.7) ? (long)_random.Between(-1e8, 2e8) : (long)_random.Between(-500, 500);
     }
 
-    /// <summary>They have one source, which is wrong for a while: an hour of time is lost, and nothing else.</summary>
+    /// <summary>Moves all clocks together, as if their common source were wrong for a while. Only an hour of time is lost.</summary>
     private void JumpTogether()
     {
         cluster.Observer.Count("jumps of all clocks");

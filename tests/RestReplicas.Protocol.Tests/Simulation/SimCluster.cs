@@ -58,7 +58,7 @@ internal sealed class SimCluster
 
     public bool FaultsStopped { get; private set; }
 
-    /// <summary>Equal for equal runs: depends on every step's time.</summary>
+    /// <summary>A hash of every step's time. Equal runs have equal traces.</summary>
     public ulong Trace => _trace;
 
     /// <summary>What was violated in the run of that seed; null: nothing. A bug of the simulation itself does not count.</summary>
@@ -88,7 +88,7 @@ internal sealed class SimCluster
         }
     }
 
-    /// <summary>A leader was elected: some runs are out to get it at once.</summary>
+    /// <summary>Called after an election. Some runs attack the new leader immediately.</summary>
     public void LeaderElected(SimNode node)
     {
         if (!FaultsStopped)
@@ -225,7 +225,7 @@ internal sealed class SimCluster
             : null;
     }
 
-    /// <summary>Whoever listened to this node learns that its connections have ended; or not, where a packet is lost.</summary>
+    /// <summary>Tells the node's peers that its connections have ended. A peer may miss the notice, as after a lost packet.</summary>
     public void EndConnections(SimNode ended)
     {
         foreach (var node in Nodes.Where(n => n != ended && !Network.IsCut(ended.Name, n.Name) && Random.Chance(0.8)))

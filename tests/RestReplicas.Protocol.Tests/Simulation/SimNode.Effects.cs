@@ -145,7 +145,7 @@ internal sealed partial class SimNode
 
     private void ApplyNext()
     {
-        // From the disk, not from memory: what is applied must be saved.
+        // Read from the disk, not from memory, because an applied entry must be saved.
         var entry = Disk.Log[_state.Applied + 1];
         var effect = _state.Apply(entry);
         cluster.Observer.Applied(this, entry, effect, _state);

@@ -10,7 +10,7 @@ internal sealed partial class SimNode
     private bool _offerAgrees;
     private bool _fetchAgrees;
 
-    /// <summary>Something was written that is not what was applied; evident: a row does not match its hash.</summary>
+    /// <summary>Damages the applied state. If the damage is evident, a row does not match its hash.</summary>
     public void Damage(bool evident)
     {
         Disk.IsCorrupt = true;
@@ -57,7 +57,7 @@ internal sealed partial class SimNode
         Step(new SnapshotTaken(info));
     });
 
-    /// <summary>Cut in the middle if the links are, or the other process is gone, when the last of it would come.</summary>
+    /// <summary>Fetches a snapshot. The transfer fails if the link is cut or the sender is gone when the last part is due.</summary>
     private void Fetch(FetchSnapshot fetch)
     {
         _fetch = fetch;

@@ -37,7 +37,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
 
     public SimDisk Disk { get; private set; } = disk;
 
-    /// <summary>The newest level that its release reads.</summary>
+    /// <summary>The newest level that the node's release reads.</summary>
     public int MaxLevel { get; set; } = ClusterLevel.First;
 
     public bool IsRunning => _replica is not null;
@@ -49,17 +49,17 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
 
     public int WindowBatches => cluster.Timing.WindowBatches;
 
-    /// <summary>Why it last handed over because of its machine; null if it never did.</summary>
+    /// <summary>Why the node last handed over because of its machine; null if it never did.</summary>
     public string? HandoverReason { get; private set; }
 
     public long CommitSeen { get; set; }
 
     public long WallError { get; set; }
 
-    /// <summary>What its disk takes for a sync, beside what disks usually take.</summary>
+    /// <summary>The time that a sync takes in addition to the usual time.</summary>
     public TimeSpan SyncDelay { get; set; }
 
-    /// <summary>How late it runs when it is due.</summary>
+    /// <summary>How late the node's ticks run.</summary>
     public TimeSpan TickDelay { get; set; }
 
     public long Applied => _state.Applied;
@@ -119,7 +119,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
 
     public void Thaw() => _frozenUntil = TimeSpan.Zero;
 
-    /// <summary>Now, or when a frozen process goes on; never in another process than this one.</summary>
+    /// <summary>Runs the action now, or when the frozen process resumes. A restart drops the action.</summary>
     public void WhenUnfrozen(Action act)
     {
         var process = Process;
@@ -236,10 +236,10 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
         }
     }
 
-    /// <summary>It leads because a leader ordered it to.</summary>
+    /// <summary>Whether the node leads because the previous leader ordered a handover.</summary>
     public bool WasOrdered { get; private set; }
 
-    /// <summary>Those that this node could go by: in force now, or after a conflict, or after a restart.</summary>
+    /// <summary>Returns the configurations that this node could use: in force now, or after a conflict, or after a restart.</summary>
     public IEnumerable<ClusterConfiguration> Configurations() =>
         (IsRunning ? From(_log, View.Commit) : []).Concat(From(Disk.Log, Disk.AppliedSynced));
 

@@ -160,7 +160,7 @@ public sealed class ChangingVotersTests : ReplicaTestBase
         AssertRefused(4, votes: true, "not caught up");
         Acknowledge(Driver.View.Last);
 
-        // It has saved everything, but would serve only after it has applied that.
+        // The node has saved all entries, but would serve only after applying them.
         AssertRefused(4, votes: true, "not caught up");
         ReportApplied(3001 - 1025);
         AssertRefused(4, votes: true, "not caught up");

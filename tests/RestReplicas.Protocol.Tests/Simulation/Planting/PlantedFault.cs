@@ -4,13 +4,13 @@ namespace RestReplicas.Protocol.Tests.Simulation.Planting;
 /// A bug, as the smallest change that makes it.
 /// </summary>
 /// <param name="Find">Code that stands in one place. A space also means a line break.</param>
-/// <param name="Replace">What stands there then.</param>
-/// <param name="Seed">Where the search begins; it goes on from there.</param>
+/// <param name="Replace">The replacement code.</param>
+/// <param name="Seed">The first seed that the search tries.</param>
 internal sealed record PlantedFault(string Name, string Find, string Replace, int Seed)
 {
     public override string ToString() => Name;
 
-    /// <summary>One for each rule that the simulator claims to check.</summary>
+    /// <summary>One fault for each rule that the simulator claims to check.</summary>
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         // Votes.
