@@ -3,7 +3,7 @@ using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Tests.Harness;
 
-/// <summary>Holds a node's next copy where it looks at the free space, for as long as a large one would take.</summary>
+/// <summary>Pauses a node's next copy at its check of the free space, to simulate a large copy.</summary>
 internal sealed class HeldCopy : IDisposable
 {
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -26,7 +26,7 @@ internal sealed class TestResponse
 
     public IEnumerable<string> Headers => _headers.Keys;
 
-    /// <summary>Null: it is not there.</summary>
+    /// <summary>The header's value; null if the header is missing.</summary>
     public string? this[string header] => _headers.GetValueOrDefault(header);
 
     public string? Field(string name) => Json.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value.ToString() : null;

@@ -45,7 +45,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
         }
     }
 
-    /// <summary>Whatever has come since: it has the same answer, and nothing happens. That is seen by all that is read later.</summary>
+    /// <summary>Repeats a bulk request, which must get the same response and change nothing. Later reads would detect a change.</summary>
     public async Task Do(RepeatBulkRequestStep step)
     {
         var known = Model.Repeatable.Where(one => one.At + ModelStore.KeyLife > world.Nodes.Now).ToList();
@@ -87,5 +87,5 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
     }
 }
 
-/// <param name="Answer">That it had the first time.</param>
+/// <param name="Answer">The response to the first attempt.</param>
 internal sealed record BulkRequest(string Method, string Url, Kind? Patch, int Value, string? Key, string Answer);

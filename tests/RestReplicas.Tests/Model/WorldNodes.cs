@@ -57,7 +57,7 @@ internal sealed class WorldNodes : IAsyncDisposable
 
     public int Level => _cluster.Nodes.Max(node => node.Status.View.Level);
 
-    /// <summary>Of one that keeps its address.</summary>
+    /// <summary>The URL of a node that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 
     public static async Task<WorldNodes> Start(int voters, int level)
@@ -93,7 +93,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     public Task RaiseLevel() => Eventually.Holds(async () =>
         await _cluster.Leader() is var leader && (leader.Status.View.Level == _level || (await leader.Send("POST", "/cluster/level")).Status == 200));
 
-    /// <param name="inSession">With what the client has seen.</param>
+    /// <param name="inSession">Whether the request carries the client's session.</param>
     /// <param name="body">Made for each attempt.</param>
     public async Task<TestResponse> Ask(string method, string path, bool inSession = false, Func<HttpContent?>? body = null, params IEnumerable<(string Name, string Value)> headers)
     {
@@ -167,7 +167,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     public Task<TestResponse> SendRawTarget(string method, string target, HttpContent? body, (string Name, string Value) header) =>
         _cluster["n1"].SendRaw(method, target, body, body is null ? [header] : [header, ("Expect", "100-continue")]);
 
-    /// <summary>As one of many clients: it can be called from any thread.</summary>
+    /// <summary>Stores a document as one of many clients. Thread-safe.</summary>
     public async Task<TestResponse> Put(string path, string json)
     {
         TestResponse? answer = null;
@@ -216,7 +216,7 @@ internal sealed class WorldNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>As the API writes times.</summary>
+    /// <summary>Formats a time as the API does.</summary>
     public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>The cluster's time follows once a leader knows the clocks of a majority. What is written before may have the old time.</summary>

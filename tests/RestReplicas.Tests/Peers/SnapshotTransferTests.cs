@@ -14,7 +14,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
 {
     private const string Secret = "a secret of this cluster";
 
-    /// <summary>For how long nothing may come.</summary>
+    /// <summary>How long a transfer may be silent.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private static readonly NodeName _peer = new("n1");
@@ -223,7 +223,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         return await answer.Task.WaitAsync(Eventually.Limit, Cancelled);
     }
 
-    /// <param name="silence">For how long nothing may come; null: long.</param>
+    /// <param name="silence">How long a transfer may be silent; null for a long time.</param>
     private void Start(TimeSpan? silence = null, TimeProvider? clock = null)
     {
         _directory = DataDirectory.Open(Path.Combine(Folder, "n2"), "test");
@@ -246,7 +246,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
         _open.Clear();
     }
 
-    /// <summary>What happens to what comes, by how much of the answer has come.</summary>
+    /// <summary>Injects faults into a response, depending on how many bytes have arrived.</summary>
     private sealed class FaultyConnection
     {
         private long _read;
@@ -255,10 +255,10 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
 
         public Func<long, bool> Hang { get; set; } = _ => false;
 
-        /// <summary>Before each tenth of a megabyte.</summary>
+        /// <summary>Called before each tenth of a megabyte.</summary>
         public Action Pause { get; set; } = () => { };
 
-        /// <summary>From which byte on, every time.</summary>
+        /// <summary>The start offset of each request.</summary>
         public ConcurrentQueue<long> Asked { get; } = new();
 
         public long Read => Interlocked.Read(ref _read);

@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Replication;
 /// <summary>After a failed save a node starts again from its database. Whoever waits gets an answer from what that holds.</summary>
 public sealed class RestartTests : FolderTest
 {
-    /// <summary>Nobody may wait for this long.</summary>
+    /// <summary>A time limit that no request should reach.</summary>
     private static readonly TimeSpan Limit = Eventually.Limit * 2;
 
     [Fact]

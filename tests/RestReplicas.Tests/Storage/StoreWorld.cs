@@ -60,7 +60,7 @@ internal sealed class StoreWorld : IDisposable
         _root = root ?? TemporaryFolders.CreateFolder().FullName;
         _digestEvery = digestEvery;
         _options = options ?? new StorageOptions();
-        // However slow the machine is, what was asked for together is one transaction.
+        // Stop the clock, so that work that is requested together is one transaction even on a slow machine.
         _time = time ?? new StoppedClock();
         if (!Directory.Exists(Path))
         {
@@ -88,7 +88,7 @@ internal sealed class StoreWorld : IDisposable
 
     public IReadOnlyList<AppliedEntry> Applied => Locked(() => _applied.ToArray());
 
-    /// <summary>Since the store was opened.</summary>
+    /// <summary>The log bounds that the store has reported since it was opened.</summary>
     public IReadOnlyList<LogBounds> Bounds => Locked(() => _bounds.ToArray());
 
     public IReadOnlyList<StateDigest> Digests => Locked(() => _digests.ToArray());
@@ -108,7 +108,7 @@ internal sealed class StoreWorld : IDisposable
     /// <summary>Whether saves wait for space instead of failing, as those of a follower do.</summary>
     public bool SavesWaitForSpace { get; set; }
 
-    /// <summary>The last that the store has reported.</summary>
+    /// <summary>The last disk measurement that the store has reported.</summary>
     public DiskMeasured Disk => Locked(() => _disk);
 
     public Exception? Failure => Locked(() => _failure);
@@ -228,7 +228,7 @@ internal sealed class StoreWorld : IDisposable
         Open();
     }
 
-    /// <summary>What the next start will find.</summary>
+    /// <summary>Reopens the store, and returns the state that it starts with.</summary>
     public StartState ReopenAndGetState()
     {
         Reopen();
@@ -242,7 +242,7 @@ internal sealed class StoreWorld : IDisposable
         return _ticket;
     }
 
-    /// <summary>Work that takes a processor all the time: on a thread of its own, because waiting tests need those of the pool.</summary>
+    /// <summary>Runs CPU-bound work on its own thread, because waiting tests need the pool's threads.</summary>
     public static Task RunOnOwnThread(Action work) =>
         Task.Factory.StartNew(work, Cancelled, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
@@ -285,7 +285,7 @@ internal sealed class StoreWorld : IDisposable
         }
     }
 
-    /// <summary>Null: it could not be taken.</summary>
+    /// <summary>Returns null if the snapshot could not be created.</summary>
     public static async Task<Snapshot?> CreateSnapshot(SnapshotCreator files)
     {
         var answer = new TaskCompletionSource<Input>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -305,7 +305,7 @@ internal sealed class StoreWorld : IDisposable
         return snapshot;
     }
 
-    /// <summary>As a node does it: the store is closed meanwhile, the reader is not.</summary>
+    /// <summary>Installs a snapshot as a node does: the store is closed meanwhile, but the reader stays open.</summary>
     public long Install(Snapshot snapshot, HardState hard, bool keepsLog = false)
     {
         Storage.Dispose();
@@ -319,7 +319,7 @@ internal sealed class StoreWorld : IDisposable
         }
     }
 
-    /// <summary>In the order of ids.</summary>
+    /// <summary>Lists documents in the order of their ids.</summary>
     /// <param name="after">Null: from the first.</param>
     public (Position Applied, IReadOnlyList<StoredDocument> Items, bool More) List(string collection, string? after, int limit)
     {
@@ -331,7 +331,7 @@ internal sealed class StoreWorld : IDisposable
 
     public string? Body(string id) => Reader.Get("things", id).Document is { } document ? Encoding.UTF8.GetString(document.Body) : null;
 
-    /// <summary>A look into the file past the store. In another process, this would have to wait for the store's end.</summary>
+    /// <summary>Queries the file directly, bypassing the store. In another process, this would have to wait for the store's end.</summary>
     public List<long> Query(string sql)
     {
         using var connection = new SqliteConnection($"Data Source={Data.Database};Pooling=False");
@@ -345,7 +345,7 @@ internal sealed class StoreWorld : IDisposable
         return [.. connection.Query("EXPLAIN QUERY PLAN " + sql).Select(step => (string)step.detail)];
     }
 
-    /// <summary>A disk that lies: whatever the statement does, no hash or digest knows of it.</summary>
+    /// <summary>Simulates silent corruption: runs a statement without updating any hash or digest.</summary>
     public void Tamper(string sql)
     {
         WaitUntilIdle(); // the store fails if it needs the file's lock while this statement has it
@@ -379,7 +379,7 @@ internal sealed class StoreWorld : IDisposable
         return connection.Execute(sql);
     }
 
-    /// <summary>What a crash of the process at this moment leaves: the root of another world.</summary>
+    /// <summary>Copies the files as a crash would leave them now. Returns the root for another world.</summary>
     public string CopyAsIfCrashed(string name = "crashed")
     {
         var root = System.IO.Path.Combine(_root, name);
@@ -389,7 +389,7 @@ internal sealed class StoreWorld : IDisposable
             Directory.CreateDirectory(System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, directory)));
         }
 
-        // The lock is held by this very process.
+        // Skip the lock file, which this process holds.
         foreach (var file in Directory.EnumerateFiles(Path, "*", SearchOption.AllDirectories).Where(f => System.IO.Path.GetFileName(f) != "lock"))
         {
             File.Copy(file, System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, file)));

@@ -109,7 +109,7 @@ public sealed class KeyTableTests : IDisposable
         Assert.Contains("redirected", _seen);
         Assert.Contains("forwarded", _seen);
 
-        // Here, redirected and forwarded: the node that does it says who asked, and no other.
+        // Whether a request is direct, redirected or forwarded, only the node that executes it reports the caller.
         await Eventually.Holds(
             () => cluster.Nodes.Sum(node => node.Services.GetRequiredService<EventJournal>().Latest(EventJournal.Access, EventFile.MaxEvents)
                 .Count(e => Encoding.UTF8.GetString(e.Json.Span).Contains("POST /cluster/transfer", StringComparison.Ordinal))) == 3);

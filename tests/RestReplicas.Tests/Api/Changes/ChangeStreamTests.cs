@@ -119,7 +119,7 @@ public sealed class ChangeStreamTests : FolderTest
 
         (await node.Get("/v1/_changes?since=1.99999999")).IsProblem(504, "too-stale");
 
-        // A browser's EventSource would give up for good at an error.
+        // The stream must open, because a browser's EventSource never reconnects after an error.
         await using var stream = await Subscription.Open(node, "/v1/_changes?since=1.99999999");
         Assert.Equal("reset", (await stream.Next()).EventType);
     }

@@ -37,7 +37,7 @@ internal sealed class Subscription : IAsyncDisposable
         return _events.Current;
     }
 
-    /// <summary>Of that kind, and its data.</summary>
+    /// <summary>Reads the next event, checks its kind, and returns its data.</summary>
     public async Task<JsonElement> Next(string kind)
     {
         var next = await Next();
@@ -59,7 +59,7 @@ internal sealed class Subscription : IAsyncDisposable
         return change;
     }
 
-    /// <summary>In order: what came before is events, and the end is one, not a broken connection.</summary>
+    /// <summary>Checks that the stream ends cleanly, with whole events and without a broken connection.</summary>
     public async Task Ends()
     {
         while (await _events.MoveNextAsync().AsTask().WaitAsync(Patience, TestContext.Current.CancellationToken))

@@ -58,15 +58,15 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
     /// <summary>The routes whose cost no client decides, beside those that need no key and serve files or a node's health.</summary>
     private static readonly string[] Cheap =
     [
-        // They read what is in memory, one row, or a small sample.
+        // These routes read what is in memory, one row, or a small sample.
         "GET /metrics", "GET /cluster", "GET /cluster/history", "GET /cluster/rolled-back", "GET /v1/_positions/{position}",
         "GET /cluster/queries",
         "GET /v1/{collection}/_indexes", "GET /v1/{collection}/_indexes/{name}",
 
-        // One runs at a time, and the others are refused.
+        // One request runs at a time, and the others are refused.
         "POST /cluster/compact/{name}",
 
-        // They write one small entry, or none.
+        // These routes write one small entry, or none.
         "GET /cluster/revocations", "POST /cluster/revocations",
         "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}",
         "DELETE /v1/{collection}/_schema", "DELETE /v1/{collection}/_indexes/{name}", "DELETE /v1/{collection}/{id}/_versions",

@@ -13,7 +13,7 @@ namespace RestReplicas.Tests.Api.Queries;
 /// <summary>What holds for all lists, tried on many.</summary>
 public class QueryProperties
 {
-    /// <summary>Sorting sees as much of a string.</summary>
+    /// <summary>A string as long as the prefix that sorting compares.</summary>
     private static readonly string Long = new('l', 255);
 
     private static readonly string[] Values =
@@ -24,7 +24,7 @@ public class QueryProperties
         "\"true\"", "\"é\"", "\"E\u0301A\"", "\"Müß\"", "\"MUSS\"", "\"mu\u0308\"", "\"ıłØ\"", "\"ILO\"", "\"İ\"", "\"\\ud83d\\ude00\"", "\"\uffee\"", "[]", "[1,\"a\"]", "{}", "{\"a\":1}", "{\"a\":\"b\",\"b\":2}",
     ];
 
-    /// <summary>As clients write them.</summary>
+    /// <summary>The values as clients write them in filters.</summary>
     private static readonly string[] Literals = [.. Values.Where(v => v[0] is not ('[' or '{') && v != "\"\"").Select(Bare)];
 
     private static readonly string[] Paths = ["a", "b", "c", "a.a", "b.a", "b.0", "b.1", "c.b"];
@@ -37,7 +37,7 @@ public class QueryProperties
 
     private static readonly Gen<(string Path, string Relation, string Value)> Filters = FiltersOf(Gen.Elements(Literals));
 
-    /// <summary>As programs, databases and people write them; so close to each other that the order of their texts is another one.</summary>
+    /// <summary>Times in various formats, so close together that their order as strings differs from their order in time.</summary>
     private static readonly Gen<string> Times =
         from day in Gen.Elements("2026-12-31", "2027-01-01", "2027-01-02", "2026-11-05", "2027-02-28")
         from separator in Gen.Elements('T', 'T', ' ')
@@ -54,7 +54,7 @@ public class QueryProperties
         from id in Gen.Elements("", "", ".id", "-.id")
         select string.Join(',', paths.Distinct().Take(many).Select((path, i) => (down & (1 << i)) != 0 ? "-" + path : path).Append(id).Where(path => path.Length > 0));
 
-    /// <summary>Any of them may end a page. What is sorted without an index is read whole, or refused.</summary>
+    /// <summary>Each of these limits may end a page. A list that is sorted without an index is read whole, or refused.</summary>
     private static readonly Gen<QueryLimits> Limits =
         from documents in Gen.Choose(1, 60)
         from rows in Gen.Choose(1, 200)
@@ -261,7 +261,7 @@ public class QueryProperties
         from other in values
         select (path, relation, relation switch { "exists" => value.Length % 2 == 0 ? "true" : "false", "in" => $"{value},{other}", _ => value });
 
-    /// <summary>Anything between sense and nonsense.</summary>
+    /// <summary>Generates valid and invalid query strings.</summary>
     internal static Gen<string> QueryStrings()
     {
         var texts = Gen.OneOf(
@@ -319,9 +319,9 @@ public class QueryProperties
         public override string ToString() => $"{string.Join('&', Filters)} sort={Sort} {Limits}";
     }
 
-    /// <summary>Of a JSON string the text, for that is how a client writes it.</summary>
+    /// <summary>Unquotes a JSON string, because clients write strings without quotes.</summary>
     private static string Bare(string json) => json.StartsWith('"') ? System.Text.Json.JsonSerializer.Deserialize<string>(json)! : json;
 
-    /// <summary>Strings may hold halves of surrogate pairs, which no URL can.</summary>
+    /// <summary>Escapes a string, and replaces unpaired surrogates, which a URL cannot hold.</summary>
     private static string Escape(string? text) => Uri.EscapeDataString(System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(text ?? "")));
 }

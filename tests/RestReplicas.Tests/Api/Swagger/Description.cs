@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.Api.Swagger;
 /// <summary>A node's OpenAPI document as clients read it: references are followed.</summary>
 internal sealed class Description(JsonElement document)
 {
-    /// <summary>By method and path: <c>GET /v1/{collection}</c>.</summary>
+    /// <summary>The operations by method and path: <c>GET /v1/{collection}</c>.</summary>
     public IReadOnlyDictionary<string, JsonElement> Operations { get; } = document.GetProperty("paths").EnumerateObject()
         .SelectMany(path => path.Value.EnumerateObject().Select(operation => ($"{operation.Name.ToUpperInvariant()} {path.Name}", operation.Value)))
         .ToDictionary(o => o.Item1, o => o.Value);
@@ -21,7 +21,7 @@ internal sealed class Description(JsonElement document)
     public static IEnumerable<JsonElement> Parameters(JsonElement operation) =>
         operation.TryGetProperty("parameters", out var parameters) ? parameters.EnumerateArray() : [];
 
-    /// <summary>By media type; none: there is no body.</summary>
+    /// <summary>Returns the contents by media type; empty if there is no body.</summary>
     public static IEnumerable<JsonProperty> Contents(JsonElement owner) =>
         owner.TryGetProperty("content", out var content) ? content.EnumerateObject() : [];
 

@@ -91,7 +91,7 @@ public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, ICla
         value.Length >= schema.GetProperty("minLength").GetInt32() && value.Length <= schema.GetProperty("maxLength").GetInt32()
         && Regex.IsMatch(value, schema.GetProperty("pattern").GetString()!, RegexOptions.ECMAScript);
 
-    /// <summary>With the document's own examples, but for the path parameter that is named.</summary>
+    /// <summary>Sends a request with the document's own examples, except for the named path parameter.</summary>
     private Task<TestResponse> Ask(string route, JsonElement operation, string query, (string Name, string Value) chosen = default)
     {
         var (method, path) = (route.Split(' ')[0], route.Split(' ')[1]);

@@ -26,7 +26,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     private static readonly string[] Everywhere =
         [ReplicaHeaders.NodeName, ReplicaHeaders.Role, ReplicaHeaders.Staleness, ReplicaHeaders.Leader, "Cache-Control"];
 
-    /// <summary>To what Kestrel refuses: nobody knows for which route it was.</summary>
+    /// <summary>The statuses with which Kestrel refuses a request before its route is known.</summary>
     private static readonly string[] Unread = ["408", "414", "431", "505"];
 
     [Fact]

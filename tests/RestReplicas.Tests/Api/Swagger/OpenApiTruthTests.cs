@@ -5,13 +5,13 @@ namespace RestReplicas.Tests.Api.Swagger;
 /// <summary>What nodes really answer stands in the OpenAPI document: the status, the media type, and every header.</summary>
 public class OpenApiTruthTests
 {
-    /// <summary>HTTP's own, of the connection and of the bytes.</summary>
+    /// <summary>The standard HTTP headers that describe the connection and the body.</summary>
     private static readonly string[] OfHttp = ["Date", "Content-Length", "Content-Type", "Transfer-Encoding", "Connection", "Keep-Alive"];
 
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _undeclared = [];
 
-    /// <summary>Those that take as long as they may are asked beside the others.</summary>
+    /// <summary>The requests that wait for their time limit. They run concurrently with the others.</summary>
     private readonly List<Task> _slow = [];
     private Description _description = null!;
 

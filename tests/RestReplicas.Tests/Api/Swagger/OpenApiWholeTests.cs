@@ -7,7 +7,9 @@ namespace RestReplicas.Tests.Api.Swagger;
 /// <summary>Nothing is missing in the OpenAPI document, of any operation.</summary>
 public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
-    /// <summary>What any request may be answered: it breaks HTTP, is too slow, too long, too large, of another version, or meets a bug.</summary>
+    /// <summary>
+    /// The statuses that any request can get if it breaks HTTP, is too slow, too long, too large, of another version, or meets a bug.
+    /// </summary>
     private static readonly string[] Common = ["400", "408", "414", "431", "500", "505"];
 
     private readonly List<string> _missing = [];
@@ -57,7 +59,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         Assert.All(shown, route => Assert.Equal( // or the route would take any
             route.Metadata.GetMetadata<NoParameters>() is null, route.Metadata.GetRequiredMetadata<RouteDocs>().Parameters.Any(parameter => parameter.In == "query")));
 
-        // What has no method of its own only answers 405 to all that others do not take.
+        // Skip routes without a method: they only respond with 405 to the methods that no other route takes.
         var hidden = routes.Except(shown).Where(route => route.Metadata.GetMetadata<IHttpMethodMetadata>() is not null);
         Assert.Equal(
             ["/", "/restreplicas.d.ts", "/restreplicas.js", "/swagger/page.css", "/swagger/page.js", "/swagger/v1/generators.json", "/swagger/v1/page.json", "/swagger/v1/servers.json", "/swagger/v1/swagger.json"],
@@ -77,7 +79,7 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         where !owner.TryGetProperty(member, out var value) || value.ToString().Length == 0
         select $"{name}: {member}");
 
-    /// <summary>A number has its ends, and a name what it is made of; a key or a cursor how long it may be.</summary>
+    /// <summary>Checks that a number has bounds, a name has a pattern, and a key or a cursor has a maximum length.</summary>
     private void HasRange(JsonElement parameter, string name)
     {
         var schema = parameter.GetProperty("schema");

@@ -114,7 +114,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
             await Eventually.Holds(() => !hasGap || node.Node.Store!.Log.FirstEntry() > archived + 1);
             node.Node.Warnings.Set(LogArchiver.Topic, null);
 
-            // Not by the status, which has the earlier warning until the node publishes the next one.
+            // Read the warnings directly, because the status has the earlier warning until the node publishes the next one.
             await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.ContainsAll("cannot write the log")));
             Directory.Move(away, location);
             await (hasGap ? Warns(node, "cannot be restored") : IsLogged(node));

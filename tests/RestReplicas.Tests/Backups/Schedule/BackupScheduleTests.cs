@@ -225,7 +225,7 @@ public sealed class BackupScheduleTests : BackupTest
         Assert.Contains($"'{Path.Combine(Folder, file)}'", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>At the node that leads now: backups keep all nodes busy, and a slow leader hands over.</summary>
+    /// <summary>Writes to the current leader: backups keep all nodes busy, and a slow leader hands over.</summary>
     private static async Task<Position> Put(WebCluster cluster, string id, string text = "") => await Put(await cluster.Leader(), id, text);
 
     private static async Task<Position> Put(WebNode leader, string id, string text = "")

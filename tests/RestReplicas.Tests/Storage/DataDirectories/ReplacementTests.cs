@@ -151,7 +151,7 @@ public sealed class ReplacementTests : FolderTest
         }
     }
 
-    /// <summary>As a node starts.</summary>
+    /// <summary>Opens the directory as a starting node does.</summary>
     private StartState Open(out string? note, bool founds = false)
     {
         using var directory = DataDirectory.Open(Root, "test");

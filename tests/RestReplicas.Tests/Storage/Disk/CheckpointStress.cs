@@ -21,7 +21,7 @@ public sealed class CheckpointStress : IDisposable
     private static readonly TimeSpan Lasts = TimeSpan.FromSeconds(
         double.TryParse(Environment.GetEnvironmentVariable("STRESS"), CultureInfo.InvariantCulture, out var seconds) ? seconds : 2);
 
-    /// <summary>In memory where there is such a place: what is looked for is a race, which needs many commits and no disk.</summary>
+    /// <summary>Uses a folder in memory if possible, because the race needs many commits and no disk.</summary>
     private readonly string _folder = Directory.Exists("/dev/shm")
         ? Directory.CreateDirectory($"/dev/shm/restreplicas-{Guid.NewGuid():N}").FullName
         : TemporaryFolders.CreateFolder().FullName;
@@ -67,7 +67,7 @@ public sealed class CheckpointStress : IDisposable
         TestContext.Current.SendDiagnosticMessage($"{_index} commits and {restarts} restarts in {watch.Elapsed.TotalSeconds:0} s, {(joins ? "joined" : "single")} writes");
     }
 
-    /// <summary>Each with a vote and a document, new or not.</summary>
+    /// <summary>Commits transactions, each with a vote and a new or replaced document.</summary>
     private void Commit(StorageThread storage, DatabaseWriter store)
     {
         storage.Start(new()

@@ -9,7 +9,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Disk;
 
-/// <summary>What takes a place in memory, in a table or among the open files gives it back when it goes.</summary>
+/// <summary>Storage objects release their memory, table entries and open files when their life ends.</summary>
 public sealed class ReleasedStorageTests : StoreTest
 {
     private const int Many = 100;

@@ -182,6 +182,6 @@ public sealed class SpaceTests
         return entries;
     }
 
-    /// <summary>What the kernel says, which a file that is only long does not fool.</summary>
+    /// <summary>Returns the allocated size from the kernel, so that the holes of a sparse file do not count.</summary>
     private static long AllocatedBytes(string file) => long.Parse(Utility.Run("stat", "-c", "%b", file).Output, CultureInfo.InvariantCulture) * 512;
 }

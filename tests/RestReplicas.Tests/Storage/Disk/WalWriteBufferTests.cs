@@ -77,7 +77,7 @@ public sealed class WalWriteBufferTests : FolderTest
         "WITH RECURSIVE n (i) AS (SELECT @from UNION ALL SELECT i + 1 FROM n WHERE i < @from + @rows - 1) INSERT INTO t SELECT i, zeroblob(1000) FROM n",
         new { from, rows });
 
-    /// <summary>What is in the files now, in another process's place: what one would find that starts after a crash of this one.</summary>
+    /// <summary>Opens a copy of the files, as a process would find them after a crash at this point.</summary>
     private SqliteConnection Crashed(int round)
     {
         var copy = Path.Combine(Folder, $"{round}.db");

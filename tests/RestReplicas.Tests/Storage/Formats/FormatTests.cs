@@ -11,7 +11,7 @@ namespace RestReplicas.Tests.Storage.Formats;
 /// <summary>What was stored with a released version opens, whole, before and after its format has changed.</summary>
 public sealed class FormatTests : FolderTest
 {
-    /// <summary>However long the machine has no time for the node, it leads, and answers what became of a write.</summary>
+    /// <summary>Long time limits, so that the node stays leader and reports each write's outcome even on a busy machine.</summary>
     private static readonly (string Key, string Value)[] Patient = [("Writes:TimeLimit", "00:00:50"), ("Replication:SaveLimit", "00:00:30")];
 
     private string Node => Path.Combine(Folder, "n1");

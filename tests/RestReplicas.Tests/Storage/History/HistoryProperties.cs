@@ -14,7 +14,7 @@ namespace RestReplicas.Tests.Storage.History;
 /// </summary>
 public sealed class HistoryProperties
 {
-    /// <summary>Their moments come in another order than their texts.</summary>
+    /// <summary>Times whose chronological order differs from their order as strings.</summary>
     private static readonly string[] Times = ["2026-12-22T00:00:00.5Z", "2026-12-22T00:00:00Z", "2026-12-21T23:30:00-05:00", "2026-12-22T02:00:00+05:45", "2026-12-22"];
 
     [Theory]

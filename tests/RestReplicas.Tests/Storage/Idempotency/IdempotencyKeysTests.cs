@@ -168,7 +168,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         Assert.Equal([260, 280, 300], keys.Rows("client_keys"));
     }
 
-    /// <summary>What is promised, in the plainest way.</summary>
+    /// <summary>The simplest model of the guarantees for idempotency keys.</summary>
     private sealed class Rule
     {
         private readonly List<(IdempotencyKey Key, long Index, long At, bool IsRelays, int Number)> _recorded = [];

@@ -117,7 +117,7 @@ public sealed partial class IndexTests
         Assert.Equal(("by-tags", found, found), (page.Cost.Index, page.Items.Count, (int)page.Cost.Rows));
         Assert.All(page.Items, item => Assert.EndsWith("7", item.Id, StringComparison.Ordinal));
 
-        // Some have no such member any more, some get it, and large arrays are found, too.
+        // Some documents lose the field, some gain it, and large arrays are found, too.
         await World.RunAll([Put("d07", """{"tags":["x1"]}"""), Delete("d17"), Put("d98", """{"tags":["t7","t7","x7"]}"""), Put("many", $$"""{"tags":[{{string.Join(',', Enumerable.Range(0, 50))}},"t7","x7"]}""")]);
         var changed = Page(World, sort, filters, limit: 50);
         Assert.Equal(found, changed.Items.Count);

@@ -13,7 +13,7 @@ public sealed class CachingTests
 
     public CachingTests() => _cache.Publish(StateAt(1));
 
-    /// <summary>The file is changed behind its back: what is still read as it was is not read from there.</summary>
+    /// <summary>The test changes the file directly, so a read that returns the old content must come from the cache.</summary>
     [Fact]
     public async Task A_frequently_read_document_is_served_from_the_cache_until_it_changes()
     {
@@ -48,7 +48,7 @@ public sealed class CachingTests
         Assert.Equal("new", world.Body("a"));
     }
 
-    /// <summary>Entry n sets document n modulo 8 to n: so what each is at a position follows from the position.</summary>
+    /// <summary>Entry n sets document n modulo 8 to n: so each document's value follows from the position.</summary>
     [Fact]
     public async Task Reads_concurrent_with_writes_return_exactly_the_state_at_their_reported_position()
     {
@@ -89,7 +89,7 @@ public sealed class CachingTests
         Assert.NotNull(Find("a"));
     }
 
-    /// <summary>It was read from the database before a change, or in the midst of one, and comes here after it.</summary>
+    /// <summary>A document is read from the database before or during a change, and reaches the cache after the change.</summary>
     [Fact]
     public void A_document_is_not_cached_if_it_changed_while_or_after_it_was_read()
     {
@@ -135,7 +135,7 @@ public sealed class CachingTests
         Assert.Null(Find("b"));
     }
 
-    /// <summary>Twenty times what fits: never more than fits is there, and what was read last is.</summary>
+    /// <summary>Reads twenty times the cache's capacity. The cache stays within its limit, and has the last document read.</summary>
     [Fact]
     public void The_cache_stays_within_its_size_limit_by_clearing_itself_when_full()
     {

@@ -100,7 +100,7 @@ public sealed class SavingTests : StoreTest
         World.Enqueue(new(new(1), null), null, Noop(1, 1));
         World.Enqueue(null, null, Noop(1, 2));
 
-        // The third cannot be: so neither can those before it, which shares their transaction.
+        // The third save fails, so the earlier saves in the same transaction fail too.
         World.Enqueue(new(Term.Zero, null), null, Noop(1, 3));
         World.Start();
         Assert.True(SpinWait.SpinUntil(() => World.Failure is not null, TimeSpan.FromSeconds(60)));
@@ -210,7 +210,7 @@ public sealed class SavingTests : StoreTest
             }
         }
 
-        // 80 MB went through it. One transaction may overshoot the bound.
+        // 80 MB went through the WAL. One transaction may overshoot the bound.
         Assert.InRange(new FileInfo(World.Data.Database + "-wal").Length, 1 << 20, 8 << 20);
         Assert.Equal(50, World.Reader.Collections().Collections[0].Count);
     }
@@ -224,7 +224,7 @@ public sealed class SavingTests : StoreTest
                 && copying.TrueForAll(n => n == lowest || n > writing.Max()));
     }
 
-    /// <summary>Of this process's threads of that name (proc_pid_stat(5): the 17th value after the name).</summary>
+    /// <summary>Returns the nice values of this process's threads of that name (proc_pid_stat(5): the 17th value after the name).</summary>
     private static List<int> Niceness(string thread)
     {
         var found = new List<int>();
@@ -237,7 +237,7 @@ public sealed class SavingTests : StoreTest
             }
             catch (IOException)
             {
-                // It has ended.
+                // The thread has ended.
             }
         }
 

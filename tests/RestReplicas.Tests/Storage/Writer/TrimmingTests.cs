@@ -132,7 +132,7 @@ public sealed class TrimmingTests : StoreTest
 
         async Task CheckBounds()
         {
-            // They are told after what was applied.
+            // Wait for the bounds, which the store reports after the applied entries.
             await Eventually.Holds(() => World.Bounds is [.., { } last] && KeptAfter(last.Idle) <= options.LogWindowBytes * 9 / 8);
             var (idle, full, hard) = World.Bounds[^1];
             Assert.InRange(KeptAfter(idle), options.LogWindowBytes, options.LogWindowBytes * 9 / 8);
