@@ -832,7 +832,7 @@ export function some<C = any>(element: Fixed<C>): ElementTest<C>;
 export function hasAll<V extends Value>(elements: readonly V[] | ReadonlySet<V>): ArrayTest<V>;
 export function hasLength(length: number): ArrayTest<never>;
 
-/** A filter in the nodes' language (docs/build/queries-in-json.md), or its JSON text, as it is. Never pass a stranger's input. */
+/** A filter in the nodes' language (docs/build/queries.md), or its JSON text, as it is. Never pass a stranger's input. */
 export function jsonFilter(filter: object | string): JsonFilter;
 
 // The results of operators. Their fields exist only for the compiler.

@@ -5,7 +5,8 @@ using ArchUnitNET.Loader;
 namespace RestReplicas.Tests;
 
 /// <summary>
-/// docs/contribute/development.md has the order of the folders in the service and in the tool, with a line for each folder whose parts use each other.
+/// docs/contribute/development.md has the order of the folders in the service and in the tool, with a line for each folder whose parts use
+/// each other.
 /// A <c>*</c> stands for the files that lie directly in the folder, unless the line names them, as it does <c>Program</c>.
 /// </summary>
 public sealed partial class ArchitectureTests

@@ -7,10 +7,10 @@ step "The page's keys open what they are for"
 openssl rand -hex 32 >secret
 mkdir /etc/restreplicas
 here() { grep -v ^curl; }
-page docs/operate/security.md 'Start with keys' >made
+page docs/operate/security.md "Keys without a cluster's folder" >made
 cp /etc/restreplicas/keys.json keys.json
 nodes
-answers() { [[ $(page docs/operate/security.md 'Start with keys') == *"$1" ]]; }
+answers() { [[ $(page docs/operate/security.md "Keys without a cluster's folder") == *"$1" ]]; }
 here() { sed -n "s/rr_shop_…/$key/; s/^curl/& -s -w '%{http_code}'/p"; }
 key=$(grep rr_shop made)
 until_true 30 answers 404

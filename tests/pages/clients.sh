@@ -15,11 +15,9 @@ grep -q 'CreateDocumentAsync' RestReplicas.cs
 
 step "JavaScript: the package works installed, and from the clone's folder"
 (
-    page docs/clients/generated-clients.md JavaScript 2
-    block docs/clients/generated-clients.md JavaScript 1 | sed 's/n\([123]\):8081/127.0.0.1:808\1/g; s/, { apiKey }//; s/changes()/changes({ since: "0" })/; $s/console.*/{ & process.exit(); }/' >bookings.mjs
-    said=$(node bookings.mjs)
-    echo "$said"
-    [[ $said == *created*'room: 12'* ]]
+    page docs/clients/javascript-client.md 'Getting started' 1
+    block docs/clients/javascript-client.md 'Getting started' 2 >bookings.mjs
+    node bookings.mjs | diff - <(block docs/clients/javascript-client.md 'Getting started' 3)
     rm -r node_modules && npm install "$clone/src/RestReplicas.JavaScript" && node bookings.mjs
 )
 

@@ -3,7 +3,7 @@
 # LIMIT 2400
 source tests/pages/lib.bash
 source tests/pages/engine.bash
-# The containers of docs/operate/deployment.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
+# The containers of docs/operate/containers.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
 installed
 step "An engine and images"
 engine
@@ -37,11 +37,11 @@ compose() { docker compose -f compose/compose.yaml "$@"; }
 
 step "With keys and TLS: the printed key writes, and no other"
 here() { sed '/^curl/d' | in_background; }
-page docs/operate/deployment.md Containers 1 >printed
+page docs/operate/containers.md 'Docker Compose' 1 >printed
 weigh_containers 8 # only now, so that the build does not starve others
 key=$(sed -n 's/.* rr_/rr_/p' printed)
 here() { sed "s/rr_operator_…/$key/; s/^curl/curl -sS --fail-with-body --retry 300 --retry-delay 1 --retry-all-errors/; s/$/ -H 'Content-Type: application\/json' -d '{}'/"; }
-eval "$(block docs/operate/deployment.md Containers 1 | grep ^curl | here)"
+eval "$(block docs/operate/containers.md 'Docker Compose' 1 | grep ^curl | here)"
 refused() { [[ $(curl -s --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books -o /dev/null -w '%{http_code}') == 401 ]]; }
 until_true 300 refused
 monitored() { [[ $(curl -s 'http://127.0.0.1:9090/api/v1/query?query=sum(restreplicas_serving)') == *'"1"]'* ]]; }
@@ -53,7 +53,7 @@ step "The version is the one of this commit, and the user has a number"
 
 step "Without keys, nobody finds the secured documents"
 here() { in_background; }
-page docs/operate/deployment.md Containers 2
+page docs/operate/containers.md 'Without keys and TLS' 1
 ready
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1
 [[ -z $(count books) ]]
@@ -98,7 +98,7 @@ goes_on
 step "HAProxy reads a file that was replaced"
 sed -i 's/^    log stdout/    description read-again\n&/' compose/haproxy/haproxy.cfg
 here() { sed 's/ exec / exec -T /'; }
-page docs/operate/deployment.md Containers 3
+page docs/operate/containers.md 'Reloading HAProxy' 1
 goes_on
 compose exec -T haproxy cat /usr/local/etc/haproxy/haproxy.cfg | grep read-again
 touch /tmp/enough && wait $writer
@@ -109,20 +109,20 @@ made=$(count made)
 
 step "A backup is restored into empty volumes"
 here() { sed 's/^sudo //'; }
-page docs/operate/deployment.md 'Backups and restoring' 1
-block docs/operate/deployment.md 'Backups and restoring' 2 >backups.yaml
+page docs/operate/containers.md Backups 1
+block docs/operate/containers.md Backups 2 >backups.yaml
 docker compose -f compose/compose.yaml -f backups.yaml up -d
 until_true 300 compgen -G '/var/backups/restreplicas/*.db'
 here() { cat; }
-page docs/operate/deployment.md 'Backups and restoring' 3
+page docs/operate/backup-and-restore.md 'In containers' 1
 [[ $(count made) == "$made" ]]
 
 step "A collection moves to another cluster, and stays there when HAProxy reads its files again"
 here() { in_background; }
-page docs/operate/multiple-clusters.md 'On machines' 5
+page docs/operate/multiple-clusters.md 'In containers' 1
 for port in 8081 8181; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready"; done
 here() { cat; }
-page docs/operate/scaling.md 'Moving a collection' 2
+page docs/operate/scaling.md 'Moving a collection' 1
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1 # HAProxy was made anew
 (patient_moves && compose/move-collection.sh made restreplicas-2)
 compose exec -T haproxy sh -c 'kill -HUP 1'
@@ -137,7 +137,7 @@ secured() { [[ $(curl -s --cacert compose/secure/shared/authority.pem "https://l
 until_true 300 secured '"made"'
 docker compose -f compose/compose.secure.yaml down
 docker volume rm compose_secure-n1 compose_secure-n2 compose_secure-n3 # the earlier releases had none
-page docs/operate/upgrades.md 'From before 1.0.817' | tee /tmp/said
+page docs/operate/upgrades.md 'Compose volumes from before 1.0.817' | tee /tmp/said
 eval "$(sed -n 's/.*: docker volume rm/docker volume rm/p' /tmp/said)"
 docker compose -f compose/compose.secure.yaml up -d
 until_true 300 secured '"made"'

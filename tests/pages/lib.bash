@@ -5,8 +5,8 @@
 #   here() { sed 's/one thing that differs here/its replacement/'; }   # if there is any
 #   installed                                                          # the command restreplicas, as docs/start/installation.md has it
 #   step "what the page promises"
-#   page docs/start/installation.md 'Single file'                                 # runs the first block under that heading
-#   page docs/start/installation.md 'One node as a service' 3 &                   # the third, which goes on
+#   page docs/start/installation.md 'Single file'                      # runs the first block under that heading
+#   page docs/operate/manual-setup.md 'One node as a service' 3 &      # the third, which goes on
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`

@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 1500
 source tests/pages/lib.bash
-# 'cluster deploy' after the losses of docs/operate/deployment.md, on the machines of three-hosts.sh.
+# 'cluster deploy' after the loss of machines, on the machines of three-hosts.sh.
 
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 source tests/pages/hosts.bash
@@ -29,12 +29,12 @@ restreplicas key revoke admin
 step "A machine is lost"
 destroy 2
 boot_with_ssh 2
-page docs/operate/deployment.md 'Replacing a machine'
+page docs/operate/scaling.md 'Replacing a machine'
 
 step "All machines are lost, and the write comes back"
 for i in 1 2 3; do destroy $i; done
 for i in 1 2 3; do boot_with_ssh $i; done
 fails_with 'has backups of' restreplicas cluster deploy
-block docs/operate/deployment.md 'After a disaster' 1 | run_on 1
+block docs/operate/backup-and-restore.md "With a cluster's folder" 1 | run_on 1
 restreplicas cluster deploy
 curl -sf --cacert authority.pem -H "X-Api-Key: $(<admin.key)" https://n3.example.org:8081/v1/books/edda

@@ -45,17 +45,17 @@ fails_with 'has another node' on 1 ./restreplicas service install n2
 
 step "A key is created and delivered, and one command revokes it"
 before=$(process_on 1)
-page docs/operate/deployment.md 'API keys' 1
+page docs/operate/security.md 'API keys' 1
 fails_with 'changes that the node lacks' restreplicas cluster status
 for i in 1 2 3; do prints 'the folder adds: orders.' deliver $i; done
 key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
 on 1 cp -r n1 old-n1
-prints "$(block docs/operate/deployment.md 'API keys' 3)" page docs/operate/deployment.md 'API keys' 2
+prints "$(block docs/operate/security.md 'API keys' 4)" page docs/operate/security.md 'API keys' 3
 is_refused orders
 until_true 30 is_well
 
 step "Certificates are renewed without a restart"
-page docs/operate/deployment.md Certificates
+page docs/operate/security.md 'Renewing certificates'
 for i in 1 2 3; do prints 'the folder removes: orders.' deliver $i; done
 until_true 30 is_well
 [[ $(process_on 1) == "$before" ]]
@@ -104,11 +104,11 @@ until_true 30 is_well
 
 step "A node is added, and removed while it leads"
 boot 4
-page docs/operate/deployment.md 'Adding and removing nodes' 1
+page docs/operate/scaling.md 'Adding a node' 1
 deliver 4
-page docs/operate/deployment.md 'Adding and removing nodes' 2
+page docs/operate/scaling.md 'Adding a node' 2
 restreplicas cluster transfer n4
-page docs/operate/deployment.md 'Adding and removing nodes' 3
+page docs/operate/scaling.md 'Removing a node' 1
 destroy 4
 deliver 1 2 3
 until_true 60 is_well
@@ -117,7 +117,7 @@ step "While a machine is lost, no other node restarts. Its replacement has an IP
 restreplicas cluster transfer n3 # so n1 does not learn the new address by itself
 destroy 2
 before=$(process_on 1)
-page docs/operate/deployment.md 'Replacing a machine'
+page docs/operate/scaling.md 'Replacing a machine'
 scp -r n1 10.0.0.1:
 fails_with 'would cost the majority' install_on 1
 [[ $(process_on 1) == "$before" ]]
@@ -182,7 +182,7 @@ fails_with 'has no backups of' install_on 3
 fails_with 'The cluster has not started' restreplicas cluster status
 
 step "One node restores the backups, and the others join it. The key in the safe's copy stays revoked"
-block docs/operate/deployment.md 'After a disaster' 1 | there 1
+block docs/operate/backup-and-restore.md "With a cluster's folder" 1 | there 1
 until_true 60 has_all_writes
 request https://10.0.0.1:8081/v1/books/edda
 has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }

@@ -16,7 +16,7 @@ until_true 20 restreplicas import /tmp/orders.ndjson --to http://127.0.0.1:8080 
 
 step "A collection moves"
 here() { cat; }
-page docs/operate/scaling.md 'Moving a collection' 1 | tee /tmp/moved
+page docs/operate/scaling.md 'Moving a collection' 2 | tee /tmp/moved
 grep -q '^orders restreplicas-2$' compose/haproxy/clusters.map
 [[ $(curl -s http://127.0.0.1:8181/v1) == *'"name":"orders","count":1000'* ]]
 [[ $(curl -s http://127.0.0.1:8080/v1/orders?limit=1) == *'"title"'* ]]

@@ -10,8 +10,8 @@ npm() { nsenter --net=/proc/1/ns/net npm "$@"; }
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
-page docs/clients/dotnet-client.md 'The first ten minutes' 1
-page docs/clients/generated-clients.md JavaScript 2
+page docs/clients/dotnet-client.md 'Getting started' 1
+page docs/clients/javascript-client.md 'Getting started' 1
 
 # program HEADING N [SED]: makes that program, which "run" starts.
 program() {

@@ -1,22 +1,22 @@
 #!/usr/bin/env bash
 # LIMIT 1500
 source tests/pages/lib.bash
-# A node as a systemd service (docs/start/installation.md), and what its operators do (docs/operate/backup-and-restore.md).
+# A node as a systemd service (docs/operate/manual-setup.md), and what its operators do (docs/operate/backup-and-restore.md).
 
 installed
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 redis
 
-step "docs/start/installation.md: the unit's command starts a node, as the service's user"
+step "docs/operate/manual-setup.md: the unit's command starts a node, as the service's user"
 page docs/operate/manual-setup.md 'Without a folder' 1 >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 leaver=$(restreplicas key create leaver --scopes read --file keys.json)
-page docs/start/installation.md 'One node as a service' 1
+page docs/operate/manual-setup.md 'One node as a service' 1
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
 systemd-analyze verify /etc/systemd/system/restreplicas.service
-block docs/start/installation.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
-block docs/start/installation.md 'One node as a service' 3 >/etc/restreplicas/environment
-page docs/start/installation.md 'One node as a service' 4
+block docs/operate/manual-setup.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
+block docs/operate/manual-setup.md 'One node as a service' 3 >/etc/restreplicas/environment
+page docs/operate/manual-setup.md 'One node as a service' 4
 others=()
 for i in 2 3; do
     (
@@ -46,7 +46,7 @@ step "docs/operate/backup-and-restore.md: root recovers the disk that is left, a
 systemctl stop restreplicas
 stop "${others[@]}"
 here() { grep -v 'backup.db'; }
-page docs/operate/backup-and-restore.md Restore
+page docs/operate/backup-and-restore.md 'From a disk or a file'
 systemctl start restreplicas
 until_true 180 document
 leaver_gets 401 n1
@@ -56,12 +56,12 @@ systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
 install -g restreplicas -m 640 "$clone/keys.json.revoked" /etc/restreplicas/ # the installed keys.json still has the key
 here() { grep -v 'disk that is left'; }
-page docs/operate/backup-and-restore.md Restore
+page docs/operate/backup-and-restore.md 'From a disk or a file'
 systemctl start restreplicas
 until_true 180 document
 leaver_gets 401 n1
 
-step "docs/start/installation.md: a user with another number gets the usual one, and the service keeps its data"
+step "docs/operate/manual-setup.md: a user with another number gets the usual one, and the service keeps its data"
 systemctl stop restreplicas
 groupmod --gid 4243 restreplicas
 usermod --uid 4242 restreplicas
@@ -71,7 +71,7 @@ install -d -o 4244 -m 700 /var/backups/restreplicas /var/backups/restreplicas/lo
 systemctl start restreplicas
 until_true 180 document
 here() { cat; }
-page docs/start/installation.md "The user's number"
+page docs/operate/manual-setup.md "The user's number"
 until_true 180 document
 [[ $(stat -c %u:%g /var/backups/restreplicas/log /etc/restreplicas/secret) == 1654:1654$'\n'0:1654 ]]
 

@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 1800
 source tests/pages/lib.bash
-# A service whose disk for backups fails (docs/operate/backup-and-restore.md), with a real systemd. A FUSE mount stands in for NFS: it hangs while
+# A service whose disk for backups fails (docs/operate/troubleshooting.md), with a real systemd. A FUSE mount stands in for NFS: it hangs while
 # its process is stopped, and is stale once that is killed.
 
 if ! command -v bindfs || [[ ! -e /dev/fuse ]]; then

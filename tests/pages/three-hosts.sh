@@ -55,9 +55,10 @@ step "Nothing to change, a new key and new certificates restart nothing"
 before=$(processes 1 2 3)
 prints 'n2: up to date.' restreplicas cluster deploy
 [[ $(</tmp/printed) != *Chang* ]]
-prints 'the folder adds: orders.' page docs/operate/deployment.md 'API keys' 1
+prints 'the folder adds: orders.' page docs/operate/security.md 'API keys' 1
 accepted_by orders "${all[@]}"
-prints 'Certificates: tls.pem.' page docs/operate/deployment.md Certificates
+prints '"items"' page docs/operate/security.md 'API keys' 2
+prints 'Certificates: tls.pem.' page docs/operate/security.md 'Renewing certificates'
 cmp n1/tls.pem "$hosts/1/etc/restreplicas/tls.pem"
 [[ $(processes 1 2 3) == "$before" ]]
 
@@ -104,7 +105,7 @@ accepted_by urgent 10.0.0.1 10.0.0.2
 on 3 systemctl start sshd
 
 step "A voter is added, and the machine that was down catches up"
-prints 'n4 is a voter.' page docs/operate/deployment.md 'Adding and removing nodes' 1
+prints 'n4 is a voter.' page docs/operate/scaling.md 'Adding a node' 1
 accepted_by urgent "${all[@]}" 10.0.0.4
 install_balancer
 until_true 60 is_well

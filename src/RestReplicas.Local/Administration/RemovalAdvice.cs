@@ -16,7 +16,7 @@ internal static class RemovalAdvice
         {
             return $"""
                 {stop}
-                Then delete its data and its copy of the cluster's secret. If you cannot, replace the secret (docs/operate/tls.md).
+                Then delete its data and its copy of the cluster's secret. If you cannot, replace the secret (docs/operate/security.md).
                 In a cluster's folder: {SecretChange.Command}
                 """;
         }

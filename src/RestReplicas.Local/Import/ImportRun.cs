@@ -39,7 +39,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     /// <returns>The exit code.</returns>
     public static async Task<int> Run(ImportOptions options)
     {
-        // Step 1 of "The life of an import" (docs/contribute/client-and-tool-internals.md). Connect before the files are read, which may take minutes.
+        // Step 1 of "The life of an import" (docs/contribute/client-and-tool-internals.md).
+        // Connect before the files are read, which may take minutes.
         using var store = options.DryRun ? null : await options.Connection.Open(options.Node!, CancellationToken.None);
         var files = options.Files.Select(path => new InputFile(path)).ToList();
         try
@@ -162,7 +163,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
             throw new OperationCanceledException();
         }
 
-        // Step 9 of "The life of an import" (docs/contribute/client-and-tool-internals.md): what a constraint has refused may be accepted now.
+        // Step 9 of "The life of an import" (docs/contribute/client-and-tool-internals.md):
+        // what a constraint has refused may be accepted now.
         var withNewSchema = await definitions.ReplaceSchemas();
         var again = postponed.Take(refusal => !refusal.IsBySchema || withNewSchema.Contains(refusal.Document.Collection));
         await Parallel.ForEachAsync(BatchSender.Split(again), parallel, async (batch, _) => await sender.Send(batch));

@@ -106,6 +106,6 @@ internal sealed class ServiceFiles(FolderDelivery delivery)
         var certificates = CertificateWithKey.ReadCertificates(File.ReadAllText(file), file);
         return certificates.Any(certificate => IsValid(certificate, utcNow))
             ? null
-            : $"{ExplainDates(file, certificates[0], utcNow)} If they are right, replace the authority (docs/operate/tls.md).";
+            : $"{ExplainDates(file, certificates[0], utcNow)} If they are right, replace the authority (docs/operate/security.md).";
     }
 }

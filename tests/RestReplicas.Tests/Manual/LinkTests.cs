@@ -2,8 +2,18 @@ namespace RestReplicas.Tests.Manual;
 
 public sealed partial class LinkTests
 {
+    private const string Contents = "docs/README.md";
+
+    private static readonly string[] PrintedByReleases =
+    [
+        "docs/installation.md", "docs/load-balancing.md", "docs/monitoring.md", "docs/problem-types.md", "docs/tls.md",
+        "docs/troubleshooting.md",
+    ];
+
     private static readonly string[] Specification =
         ["src/RestReplicas.Protocol/PROTOCOL.md", "src/RestReplicas.Protocol/GUARANTEES.md"];
+
+    private static IEnumerable<ManualPage> Chapters => ManualPage.All.Where(page => page.Name is not ("README.md" or Contents));
 
     [Fact]
     public void Every_relative_link_in_the_docs_points_to_an_existing_file_and_anchor()
@@ -27,14 +37,18 @@ public sealed partial class LinkTests
         Assert.Equal(leads, Leads("docs/start/concepts.md", link));
 
     [Fact]
-    public void The_README_links_to_every_page()
+    public void The_table_of_contents_links_to_every_page()
     {
-        var linked = new ManualPage("README.md").Links.Append("README.md");
-        Assert.Empty(ManualPage.All.Select(page => page.Name).Except(linked));
+        var linked = new ManualPage(Contents).Links.Select(link => $"docs/{link}");
+        Assert.Empty(Chapters.Select(page => page.Name).Except(linked).Except(PrintedByReleases));
     }
 
     [Fact]
-    public void Every_page_is_named_as_its_title() => Assert.All(ManualPage.All.Where(page => page.Name != "README.md"), page =>
+    public void Addresses_that_released_programs_print_lead_to_a_page() =>
+        Assert.All(PrintedByReleases, name => Assert.Contains(new ManualPage(name).Links, link => Leads(name, link)));
+
+    [Fact]
+    public void Every_page_is_named_as_its_title() => Assert.All(Chapters, page =>
     {
         var title = page.Text[2..page.Text.IndexOf('\n', StringComparison.Ordinal)];
         var name = title.Replace(".NET", "dotnet", StringComparison.Ordinal).Replace(' ', '-');

@@ -7,7 +7,7 @@ public sealed class PeerSecretTests
 {
     private const string Old = "the old secret", New = "the new secret";
 
-    /// <summary>As docs/operate/tls.md replaces it: all nodes get both, one after the other, and then lose the old one.</summary>
+    /// <summary>As docs/operate/security.md replaces it: all nodes get both, one after the other, and then lose the old one.</summary>
     [Fact]
     public void Nodes_accept_each_other_at_every_step_of_a_cluster_secret_rotation()
     {

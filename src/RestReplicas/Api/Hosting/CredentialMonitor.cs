@@ -77,7 +77,7 @@ internal sealed class CredentialMonitor(
             _ => ("The peers' certificate authority", "Tls:Authority"),
         };
         var renewal = name == "authority"
-            ? "In a cluster's folder, replace the authority (docs/operate/tls.md) before you run 'restreplicas cluster renew'."
+            ? "In a cluster's folder, replace the authority (docs/operate/security.md) before you run 'restreplicas cluster renew'."
             : "In a cluster's folder, run 'restreplicas cluster renew', and then 'cluster deploy'.";
         var end = CertificateErrors.At(expires);
         if (expires <= DateTime.UtcNow)
