@@ -144,7 +144,7 @@ for i in 1 2 3; do
     block docs/operate/manual-setup.md 'Upgrading and going back' | there $i
     ((i == 3)) || fails_with 'Install the same release' restreplicas cluster finish-upgrade
 done
-page docs/operate/deployment.md Upgrading 2
+page docs/operate/upgrades.md Upgrades 2
 touch /tmp/upgraded
 wait $load
 has_all_writes() { [[ $(restreplicas export --collection load | grep -c '"id"') == "$(</tmp/written)" ]]; }

@@ -115,8 +115,8 @@ cp ../restreplicas ../other
 printf '\267' | dd of=../other bs=1 seek=18 conv=notrunc
 fails_with 'is for aarch64' restreplicas cluster deploy --program ../other
 cp --remove-destination "$clone/artifacts/newer-file/restreplicas" ..
-prints 'Program: 9.0.0 in place of' page docs/operate/deployment.md Upgrading 1
-prints 'all nodes have 9.0.0' page docs/operate/deployment.md Upgrading 2
+prints 'Program: 9.0.0 in place of' page docs/operate/upgrades.md Upgrades 1
+prints 'all nodes have 9.0.0' page docs/operate/upgrades.md Upgrades 2
 fails_with 'this program is older' "$clone/artifacts/linux-x64/restreplicas" cluster deploy --replace
 
 step "Another address for SSH, with a password for sudo"
