@@ -91,7 +91,7 @@ internal sealed class QueryTurns(Scheduler scheduler, ReaderGate gate, ClientId 
 
         var deadline = Deadline.After(left);
 
-        // Never count a query as long after its first turn, which a busy machine or a disk read may have slowed.
+        // The first turn alone does not make a query long, because a busy machine or a disk read may have slowed that turn.
         var isLong = _reader is not null && used > BriefTime;
         var isInLane = _reader is not null && (_reader.IsLong || !isLong);
         var hasSeat = isInLane || TryTakeSeat(isLong, deadline) || (isLong && MayStayBrief(used, left));

@@ -78,7 +78,7 @@ public sealed record BulkChangeBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Unfit { get; init; }
 
-    /// <summary>The first ten of the skipped or invalid documents. The response to a repeated request may name fewer.</summary>
+    /// <summary>The first ten of the unfit documents. The response to a repeated request may name fewer.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnfitDocument>? UnfitDocuments { get; init; }
 

@@ -38,7 +38,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
 
             if (attempts.MadeKey)
             {
-                // Use the request's key, or the write could be done twice.
+                // Use the key that this node made for forwarding, or the write could be done twice.
                 write = write with { Conditions = write.Conditions with { Key = IdempotencyKeyHeader.Identify(context.Request) } };
             }
         }

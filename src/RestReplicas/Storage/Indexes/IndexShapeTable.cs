@@ -8,10 +8,10 @@ internal enum IndexShape
     /// <summary>The index was filled below <see cref="ClusterLevel.FlatIndexes"/>, and its documents have not been checked since.</summary>
     Unknown = 0,
 
-    /// <summary>No document in the index has an array on an indexed path.</summary>
+    /// <summary>No document in the index has an array in the middle of an indexed path.</summary>
     Flat = 1,
 
-    /// <summary>A document has or had an array on an indexed path. The index keeps this shape until it is built again.</summary>
+    /// <summary>A document has or had an array in the middle of an indexed path. This shape stays until the index is rebuilt.</summary>
     CrossesArrays = 2,
 }
 
