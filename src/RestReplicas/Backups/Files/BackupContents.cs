@@ -14,7 +14,7 @@ namespace RestReplicas.Backups.Files;
 /// </summary>
 internal static class BackupContents
 {
-    /// <summary>Describes the database of a backup or a disk, without checking its documents.</summary>
+    /// <summary>Reads what a backup says about itself, without checking its documents.</summary>
     public static BackupContent Read(string file) => TryRead(file) ?? throw new InvalidDataException("It belongs to no cluster.");
 
     /// <summary>Describes the database of a backup or a disk. Returns null if the database belongs to no cluster.</summary>
