@@ -16,7 +16,7 @@ step "docs/build/import-and-export.md: a file in, a table out"
 restreplicas() { dotnet run --no-build --project src/RestReplicas.Local -- "$@"; }
 printf 'sku,price\n007,12.50\n' >products.csv
 page docs/build/import-and-export.md 'Import and export'
-grep 007 products.csv
+grep 007 exported.csv
 
 step "docs/start/tutorial.md: a write at a follower, and its staleness"
 tutorial() { page docs/start/tutorial.md "$1" "$2"; }
