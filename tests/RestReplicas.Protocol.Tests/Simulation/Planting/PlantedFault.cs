@@ -23,7 +23,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "a candidate does not wait for its own vote",
             "_local.RaiseTerm(_local.Term.Next, _local.Disk);",
             "_local.RaiseTerm(_local.Term.Next, _local.Disk); RequestVotes(preVote: false); CountBallots();",
-            25),
+            26),
         new(
             "a voter votes twice in a term",
             "request.Header.Term == _local.Term && _local.VotedFor is { } voted && voted != request.Header.Disk",
@@ -38,7 +38,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "ticket, matched: true, () => _local.PositionAt(Math.Min(verified, Saves.SavedIndex))",
             "_local.TermTicket, matched: true, () => _local.PositionAt(verified)",
             1),
-        new("a save under way counts for entries removed since", "save.Through = Math.Min(save.Through, first - 1);", ";", 68),
+        new("a save under way counts for entries removed since", "save.Through = Math.Min(save.Through, first - 1);", ";", 72),
         new("removed entries still count as saved", "SavedIndex = Math.Min(SavedIndex, first - 1);", ";", 11),
         new("what is not saved here is applied", "Math.Min(_local.Commit, Saves.SavedIndex)", "_local.Commit", 1),
 
@@ -47,7 +47,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "a follower commits beyond what the message verified",
             "Math.Min(append.Commit, verified)",
             "Math.Min(append.Commit, Log.LastIndex)",
-            18),
+            25),
         new(
             "entries are removed without a conflict",
             "while (known < entries.Count && Log.Contains(entries[known].Position))",
@@ -65,13 +65,13 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
 
         // Reading.
         new("a read is confirmed by messages from before it", "oldest.FirstSequence <= answered", "true", 471),
-        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 314),
+        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 1469),
         new(
             "a follower's read takes the index of an earlier request",
             "round.FirstSequence == sequence",
             "round.FirstSequence > sequence",
             1),
-        new("a learner's question confirms its reads", "&& follower.Disk == other.Disk && Followers.Counts(follower)", "", 2263),
+        new("a learner's question confirms its reads", "&& follower.Disk == other.Disk && Followers.Counts(follower)", "", 2289),
         new("a leader serves before its noop is applied", "Serving => _local.Applied >= NoopIndex &&", "Serving =>", 23),
 
         // Staleness.
@@ -80,25 +80,25 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "_staleness.Best : FreshnessOf(_leader)",
             "_staleness.Best : FreshnessOf(_leader) is null ? null : new(_local.Now, TimeSpan.Zero)",
             584),
-        new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 670),
-        new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 191),
+        new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 1164),
+        new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 198),
         new("a bound is used before its commit index is applied", "&& head.Commit <= applied", "", 1),
 
         // Idempotency, disks, members, lease.
-        new("entries are dated by one clock", "null : walls[(walls.Count - 1) / 2]", "null : local.Now.Wall", 272),
-        new("time stands still where clocks are set back", "Milliseconds + (long)((clock - Clock).TotalMilliseconds * Pace)", "Milliseconds", 1),
-        new("a vote counts under any disk", "configuration?.Names(voter, disk) ??", "configuration is not null ||", 100),
+        new("entries are dated by one clock", "null : walls[(walls.Count - 1) / 2]", "null : local.Now.Wall", 458),
+        new("time stands still where clocks are set back", "Milliseconds + (long)((clock - Clock).TotalMilliseconds * Pace)", "Milliseconds", 3),
+        new("a vote counts under any disk", "configuration?.Names(voter, disk) ??", "configuration is not null ||", 132),
         new(
             "an acknowledgement counts under any disk",
             "Find(voter) is { LostEntries: false }",
             "Find(voter.Name) is { LostEntries: false }",
-            173),
+            197),
         new("a majority bootstraps", "configuration?.Majority ?? voters.Count", "configuration?.Majority ?? (voters.Count / 2) + 1", 1),
         new(
             "nobody campaigns when Redis stays silent",
             "local.Clock - _silentSince >= rules.GiveUpAfter",
             "local.Clock - _silentSince >= TimeSpan.FromDays(1)",
-            358),
+            441),
 
         new("a write that no message can carry is proposed", "if (payload.Length > MaxEntryBytes)", "if (false)", 1),
 
@@ -108,10 +108,10 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "Math.Min(_local.Applied, Math.Min(bounds.Idle, keepAfter))",
             "Math.Min(Log.LastIndex, Math.Min(bounds.Idle, keepAfter) + 20)",
             1),
-        new("what is trimmed is sent", "State != ProgressState.Replicate", "State == ProgressState.Probe", 1),
-        new("a snapshot takes back what is committed", ": snapshot.At.Index > _local.Commit && !Log.Contains(snapshot.At);", ": true;", 5),
-        new("the leader's snapshot needs nobody's word", "Integrity.VerifiedIndex >= snapshot.At.Index", "true", 393),
-        new("a leader waits for its noop before it offers a snapshot", "isWanted = !Integrity.IsDamaged", "isWanted = Serving", 204),
+        new("what is trimmed is sent", "State != ProgressState.Replicate", "State == ProgressState.Probe", 4),
+        new("a snapshot takes back what is committed", ": snapshot.At.Index > _local.Commit && !Log.Contains(snapshot.At);", ": true;", 33),
+        new("the leader's snapshot needs nobody's word", "Integrity.VerifiedIndex >= snapshot.At.Index", "true", 531),
+        new("a leader waits for its noop before it offers a snapshot", "isWanted = !Integrity.IsDamaged", "isWanted = Serving", 600),
         new("damage is not asked for", "CompareDigests(follower);", "", 399),
         new("a damaged leader stays", "Followers.IsHealthy(f) && f.Match == Log.LastIndex", "false", 113),
 
@@ -121,8 +121,8 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "FirstOrDefault(f => !HasConfirmedLevel(f, Options.MaxLevel))",
             "FirstOrDefault(f => false)",
             124),
-        new("the level rises on an old word", "&& _local.Clock - follower.AnsweredSentAt?.Clock < Options.QuorumTimeout", "", 197),
-        new("a node of an old release becomes a voter of a new level", "&& HasConfirmedLevel(follower, Configuration.Level)", "", 2389),
+        new("the level rises on an old word", "&& _local.Clock - follower.AnsweredSentAt?.Clock < Options.QuorumTimeout", "", 457),
+        new("a node of an old release becomes a voter of a new level", "&& HasConfirmedLevel(follower, Configuration.Level)", "", 2543),
         new("a follower is sent a level that it cannot read", "IsStorageFull) && Followers.CanRead(follower)", "IsStorageFull)", 758),
         new(
             "a command of the new level comes before the level",

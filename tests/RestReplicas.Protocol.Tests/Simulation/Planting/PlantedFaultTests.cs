@@ -43,6 +43,7 @@ public sealed class PlantedFaultTests
                 missed.Add(fault.Name);
             }
         });
-        Assert.True(missed.Count == 0, $"not found over {Seeds} seeds: {string.Join("; ", missed)}");
+        const string Advice = "A change of the protocol changes all runs. Search with SEEDS=5000 and -diagnostics, and record the seeds.";
+        Assert.True(missed.Count == 0, $"Not found over {Seeds} seeds: {string.Join("; ", missed)}. {Advice}");
     }
 }
