@@ -11,7 +11,7 @@ import { ReplicaStore } from 'restreplicas/node';
  * @typedef {object} Store
  * @property {(orders: Entry[], expires?: Date) => Promise<unknown>} load
  * @property {(entry: Entry) => Promise<unknown>} put
- * @property {(path: string, unique: boolean) => Promise<unknown>} createIndex Ends when all members have built the index.
+ * @property {(path: string, unique: boolean) => Promise<unknown>} createIndex Ends when all nodes have the index.
  * @property {(path: string) => Promise<unknown>} deleteIndex
  * @property {() => Promise<{ term: number, serverErrors: number }>} readCounters
  * @property {() => Promise<void>} close

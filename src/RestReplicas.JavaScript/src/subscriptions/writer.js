@@ -123,7 +123,10 @@ export class SubscriptionWriter {
     }
   }
 
-  /** Whether the progress is known to be unchanged. False in an outage, or after a late batch: any change would fail then. */
+  /**
+   * Whether the progress is known to be unchanged. False in an outage, or after a late batch: any change would fail
+   * then.
+   */
   async #isProgressUnchanged() {
     try {
       const newest = await readProgress(this.#connection, this.#settings, this.#tenure.signal);

@@ -41,7 +41,8 @@ test('Both entry points export exactly the declared functions and classes', asyn
 });
 
 test('ProblemType has exactly the problems of the manual', async () => {
-  const rows = fs.readFileSync(path.join(REPOSITORY, 'docs/reference/problem-types.md'), 'utf8').match(/^\| \d.*/gm) ?? [];
+  const page = fs.readFileSync(path.join(REPOSITORY, 'docs/reference/problem-types.md'), 'utf8');
+  const rows = page.match(/^\| \d.*/gm) ?? [];
   const documented = rows.flatMap(row => row.split('|')[2].match(/[a-z-]+/g) ?? []);
   const declared = /type ProblemType =([^;]+)/.exec(DECLARATIONS)?.[1].match(/[a-z-]+/g);
   same(declared?.sort(), [...new Set(documented)].sort());
