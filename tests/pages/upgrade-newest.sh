@@ -4,7 +4,7 @@ source tests/pages/lib.bash
 source tests/pages/upgrade.bash
 # docs/operate/upgrades.md, from the newest release. After the next release, this commit moves to both lists of upgrade-others.sh.
 
-released=5edd1175
+released=1b186caa
 upgrade_from $released
 replay_with $released
 send_snapshots_with $released

@@ -5,7 +5,9 @@ source tests/pages/lib.bash
 source tests/pages/upgrade.bash
 # docs/operate/upgrades.md, from the releases between the oldest and the newest, and the checks that need their builds.
 
-for released in 22a29c6 ad9369c 6a089ff a5aa2d1 bbcd822e 9bc78a8d; do upgrade_from $released; done
+for released in 22a29c6 ad9369c 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175; do upgrade_from $released; done
+replay_with 5edd1175
+send_snapshots_with 5edd1175
 
 step "The world begins with the files of 6a089ff, and ends the upgrade on its way"
 SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
@@ -15,4 +17,4 @@ step "Generated filters in URLs get the same responses as from bbcd822e"
 RESTREPLICAS_EARLIER=$(program bbcd822e) tests_pass \
     command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.ReleasedUrlFilterTests' -explicit only
 
-for released in 6a089ff a5aa2d1 bbcd822e 9bc78a8d; do hand_over_backups $released; done
+for released in 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175; do hand_over_backups $released; done
