@@ -19,7 +19,10 @@ public sealed partial class Replica
     public bool IsLeader => _leader is not null;
 
     /// <summary>A view of the replica after the last step. It is the same object until the next step.</summary>
-    public ReplicaView View => _view ??= new(
+    public ReplicaView View => _view ??= CreateView(confirmation: _leader is null ? null : FreshnessOf(_leader));
+
+    /// <param name="confirmation">A leader's own staleness bound. Until it has one, its bound from before the election holds.</param>
+    private ReplicaView CreateView(StalenessBound? confirmation) => new(
         Role: Role == Role.Follower && _local.Configurations.InForce is not null && !_local.IsVoter ? Role.Learner : Role,
         Term: _local.Term,
         Leader: LeaderOfTerm?.Name,
@@ -30,7 +33,7 @@ public sealed partial class Replica
         Saved: Saves.SavedIndex,
         Commit: _local.Commit,
         Applied: _local.Applied,
-        Freshness: _leader is null ? _staleness.Best : FreshnessOf(_leader),
+        Freshness: confirmation ?? _staleness.Best,
         Lease: _lease.View(leads: _leader is not null),
         Configuration: _local.Configurations.InForce,
         Followers: _leader is null ? [] : [.. _leader.Followers.All.Select(follower => ViewOf(_leader, follower))],
@@ -53,7 +56,9 @@ public sealed partial class Replica
         OutOfSpace: _local.Machine.IsOutOfSpace,
         HeldWork: _leader?.HeldWork ?? DiskWork.None,
         IsDiskLimit: _local.Machine.IsDiskLimit,
-        SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble);
+        SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble,
+        Confirmation: confirmation,
+        IsConfigurationCommitted: _local.Configurations.LastIndex <= _local.Commit);
 
     /// <summary>
     /// Returns the leader's staleness bound. A serving leader has all that was acknowledged when it sent the messages that a majority has

@@ -46,6 +46,8 @@ public enum Role
 /// <param name="OutOfSpace">Entries cannot be saved or applied here until there is space, so writes that wait here get no outcome.</param>
 /// <param name="HeldWork">On the leader: the kinds of writes for which the disks have no budget. Keep them queued.</param>
 /// <param name="IsDiskLimit">This node's disk has limited clients' writes for so long that an operator should know it.</param>
+/// <param name="Confirmation">On a serving leader: when a majority last confirmed its leadership. Otherwise null.</param>
+/// <param name="IsConfigurationCommitted">No earlier configuration can come into force again.</param>
 public sealed record ReplicaView(
     Role Role,
     Term Term,
@@ -80,7 +82,9 @@ public sealed record ReplicaView(
     bool OutOfSpace = false,
     DiskWork HeldWork = DiskWork.None,
     bool IsDiskLimit = false,
-    SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None);
+    SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None,
+    StalenessBound? Confirmation = null,
+    bool IsConfigurationCommitted = false);
 
 /// <summary>
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before

@@ -124,6 +124,25 @@ public sealed class StalenessTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_new_leader_keeps_its_bound_as_a_follower_which_confirms_no_leadership()
+    {
+        Driver = new(terms: [1], applied: 1);
+        Driver.Receive(Peers.Heartbeat(2, 1, Peers.At(1, 1), commit: 1, echo: new(CurrentStamp(), TimeSpan.Zero)));
+        var asFollower = Driver.View.Freshness;
+        Assert.NotNull(asFollower);
+
+        Driver.Elect();
+        Driver.Commit();
+        Assert.Equal(asFollower, Driver.View.Freshness);
+        Assert.Null(Driver.View.Confirmation);
+        Assert.Null(((AppendRequest)Driver.LastSent(2).Request).Echo);
+
+        Driver.Apply(2);
+        Assert.NotEqual(asFollower, Driver.View.Freshness);
+        Assert.Equal(Driver.View.Freshness, Driver.View.Confirmation);
+    }
+
+    [Fact]
     public void An_append_request_echoes_the_followers_latest_timestamp_and_reports_the_leaders_staleness()
     {
         Driver.ElectAndServe();

@@ -61,7 +61,7 @@ public static class HealthEndpoints
             return "This node is stopping.";
         }
 
-        var isConfirmed = status.View.Freshness?.Staleness(node.Now) < options.QuorumTimeout;
+        var isConfirmed = status.View.Confirmation?.Staleness(node.Now) < options.QuorumTimeout;
         return isConfirmed ? null : "No majority has recently confirmed this leader.";
     }
 }

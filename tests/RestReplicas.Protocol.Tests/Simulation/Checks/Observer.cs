@@ -15,6 +15,7 @@ internal sealed class Observer(Schedule schedule)
     private readonly MonotonicState _order = new();
     private readonly RealTimeOrder _realTime = new();
     private readonly StalenessGuarantee _staleness = new();
+    private readonly LastingReadiness _readiness = new();
     private readonly AtMostOnce _once = new();
     private readonly DurableQuorums _disks = new();
     private readonly SnapshotIntegrity _snapshots = new();
@@ -59,6 +60,7 @@ internal sealed class Observer(Schedule schedule)
     public void Stepped(SimNode node, ReplicaView view)
     {
         _order.Stepped(node.Process, view);
+        _readiness.Stepped(node, view);
         BoundedMemory.Stepped(node, view);
         _prefix.Committed(node, view, _disks);
         if (view.Role == Role.Leader && _leaders.IsNew(node.Disk.Id, view.Term))

@@ -77,9 +77,10 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         // Staleness.
         new(
             "a leader takes itself for fresh",
-            "_staleness.Best : FreshnessOf(_leader)",
-            "_staleness.Best : FreshnessOf(_leader) is null ? null : new(_local.Now, TimeSpan.Zero)",
+            "confirmation ?? _staleness.Best",
+            "confirmation is null ? _staleness.Best : new(_local.Now, TimeSpan.Zero)",
             584),
+        new("a new leader drops its bound", "confirmation ?? _staleness.Best", "_leader is null ? _staleness.Best : confirmation", 1),
         new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 1164),
         new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 198),
         new("a bound is used before its commit index is applied", "&& head.Commit <= applied", "", 1),
