@@ -41,14 +41,14 @@ public sealed class ClusterEventRecorder(Node node, EventJournal journal, Replic
     }
 
     /// <summary>
-    /// Records the status if it has changed. Changes of the last error do not count, nor those of role and term while there is no leader:
-    /// during an outage, they are so frequent that they would displace earlier events.
+    /// Records the status if it has changed. Changes of the last error do not count, nor those of role, term and lease while there is no
+    /// leader: during an outage, they are so frequent that they would displace earlier events.
     /// </summary>
     private void RecordStatus(JsonObject members)
     {
         var changed = ClusterEvent.Compare(_last, members);
         var hasLeader = members["leader"] is not null;
-        if (_last is null || changed.Exists(name => name is not "lastError" && (hasLeader || name is not ("role" or "term"))))
+        if (_last is null || changed.Exists(name => name is not "lastError" && (hasLeader || name is not ("role" or "term" or "lease"))))
         {
             journal.Add(EventJournal.Status, ClusterEvent.Of(members, changed));
             _last = members;

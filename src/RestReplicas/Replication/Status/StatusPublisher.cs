@@ -43,7 +43,7 @@ internal sealed class StatusPublisher(
         var view = state.View;
         if (!ReferenceEquals(_latest?.View, view))
         {
-            OnViewChanged(state, now);
+            OnViewChanged(state);
         }
 
         _latest = new NodeStatus(
@@ -58,7 +58,7 @@ internal sealed class StatusPublisher(
         _waiters.Complete(_latest);
     }
 
-    private void OnViewChanged(LoopState state, TimeSpan now)
+    private void OnViewChanged(LoopState state)
     {
         CompareVoters(state.View);
         viewWarnings.Update(state.View);
@@ -67,7 +67,7 @@ internal sealed class StatusPublisher(
             return;
         }
 
-        _viewLog.Write(before, state.View, state.HasReplica, now);
+        _viewLog.Write(before, state.View, state.HasReplica);
         if (before.Disputed is null && state.View.Disputed is { } index)
         {
             log.StatesDiffer(index);

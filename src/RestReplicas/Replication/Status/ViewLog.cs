@@ -1,16 +1,31 @@
 namespace RestReplicas.Replication.Status;
 
-/// <summary>Logs changes of a node's role, its leader and its lease.</summary>
+/// <summary>
+/// Logs changes of a node's role, its leader and its lease. A node that cannot win keeps trying, and takes the lease for each campaign.
+/// Such a series is logged once for each reason, until there is a leader. The status always shows the latest reason.
+/// </summary>
 internal sealed class ViewLog(NodeName name, ILogger log)
 {
-    /// <summary>A node that cannot win keeps trying, so only some failures are logged. The status always shows the latest reason.</summary>
-    private static readonly TimeSpan CampaignLogInterval = TimeSpan.FromSeconds(5);
+    private const int MaxReasons = 8;
 
-    private TimeSpan _nextCampaignLogAt;
+    private readonly HashSet<string> _reasonsOfSeries = [];
+    private LeaseState? _loggedLease;
 
     /// <param name="hasReplica">False if the view's refusal is the reason why the replica has stopped.</param>
-    public void Write(ReplicaView before, ReplicaView view, bool hasReplica, TimeSpan now)
+    public void Write(ReplicaView before, ReplicaView view, bool hasReplica)
     {
+        if (view.LeaderHeard)
+        {
+            _reasonsOfSeries.Clear();
+        }
+
+        _loggedLease ??= before.Lease.State;
+        if (_loggedLease != view.Lease.State && _reasonsOfSeries.Count == 0)
+        {
+            log.LeaseChanged(_loggedLease.Value, view.Lease.State);
+            _loggedLease = view.Lease.State;
+        }
+
         if (before.Role != Role.Leader && view.Role == Role.Leader)
         {
             log.Elected(name, view.Term, view.Last);
@@ -19,9 +34,8 @@ internal sealed class ViewLog(NodeName name, ILogger log)
         {
             log.SteppedDown(name, before.Term, view.Refusal);
         }
-        else if (hasReplica && view.Refusal is { } refusal && refusal != before.Refusal && now >= _nextCampaignLogAt)
+        else if (hasReplica && view.Refusal is { } refusal && refusal != before.Refusal && TryAddReason(refusal))
         {
-            _nextCampaignLogAt = now + CampaignLogInterval;
             log.CampaignFailed(name, refusal);
         }
 
@@ -38,10 +52,7 @@ internal sealed class ViewLog(NodeName name, ILogger log)
         {
             log.LeaderSilent(name, silent);
         }
-
-        if (before.Lease.State != view.Lease.State)
-        {
-            log.LeaseChanged(before.Lease.State, view.Lease.State);
-        }
     }
+
+    private bool TryAddReason(string reason) => _reasonsOfSeries.Count < MaxReasons && _reasonsOfSeries.Add(reason);
 }
