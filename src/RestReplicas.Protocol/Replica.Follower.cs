@@ -6,7 +6,6 @@ public sealed partial class Replica
     private static readonly TimeSpan AnnounceInterval = TimeSpan.FromSeconds(2);
 
     private TimeSpan _announceAt;
-    private int _announcements;
 
     /// <summary>The other node that leads in this term; null if none is known, or this node is no follower.</summary>
     private LeaderIdentity? KnownLeader => _contact?.Leader;
@@ -158,7 +157,7 @@ public sealed partial class Replica
         _candidacy.Wait(_local.Jitter.Next(Options.CampaignLimit));
     }
 
-    /// <summary>A node without a leader sends its address to the voters that it knows, one at a time.</summary>
+    /// <summary>A node without a leader sends its address to all voters that it knows, because any of them may campaign.</summary>
     private void Announce()
     {
         if (HasRecentLeader || Clock < _announceAt || Clock - _local.StartedAt < Options.ElectionSilence)
@@ -168,11 +167,9 @@ public sealed partial class Replica
 
         _announceAt = Clock + (AnnounceInterval / 2) + _local.Jitter.Next(AnnounceInterval / 2);
         var logged = _local.Configurations.InForce?.Voters.Select(voter => voter.Name) ?? [];
-        var known = Options.Voters.Union(logged).Where(voter => voter != _local.Name).ToList();
-        if (known.Count > 0)
+        foreach (var voter in Options.Voters.Union(logged).Where(voter => voter != _local.Name))
         {
-            _local.Send(known[_announcements % known.Count], new AnnounceRequest(Header, Options.Address));
-            _announcements++;
+            _local.Send(voter, new AnnounceRequest(Header, Options.Address));
         }
     }
 

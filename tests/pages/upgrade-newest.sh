@@ -6,6 +6,7 @@ source tests/pages/upgrade.bash
 
 released=1b186caa
 upgrade_from $released
+grow_with $released
 replay_with $released
 send_snapshots_with $released
 hand_over_backups $released

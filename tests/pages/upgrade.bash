@@ -25,6 +25,13 @@ upgrade_from() {
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests' -explicit only
 }
 
+# grow_with RELEASE: call upgrade_from first, which builds the release.
+grow_with() {
+    step "A cluster that grew under $1 fails over after its upgrade, with unchanged settings"
+    RESTREPLICAS_EARLIER=$(program "$1") \
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.OutdatedSettingsTests' -explicit only
+}
+
 # replay_with RELEASE: call upgrade_from first, which builds the release.
 replay_with() {
     step "$1 and today's build replay one archived log to the same digest, schema and rows"

@@ -153,7 +153,14 @@ public enum VoteRefusal : byte
 
 /// <summary>The reply to an <see cref="AnnounceRequest"/>.</summary>
 /// <param name="Leader">The current leader; null if the sender knows none.</param>
-public sealed record AnnounceResponse(Header Header, long Wall, NodeName? Leader, NodeAddress? Address) : Response(Header, Wall);
+public sealed record AnnounceResponse(Header Header, long Wall, NodeName? Leader, NodeAddress? Address) : Response(Header, Wall)
+{
+    /// <summary>The peer URLs that the sender knows. Empty from releases up to 1.0.2089. Sent in an HTTP header.</summary>
+    public IReadOnlyList<PeerAddress> KnownPeers { get; init; } = [];
+}
+
+/// <summary>The URL of a node's peer listener.</summary>
+public readonly record struct PeerAddress(NodeName Name, string Url);
 
 /// <summary>The reply to a <see cref="TransferRequest"/>.</summary>
 public sealed record TransferResponse(Header Header, long Wall, bool Obeyed) : Response(Header, Wall);

@@ -6,7 +6,7 @@ namespace RestReplicas.Peers;
 public sealed partial class PeerClient
 {
     /// <summary>Waits for the result of an exchange, updates the peer's state, and informs the replica. Every exchange ends here.</summary>
-    private async Task CompleteExchange(PeerLink link, Send send, Task<Response?> exchange, Action<Input> answer)
+    private async Task CompleteExchange(PeerLink link, Uri url, Send send, Task<Response?> exchange, Action<Input> answer)
     {
         Response? response = null;
         try
@@ -37,7 +37,14 @@ public sealed partial class PeerClient
         catch (Exception e)
         {
             // Any other exception is an outage. The replica is notified, and no exception may escape.
-            UpdatePeerState(link, PeerState.Silent, e.Message);
+            UpdatePeerState(link, PeerState.Silent, $"{e.Message}; tried {url.OriginalString}");
+        }
+
+        // Another node may have taken over an outdated address.
+        var hasReachedPeer = response?.Header.From == link.Name && response is not RefusedResponse { Why: RequestRefusal.OtherCluster };
+        if (!hasReachedPeer && !send.IsBatch)
+        {
+            link.Urls.RecordFailure(url);
         }
 
         answer(response is null ? new RequestFailed(send.To, send.Sequence) : new ResponseReceived(send.To, send.Sequence, response));
@@ -49,7 +56,7 @@ public sealed partial class PeerClient
         if (state == PeerState.Untrusted)
         {
             // Warn even if the peer was untrusted before, because the reason may have changed.
-            WarningChanged?.Invoke($"tls-{link.Name}", $"{link.Name} at {link.Url?.OriginalString} {detail}.");
+            WarningChanged?.Invoke(link.TlsTopic, $"{link.Name} at {link.Url?.OriginalString} {detail}.");
             return;
         }
 
@@ -58,7 +65,7 @@ public sealed partial class PeerClient
             return;
         }
 
-        WarningChanged?.Invoke($"tls-{link.Name}", null);
+        WarningChanged?.Invoke(link.TlsTopic, null);
         switch (state)
         {
             case PeerState.Answers:

@@ -3,9 +3,25 @@ namespace RestReplicas.Peers;
 /// <summary>Asks peers for their status.</summary>
 public sealed partial class PeerClient
 {
-    /// <summary>Null if the peer does not respond within the timeout.</summary>
-    public Task<PeerStatus?> GetStatus(NodeName name, TimeSpan limit, CancellationToken cancellationToken) =>
-        UrlOf(name) is { } url ? GetStatus(url, limit, cancellationToken) : Task.FromResult<PeerStatus?>(null);
+    /// <summary>
+    /// Asks at all URLs of the peer, and prefers a response with the peer's name. Null if nobody responds within the timeout.
+    /// </summary>
+    public async Task<PeerStatus?> GetStatus(NodeName name, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        PeerStatus? ofOtherNode = null;
+        foreach (var request in UrlsOf(name).Select(url => GetStatus(url, limit, cancellationToken)).ToList())
+        {
+            var status = await request;
+            if (status?.Name == name.Value)
+            {
+                return status;
+            }
+
+            ofOtherNode ??= status;
+        }
+
+        return ofOtherNode;
+    }
 
     public async Task<PeerStatus?> GetStatus(Uri url, TimeSpan limit, CancellationToken cancellationToken)
     {

@@ -65,9 +65,9 @@ public sealed partial class PeerClient : IDisposable
         _batches = CreateClient(handler());
         _singleAttempt = CreateClient(handler());
         _snapshots = CreateClient(handler());
-        foreach (var (name, url) in cluster.Voters)
+        foreach (var name in cluster.VoterNames.Where(name => name != _self))
         {
-            SetPeerUrl(new NodeName(name), url);
+            _peers[name] = new PeerLink(name, ParseUsable(cluster.Voters[name.Value]), _options, _time);
         }
     }
 
@@ -86,35 +86,6 @@ public sealed partial class PeerClient : IDisposable
     /// <summary>The traced writes. Followers add their own spans to these traces.</summary>
     internal TracedWrites Traces { get; } = new();
 
-    /// <summary>Sets the URL that a peer reported. The latest one counts, so all addresses may change at the same time.</summary>
-    public void SetPeerUrl(NodeName name, string peerUrl)
-    {
-        if (name == _self || _peers.GetValueOrDefault(name)?.Url?.OriginalString == peerUrl)
-        {
-            return;
-        }
-
-        if (!Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) || (url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps))
-        {
-            return;
-        }
-
-        var link = _peers.GetOrAdd(name, peer => new PeerLink(peer, _options, _time));
-        if (url.Scheme == Uri.UriSchemeHttp || _hasTls)
-        {
-            link.Url = url;
-            link.Stream.Reset();
-        }
-        else if (link.UnusableUrl != peerUrl)
-        {
-            // Keep the former URL: the peer still listens there, until all nodes can use the new one.
-            link.UnusableUrl = peerUrl;
-            _log.PeerNeedsTls(name, peerUrl, link.Url);
-        }
-    }
-
-    public Uri? UrlOf(NodeName name) => _peers.GetValueOrDefault(name)?.Url;
-
     /// <summary>
     /// Sends a request, and passes its response or failure to <paramref name="answer"/>, possibly after <see cref="BatchStreamed"/>. Does
     /// not block.
@@ -125,8 +96,10 @@ public sealed partial class PeerClient : IDisposable
     /// </param>
     public void Send(Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> answer, bool fillOnThreadPool = false)
     {
-        if (_peers.GetValueOrDefault(send.To) is not { Url: not null } link)
+        var link = LinkTo(send.To);
+        if (link.Url is not { } url)
         {
+            UpdatePeerState(link, PeerState.Silent, "its address is not known. Add it to Cluster:Voters");
             answer(new RequestFailed(send.To, send.Sequence));
             return;
         }
@@ -140,7 +113,7 @@ public sealed partial class PeerClient : IDisposable
 
         var cancellation = send.IsBatch ? link.BeginBatch(send.Follows) : default;
         var exchange = fillOnThreadPool ? Task.Run(StartExchange, CancellationToken.None) : StartExchange();
-        _ = CompleteExchange(link, send, exchange, answer);
+        _ = CompleteExchange(link, url, send, exchange, answer);
 
         Task<Response?> StartExchange() =>
             send.IsBatch ? SendBatch(link, send, fill, answer, cancellation) : SendOnce(link, send.Request);
@@ -216,6 +189,10 @@ public sealed partial class PeerClient : IDisposable
         if (response is AppendResponse append)
         {
             response = append with { Receiving = CatchUpHeaders.ReadReceipt(FirstValue(answer.Headers, CatchUpHeaders.Receiving)) };
+        }
+        else if (response is AnnounceResponse announced)
+        {
+            response = announced with { KnownPeers = AddressList.ParseHeader(FirstValue(answer.Headers, AddressList.Header)) };
         }
 
         var header = response.Header with

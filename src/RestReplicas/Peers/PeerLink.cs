@@ -36,10 +36,12 @@ internal sealed class PeerLink
     private CancellationTokenSource? _batches;
     private int _failures;
 
-    public PeerLink(NodeName name, ReplicationOptions options, TimeProvider time)
+    public PeerLink(NodeName name, Uri? configured, ReplicationOptions options, TimeProvider time)
     {
         Name = name;
+        Urls = new PeerUrls(configured);
         BatchesTopic = $"batches-{name}";
+        TlsTopic = $"tls-{name}";
         Batches = Retrying(options.BatchRetries, TimeSpan.FromMilliseconds(20))
             .AddCircuitBreaker(new CircuitBreakerStrategyOptions
             {
@@ -79,6 +81,9 @@ internal sealed class PeerLink
     /// <summary>The topic of the warning that the peer refuses batches.</summary>
     public string BatchesTopic { get; }
 
+    /// <summary>The topic of the warning that this node refuses the peer's certificate.</summary>
+    public string TlsTopic { get; }
+
     public ResiliencePipeline Batches { get; }
 
     /// <summary>
@@ -93,8 +98,10 @@ internal sealed class PeerLink
 
     public PeerState State { get; private set; }
 
+    public PeerUrls Urls { get; }
+
     /// <summary>The URL of the peer; null if it is not known.</summary>
-    public Uri? Url { get; set; }
+    public Uri? Url => Urls.Current;
 
     /// <summary>The latest URL that the peer has reported and this node cannot use.</summary>
     public string? UnusableUrl { get; set; }

@@ -61,6 +61,10 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     [JsonIgnore]
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The addresses of the other nodes, as far as it knows them; empty for a node of an earlier version.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<PeerAddress> KnownPeers { get; init; } = [];
+
     public sealed record VoterStatus(string Name, string Disk);
 
     /// <param name="LastAnswerMs">Time since its last reply; null if there was none in this term.</param>

@@ -31,6 +31,7 @@ public static class PeerStatusHeaders
         headers[LeaderAgoHeader] = status.LeaderAgo?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
         headers[ReplacedByHeader] = status.ReplacedBy?.ToString();
         headers[WarningsHeader] = FormatWarnings(status.Warnings);
+        headers[AddressList.Header] = AddressList.FormatHeader(status.KnownPeers);
     }
 
     public static PeerStatus Read(PeerStatus status, HttpResponseHeaders headers) => status with
@@ -46,6 +47,7 @@ public static class PeerStatusHeaders
             : null,
         ReplacedBy = ReadIds(Value(headers, ReplacedByHeader)) is [var id] ? id : null,
         Warnings = ReadWarnings(Value(headers, WarningsHeader)),
+        KnownPeers = AddressList.ParseHeader(Value(headers, AddressList.Header)),
     };
 
     public static string Join(IEnumerable<ClusterId> ids) => string.Join(", ", ids);

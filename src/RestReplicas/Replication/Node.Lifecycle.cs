@@ -32,6 +32,7 @@ public sealed partial class Node
         lock (_loopLock)
         {
             OpenOrReplace();
+            ReadStoredAddresses();
             RefuseCopy();
             SetLeaseName(_identity.LeaseName);
             Publish();
@@ -192,7 +193,7 @@ public sealed partial class Node
         _identity.UpdateLineage(state.Cluster);
         if (incarnation == 1)
         {
-            _identity.YieldUntilChecked(state.Cluster);
+            _identity.YieldUntilChecked(state);
             _identity.HoldsBootstrap = StartsWithBootstrapHeld && state.Cluster is null;
         }
 
@@ -247,6 +248,7 @@ public sealed partial class Node
             LeaderHeard = false,
             Serving = false,
             Freshness = null,
+            Confirmation = null,
             Lease = new LeaseView(_lease is null ? LeaseState.NotConfigured : LeaseState.None, Token: null),
             Followers = [],
             Refusal = why,

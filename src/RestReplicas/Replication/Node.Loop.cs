@@ -169,19 +169,6 @@ public sealed partial class Node
         return answer;
     }
 
-    /// <summary>Records the address in a message before the replica sends to it.</summary>
-    private void RecordPeerAddress(Input input)
-    {
-        if (input is RequestReceived { Request: AnnounceRequest announce })
-        {
-            _addresses.RecordAnnounced(announce, View);
-        }
-        else if (input is ResponseReceived { Response: AnnounceResponse response })
-        {
-            _addresses.RecordLeader(response);
-        }
-    }
-
     private void Propose()
     {
         if (_draining || View.Role != Role.Leader)
@@ -212,6 +199,10 @@ public sealed partial class Node
 
         var state = new LoopState(view, HasReplica: _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason);
         _status.Publish(state, _now.Clock);
+        if (before.Leader != view.Leader || !ReferenceEquals(before.Configuration, view.Configuration))
+        {
+            MembersChanged?.Invoke();
+        }
     }
 
     /// <summary>

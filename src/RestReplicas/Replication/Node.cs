@@ -1,4 +1,5 @@
 using RestReplicas.Peers;
+using RestReplicas.Replication.Addresses;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
@@ -76,6 +77,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _reads = new PendingReads(_options.Heartbeat, _options.ReadQueue, _replicaOptions.ReadRounds, _readGate);
         _peerRequests = new PendingPeerRequests(_options.PeerQueue);
         _addresses = new PeerAddresses(peers, _options.QuorumTimeout);
+        AddressFile = new AddressFile(directory.Root, node, cluster);
         _identity = new NodeIdentity(node, cluster, directory, peers, Warnings);
         var viewWarnings = new ViewWarnings(Warnings, cluster, storage, directory.Root, _replicaOptions.SlowRoundTrip);
         _status = new StatusPublisher(node, cluster, replication, Warnings, viewWarnings, _log);

@@ -37,6 +37,7 @@ public static class NodeRegistration
         services.AddHostedService<HiddenDocumentRemover>();
         services.AddHostedService<UniqueEntryKeeper>();
         services.AddHostedService<RevocationKeeper>();
+        services.AddHostedService<AddressKeeper>();
         return builder;
     }
 }

@@ -4,21 +4,19 @@ namespace RestReplicas.Protocol.Tests.Rules;
 public sealed class AnnouncingTests : ReplicaTestBase
 {
     [Fact]
-    public void A_node_without_a_leader_announces_itself_to_the_voters_in_turn_every_one_to_two_seconds()
+    public void A_node_without_a_leader_announces_itself_to_all_voters_every_one_to_two_seconds()
     {
         Driver = new(with: o => o with { Name = Peers.Name(4), Address = Address });
         Assert.Empty(Driver.TickFor(990).OfType<Send>());
-        List<NodeName> told = [];
         List<int> waits = [];
         for (var i = 0; i < 6; i++)
         {
             waits.Add(Driver.TickUntil<Send>());
-            var send = Assert.Single(Driver.Effects.OfType<Send>());
-            Assert.Equal(Address, Assert.IsType<AnnounceRequest>(send.Request).Address);
-            told.Add(send.To);
+            var sends = Driver.Effects.OfType<Send>().ToList();
+            Assert.Equal([1, 2, 3], sends.Select(send => Peers.Number(send.To)));
+            Assert.All(sends, send => Assert.Equal(Address, Assert.IsType<AnnounceRequest>(send.Request).Address));
         }
 
-        Assert.Equal([1, 2, 3, 1, 2, 3], told.Select(Peers.Number));
         Assert.All(waits[1..], w => Assert.InRange(w, 1000, 2010));
     }
 

@@ -190,7 +190,7 @@ public sealed partial class PeerClientTests : IDisposable
     public void Requests_go_to_the_most_recently_set_URL_of_a_peer()
     {
         _wire.Answer = _ => Ok(Messages.Responses["matched"]);
-        _client.SetPeerUrl(Peer, "http://elsewhere:5");
+        _client.SetReported(Peer, "http://elsewhere:5");
 
         Send(Heartbeat);
 

@@ -48,11 +48,6 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     {
         var own = node.Status;
         var answers = await AskAll(own);
-        if (LearnAddresses(answers))
-        {
-            answers = await AskAll(own);
-        }
-
         var reached = answers.Select(a => a.Status).OfType<PeerStatus>().ToList();
         var leader = reached.Where(s => s.Role == "leader").MaxBy(s => s.Term);
         var voters = (leader ?? reached.Where(s => s.Voters is not null).MaxBy(s => s.Term))?.Voters ?? [];
@@ -84,23 +79,6 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
 
     private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) => Task.WhenAll(Names(own).Select(async name =>
         (name.Value, name == own.Name ? node.Report : await peers.GetStatus(name, Timeout, CancellationToken.None))));
-
-    /// <summary>Takes the addresses of silent nodes from a leader that hears them. Returns whether one was new.</summary>
-    private bool LearnAddresses((string Name, PeerStatus? Status)[] answers)
-    {
-        var heard = answers.SelectMany(answer => answer.Status?.Followers ?? [])
-            .Where(follower => follower.PeerUrl is not null && follower.LastAnswerMs < Timeout.TotalMilliseconds);
-        var hasLearned = false;
-        foreach (var follower in heard.Where(follower => answers.Contains((follower.Name, null))))
-        {
-            var name = new NodeName(follower.Name);
-            var before = peers.UrlOf(name);
-            peers.SetPeerUrl(name, follower.PeerUrl!);
-            hasLearned |= peers.UrlOf(name) != before;
-        }
-
-        return hasLearned;
-    }
 
     private static ClusterNode Describe(
         string name, PeerStatus? status, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed) =>

@@ -163,6 +163,10 @@ internal sealed class PeerRequestHandler(
         {
             context.Response.Headers[CatchUpHeaders.Receiving] = CatchUpHeaders.Text(receipt);
         }
+        else if (response is AnnounceResponse)
+        {
+            context.Response.Headers[AddressList.Header] = AddressList.FormatHeader(node.KnownPeers);
+        }
 
         context.Response.Headers[PeerLevel.MaxLevelHeader] = PeerLevel.Text(response.Header.MaxLevel);
         context.Response.Headers[MachineHeader.Name] = response.Header.Machine is { } machine ? MachineHeader.Text(machine) : null;

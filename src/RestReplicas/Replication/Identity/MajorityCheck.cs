@@ -33,12 +33,15 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var inForce = status.View.Configuration?.Voters.Select(voter => voter.Name) ?? [];
         var others = status.ConfiguredVoters.Union(inForce).Where(name => name != status.Name);
         var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, Timeout, stopping)));
-        return Describe(own, [.. replies.OfType<PeerStatus>()], ShellWord.Of(root), countsAbsent: withoutLeader >= AbsentAfter);
+        var countsAbsent = withoutLeader >= AbsentAfter;
+        return Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
     }
 
     /// <param name="others">The replies of the other nodes.</param>
+    /// <param name="urlsOf">Returns the addresses at which a node was asked.</param>
     /// <param name="countsAbsent">Whether voters that do not answer count as lost.</param>
-    internal static string? Describe(PeerStatus own, IReadOnlyList<PeerStatus> others, string data, bool countsAbsent)
+    internal static string? Describe(
+        PeerStatus own, IReadOnlyList<PeerStatus> others, Func<NodeName, IReadOnlyList<Uri>> urlsOf, string data, bool countsAbsent)
     {
         var nodes = others.Prepend(own).ToList();
         var ofCluster = nodes.FindAll(node => node.Cluster is not null && node.Cluster == (own.Cluster ?? node.Cluster));
@@ -64,11 +67,21 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
             return $"No leader can be elected, because the disks of {Names(lost)} are lost. Unless you can put them back, {advice}";
         }
 
-        return countsAbsent && voters.Count - lost.Count - absent.Count < majority
-            ? $"No leader can be elected, because no majority of the voters answers. Start {Names(absent)}, or repair the network. "
-                + $"Only if those disks are lost for good, {advice}"
-            : null;
+        if (!countsAbsent || voters.Count - lost.Count - absent.Count >= majority)
+        {
+            return null;
+        }
+
+        var attempts = absent.Select(voter => DescribeAbsent(voter.Name, urlsOf(new NodeName(voter.Name)))).Order(StringComparer.Ordinal);
+        return $"No leader can be elected, because no majority of the voters answers: {string.Join(", and ", attempts)}. "
+            + "Start the voters that are stopped, or repair the network. If a voter runs at another address, put all voters' addresses "
+            + $"into this node's Cluster:Voters, and restart this node. Only if those disks are lost for good, {advice}";
     }
+
+    /// <summary>Sorts the URLs, which take turns, because every change of a warning is logged.</summary>
+    private static string DescribeAbsent(string name, IReadOnlyList<Uri> urls) => urls.Count == 0
+        ? $"{name} has no known address"
+        : $"{name} does not answer at {string.Join(" or ", urls.Select(url => url.OriginalString).Order(StringComparer.Ordinal))}";
 
     private static bool HasDiskOfVoter(PeerStatus node) =>
         node.Voters?.Any(voter => voter.Name == node.Name && voter.Disk == node.Disk) ?? false;

@@ -39,9 +39,10 @@ internal sealed class NodeIdentity(
     /// <summary>
     /// Makes a starting node that belongs to a cluster wait for the first check. If it led before, its own cluster would take precedence.
     /// </summary>
-    public void YieldUntilChecked(ClusterId? cluster)
+    public void YieldUntilChecked(StartState state)
     {
-        if (cluster is not null && Related.Enabled && options.Voters.Count > 1)
+        var hasOtherVoters = options.Voters.Count > 1 || state.Configurations is [.., (_, { Voters.Count: > 1 })];
+        if (state.Cluster is not null && Related.Enabled && hasOtherVoters)
         {
             YieldReason ??= ChecksFirst;
         }

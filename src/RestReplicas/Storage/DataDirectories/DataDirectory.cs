@@ -16,6 +16,7 @@ namespace RestReplicas.Storage.DataDirectories;
 /// <item><c>reserve</c>, disk space to release when the disk is full;</item>
 /// <item><c>cluster</c>, which names the cluster of this data;</item>
 /// <item><c>lineage</c>, the clusters that share data with this cluster;</item>
+/// <item><c>peers</c>, the addresses of other nodes that the settings lack;</item>
 /// <item><c>recovering</c> and <c>recovering-scratch/</c>, while <c>recover</c> runs and after it was interrupted;</item>
 /// <item><c>revoked-keys</c> and <c>catching-up</c>, of <see cref="RevokedKeys"/>;</item>
 /// <item><c>rolled-back/</c>, writes that were removed from the log;</item>

@@ -47,9 +47,10 @@ public sealed class MajorityCheckTests
     {
         var own = Node("n3", "c", "2.7");
 
-        Assert.Null(MajorityCheck.Describe(own, [], "/data", countsAbsent: false));
-        var warning = MajorityCheck.Describe(own, [], "/data", countsAbsent: true)!;
-        Assert.True(warning.ContainsAll("Start n1 and n2", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
+        Assert.Null(MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: false));
+        var warning = MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: true)!;
+        Assert.Contains("n1 does not answer at http://a:1 or http://b:1, and n2 has no known address.", warning, StringComparison.Ordinal);
+        Assert.True(warning.ContainsAll("Start the voters", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
     }
 
     [Fact]
@@ -57,8 +58,8 @@ public sealed class MajorityCheckTests
     {
         var empty = new PeerStatus("n1") { Disk = "new" };
 
-        Assert.Null(MajorityCheck.Describe(Node("n3", "c", "2.7"), [empty, Node("n2", "b", "2.6")], "/data", countsAbsent: true));
-        Assert.Null(MajorityCheck.Describe(empty, [], "/data", countsAbsent: true));
+        Assert.Null(MajorityCheck.Describe(Node("n3", "c", "2.7"), [empty, Node("n2", "b", "2.6")], UrlsOf, "/data", countsAbsent: true));
+        Assert.Null(MajorityCheck.Describe(empty, [], UrlsOf, "/data", countsAbsent: true));
     }
 
     [Fact]
@@ -66,7 +67,7 @@ public sealed class MajorityCheckTests
     {
         PeerStatus[] others = [Node("n1", "learner", "2.9"), Node("n2", "new", "1.12")];
 
-        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), others, "/data", countsAbsent: false);
+        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), others, UrlsOf, "/data", countsAbsent: false);
 
         Assert.Contains("--name n1' on n1", warning, StringComparison.Ordinal);
     }
@@ -76,10 +77,12 @@ public sealed class MajorityCheckTests
     {
         PeerStatus[] others = [Node("n2", "new2", "2.7"), Node("n3", "c", "2.7")];
 
-        var warning = MajorityCheck.Describe(Node("n1", "new1", "2.7"), others, "/data", countsAbsent: false);
+        var warning = MajorityCheck.Describe(Node("n1", "new1", "2.7"), others, UrlsOf, "/data", countsAbsent: false);
 
         Assert.Contains("--name n3' on n3", warning, StringComparison.Ordinal);
     }
+
+    private static IReadOnlyList<Uri> UrlsOf(NodeName name) => name.Value == "n1" ? [new Uri("http://b:1"), new Uri("http://a:1")] : [];
 
     private static PeerStatus Node(string name, string disk, string last) =>
         new(name) { Disk = disk, Last = last, Cluster = "shop", Voters = [new("n1", "a"), new("n2", "b"), new("n3", "c")] };

@@ -42,6 +42,7 @@ public sealed class ReportTests
                 LeaderHeard = true,
                 Voters = [.. disks.Select(disk => new PeerStatus.VoterStatus(disk.Key, disk.Value))],
                 Followers = [.. others.Select(AsFollower)],
+                KnownPeers = [.. cluster.Nodes.Except([node]).Select(peer => new PeerAddress(peer.Status.Name, cluster.Voters[peer.Name]))],
                 ClusterName = "restreplicas",
                 Version = ProductVersion.Version,
                 MaxLevel = ClusterLevel.Newest,

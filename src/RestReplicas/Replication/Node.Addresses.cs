@@ -1,0 +1,50 @@
+using RestReplicas.Peers;
+using RestReplicas.Replication.Addresses;
+
+namespace RestReplicas.Replication;
+
+/// <summary>Passes what the node hears of other nodes' addresses to <see cref="PeerAddresses"/>, on the loop.</summary>
+public sealed partial class Node
+{
+    /// <summary>The addresses that this node shares with its peers. The voters come first, because a header may not hold all.</summary>
+    internal IReadOnlyList<PeerAddress> KnownPeers
+    {
+        get
+        {
+            var configuration = Status.View.Configuration;
+            return [.. _peers.KnownAddresses.OrderBy(address => configuration?.Find(address.Name) is null)];
+        }
+    }
+
+    internal AddressFile AddressFile { get; }
+
+    /// <summary>Called on the loop when the leader or the configuration has changed. Must not block.</summary>
+    internal Action? MembersChanged { get; set; }
+
+    /// <inheritdoc cref="PeerAddresses.RecordLeaderStatus"/>
+    internal void RecordLeaderStatus(PeerStatus leader) => Post(() => _addresses.RecordLeaderStatus(leader, View));
+
+    /// <inheritdoc cref="PeerAddresses.ForgetDeparted"/>
+    internal void ForgetDeparted() => Post(() => _addresses.ForgetDeparted(View));
+
+    private void ReadStoredAddresses()
+    {
+        if (View.Configuration is { Cluster: var cluster })
+        {
+            _addresses.RecordStored(AddressFile.Read(cluster, _disk));
+        }
+    }
+
+    /// <summary>Records the addresses in a message before the replica sends to them.</summary>
+    private void RecordPeerAddress(Input input)
+    {
+        if (input is RequestReceived { Request: AnnounceRequest announce })
+        {
+            _addresses.RecordAnnounced(announce, View);
+        }
+        else if (input is ResponseReceived { Response: AnnounceResponse response })
+        {
+            _addresses.RecordResponse(response, View);
+        }
+    }
+}
