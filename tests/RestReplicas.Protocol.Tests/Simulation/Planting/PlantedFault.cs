@@ -28,9 +28,9 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "a voter votes twice in a term",
             "request.Header.Term == _local.Term && _local.VotedFor is { } voted && voted != request.Header.Disk",
             "false",
-            10),
+            25),
         new("a voter forgets what its log has", ": request.Last < Log.Last ? VoteRefusal.LogBehind", "", 5),
-        new("a message of an older term is taken", "if (sender.Term < _local.Term)", "if (false)", 32),
+        new("a message of an older term is taken", "if (sender.Term < _local.Term)", "if (false)", 37),
 
         // Saving and acknowledging.
         new(
@@ -38,7 +38,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "ticket, matched: true, () => _local.PositionAt(Math.Min(verified, Saves.SavedIndex))",
             "_local.TermTicket, matched: true, () => _local.PositionAt(verified)",
             1),
-        new("a save under way counts for entries removed since", "save.Through = Math.Min(save.Through, first - 1);", ";", 72),
+        new("a save under way counts for entries removed since", "save.Through = Math.Min(save.Through, first - 1);", ";", 87),
         new("removed entries still count as saved", "SavedIndex = Math.Min(SavedIndex, first - 1);", ";", 11),
         new("what is not saved here is applied", "Math.Min(_local.Commit, Saves.SavedIndex)", "_local.Commit", 1),
 
@@ -57,7 +57,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
 
         // The window.
         new("an entry under way counts as acknowledged", "0L, f => f.Match)", "0L, f => f.NextToSend - 1)", 4),
-        new("a failed batch is not sent again", "_hasGap = false; End = null;", "_hasGap = false;", 4),
+        new("a failed batch is not sent again", "_hasGap = false; End = null;", "_hasGap = false;", 5),
         new("a failed batch keeps its place in the window", "_window.Remove(sequence, isAccepted: false);", "", 1),
         new("a window has any number of batches", "&& Count < options.WindowBatches", "", 7),
         new("a window has any number of bytes", "&& Bytes < options.WindowBytes", "", 5),
@@ -65,13 +65,13 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
 
         // Reading.
         new("a read is confirmed by messages from before it", "oldest.FirstSequence <= answered", "true", 471),
-        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 1469),
+        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 2195),
         new(
             "a follower's read takes the index of an earlier request",
             "round.FirstSequence == sequence",
             "round.FirstSequence > sequence",
             1),
-        new("a learner's question confirms its reads", "&& follower.Disk == other.Disk && Followers.Counts(follower)", "", 2289),
+        new("a learner's question confirms its reads", "&& follower.Disk == other.Disk && Followers.Counts(follower)", "", 3033),
         new("a leader serves before its noop is applied", "Serving => _local.Applied >= NoopIndex &&", "Serving =>", 23),
 
         // Staleness.
@@ -79,10 +79,10 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "a leader takes itself for fresh",
             "confirmation ?? _staleness.Best",
             "confirmation is null ? _staleness.Best : new(_local.Now, TimeSpan.Zero)",
-            584),
-        new("a new leader drops its bound", "confirmation ?? _staleness.Best", "_leader is null ? _staleness.Best : confirmation", 1),
+            669),
+        new("a new leader drops its bound", "confirmation ?? _staleness.Best", "_leader is null ? _staleness.Best : confirmation", 2),
         new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 1164),
-        new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 198),
+        new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 211),
         new("a bound is used before its commit index is applied", "&& head.Commit <= applied", "", 1),
 
         // Idempotency, disks, members, lease.
@@ -99,7 +99,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "nobody campaigns when Redis stays silent",
             "local.Clock - _silentSince >= rules.GiveUpAfter",
             "local.Clock - _silentSince >= TimeSpan.FromDays(1)",
-            441),
+            443),
 
         new("a write that no message can carry is proposed", "if (payload.Length > MaxEntryBytes)", "if (false)", 1),
 
@@ -111,20 +111,20 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             1),
         new("what is trimmed is sent", "State != ProgressState.Replicate", "State == ProgressState.Probe", 4),
         new("a snapshot takes back what is committed", ": snapshot.At.Index > _local.Commit && !Log.Contains(snapshot.At);", ": true;", 33),
-        new("the leader's snapshot needs nobody's word", "Integrity.VerifiedIndex >= snapshot.At.Index", "true", 531),
-        new("a leader waits for its noop before it offers a snapshot", "isWanted = !Integrity.IsDamaged", "isWanted = Serving", 600),
-        new("damage is not asked for", "CompareDigests(follower);", "", 399),
-        new("a damaged leader stays", "Followers.IsHealthy(f) && f.Match == Log.LastIndex", "false", 113),
+        new("the leader's snapshot needs nobody's word", "Integrity.VerifiedIndex >= snapshot.At.Index", "true", 619),
+        new("a leader waits for its noop before it offers a snapshot", "isWanted = !Integrity.IsDamaged", "isWanted = Serving", 670),
+        new("damage is not asked for", "CompareDigests(follower);", "", 401),
+        new("a damaged leader stays", "Followers.IsHealthy(f) && f.Match == Log.LastIndex", "false", 175),
 
         // Levels.
         new(
             "an old release is not asked before the level rises",
             "FirstOrDefault(f => !HasConfirmedLevel(f, Options.MaxLevel))",
             "FirstOrDefault(f => false)",
-            124),
-        new("the level rises on an old word", "&& _local.Clock - follower.AnsweredSentAt?.Clock < Options.QuorumTimeout", "", 457),
-        new("a node of an old release becomes a voter of a new level", "&& HasConfirmedLevel(follower, Configuration.Level)", "", 2543),
-        new("a follower is sent a level that it cannot read", "IsStorageFull) && Followers.CanRead(follower)", "IsStorageFull)", 758),
+            126),
+        new("the level rises on an old word", "&& _local.Clock - follower.AnsweredSentAt?.Clock < Options.QuorumTimeout", "", 714),
+        new("a node of an old release becomes a voter of a new level", "&& HasConfirmedLevel(follower, Configuration.Level)", "", 2848),
+        new("a follower is sent a level that it cannot read", "IsStorageFull) && Followers.CanRead(follower)", "IsStorageFull)", 804),
         new(
             "a command of the new level comes before the level",
             "_local.Configurations.LevelAt(Math.Max(_local.Applied, _leader?.NoopIndex ?? 0))",
