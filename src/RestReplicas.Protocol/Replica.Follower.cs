@@ -6,6 +6,7 @@ public sealed partial class Replica
     private static readonly TimeSpan AnnounceInterval = TimeSpan.FromSeconds(2);
 
     private TimeSpan _announceAt;
+    private IReadOnlyList<NodeName> _knownPeers = [];
 
     /// <summary>The other node that leads in this term; null if none is known, or this node is no follower.</summary>
     private LeaderIdentity? KnownLeader => _contact?.Leader;
@@ -157,7 +158,7 @@ public sealed partial class Replica
         _candidacy.Wait(_local.Jitter.Next(Options.CampaignLimit));
     }
 
-    /// <summary>A node without a leader sends its address to all voters that it knows, because any of them may campaign.</summary>
+    /// <summary>A node without a leader sends its address to all nodes that it knows, because any of them may lead or campaign.</summary>
     private void Announce()
     {
         if (HasRecentLeader || Clock < _announceAt || Clock - _local.StartedAt < Options.ElectionSilence)
@@ -167,9 +168,9 @@ public sealed partial class Replica
 
         _announceAt = Clock + (AnnounceInterval / 2) + _local.Jitter.Next(AnnounceInterval / 2);
         var logged = _local.Configurations.InForce?.Voters.Select(voter => voter.Name) ?? [];
-        foreach (var voter in Options.Voters.Union(logged).Where(voter => voter != _local.Name))
+        foreach (var peer in Options.Voters.Union(logged).Union(_knownPeers).Where(peer => peer != _local.Name))
         {
-            _local.Send(voter, new AnnounceRequest(Header, Options.Address));
+            _local.Send(peer, new AnnounceRequest(Header, Options.Address));
         }
     }
 

@@ -113,6 +113,7 @@ public sealed partial class Replica
             case DiskSpace space: _local.Machine.IsBelowReserve = space.Low; break;
             case DiskMeasured disk: _local.Machine.RecordDisk(disk); break;
             case OutOfSpace space: OnOutOfSpace(space.IsOut); break;
+            case PeersKnown known: _knownPeers = known.Names; break;
             case Yield yields: OnYield(yields.Why); break;
             case LeaseResponse answer: OnLeaseResponse(answer); break;
             case LeaseFreed: RetryLeaseNow(); break;

@@ -142,3 +142,6 @@ public sealed record ConnectionEnded(NodeName Peer) : Input;
 
 /// <summary>The connection of a <see cref="Probe"/> was refused: no process listens on that port any more.</summary>
 public sealed record ConnectionRefused(NodeName Peer) : Input;
+
+/// <summary>The other nodes whose addresses are known. Any of them may have become a voter while this node was away.</summary>
+public sealed record PeersKnown(IReadOnlyList<NodeName> Names) : Input;

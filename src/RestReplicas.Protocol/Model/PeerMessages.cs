@@ -81,7 +81,7 @@ public sealed record ReadIndexRequest(Header Header) : Request(Header);
 public sealed record TransferRequest(Header Header, Position Last, Stamp Stamp, TimeSpan Within) : Request(Header);
 
 /// <summary>
-/// A node without a leader sends this to the voters that it knows (PROTOCOL.md, Members). The leader starts to replicate to it;
+/// A node without a leader sends this to the nodes that it knows (PROTOCOL.md, Members). The leader starts to replicate to it;
 /// others reply with the leader's address.
 /// </summary>
 public sealed record AnnounceRequest(Header Header, NodeAddress Address) : Request(Header);

@@ -37,12 +37,14 @@ public sealed partial class PeerClient
         catch (Exception e)
         {
             // Any other exception is an outage. The replica is notified, and no exception may escape.
-            UpdatePeerState(link, PeerState.Silent, $"{e.Message}; tried {url.OriginalString}");
+            UpdatePeerState(link, PeerState.Silent, $"tried {url.OriginalString}: {e.Message}");
         }
 
-        // Another node may have taken over an outdated address.
-        var hasReachedPeer = response?.Header.From == link.Name && response is not RefusedResponse { Why: RequestRefusal.OtherCluster };
-        if (!hasReachedPeer && !send.IsBatch)
+        if (response is not null && response.Header.From != link.Name)
+        {
+            link.Urls.RecordOtherNode(url);
+        }
+        else if (!send.IsBatch && response is null or RefusedResponse { Why: RequestRefusal.OtherCluster })
         {
             link.Urls.RecordFailure(url);
         }

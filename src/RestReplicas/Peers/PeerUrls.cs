@@ -66,6 +66,19 @@ internal sealed class PeerUrls(Uri? configured)
         }
     }
 
+    /// <summary>Drops a URL that another node has taken over, unless it is the last. That node would follow the peer's messages.</summary>
+    public void RecordOtherNode(Uri url)
+    {
+        lock (_lock)
+        {
+            if (_candidates.Length > 1)
+            {
+                _candidates = [.. _candidates.Except([url])];
+                Best = Best == url ? Current : Best;
+            }
+        }
+    }
+
     /// <summary>Moves on to the next candidate, unless another failure at the same URL has done that.</summary>
     public void RecordFailure(Uri url)
     {

@@ -24,12 +24,13 @@ internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundSer
     {
         node.MembersChanged = Wake;
         peers.AddressLearned = Wake;
+        Save();
         while (!stoppingToken.IsCancellationRequested)
         {
-            Save();
-            await Refresh(stoppingToken);
-            node.Warnings.Set(VotersSetting.Topic, VotersSetting.FindProblem(node.Status, node.KnownPeers));
+            node.UpdateAddresses(await FetchLeaderStatus(stoppingToken));
+            VotersSetting.Check(node.Status, node.KnownPeers, node.Warnings);
             await WaitForChange(stoppingToken);
+            Save();
         }
     }
 
@@ -43,31 +44,20 @@ internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundSer
         await _changes.Reader.ReadAsync(CancellationToken.None);
     }
 
-    private async Task Refresh(CancellationToken stopping)
+    private async Task<PeerStatus?> FetchLeaderStatus(CancellationToken stopping)
     {
-        var view = node.Status.View;
-        if (view.Role == Role.Leader)
+        if (node.Status is not { LeaderElsewhere: not null, View: { Configuration: not null, Leader: { } leader } })
         {
-            node.ForgetDeparted();
+            return null;
         }
-        else if (view is { LeaderHeard: true, Leader: { } leader })
-        {
-            await FetchFrom(leader, stopping);
-        }
-    }
 
-    private async Task FetchFrom(NodeName leader, CancellationToken stopping)
-    {
         try
         {
-            if (await peers.GetStatus(leader, TimeLimit, stopping) is { } status)
-            {
-                node.RecordLeaderStatus(status);
-            }
+            return await peers.GetStatus(leader, TimeLimit, stopping);
         }
         catch (OperationCanceledException)
         {
-            // The loop ends without an exception, which the host might treat as a failure.
+            return null; // the host might treat an exception as a failure
         }
     }
 

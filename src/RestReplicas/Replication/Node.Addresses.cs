@@ -21,11 +21,21 @@ public sealed partial class Node
     /// <summary>Called on the loop when the leader or the configuration has changed. Must not block.</summary>
     internal Action? MembersChanged { get; set; }
 
-    /// <inheritdoc cref="PeerAddresses.RecordLeaderStatus"/>
-    internal void RecordLeaderStatus(PeerStatus leader) => Post(() => _addresses.RecordLeaderStatus(leader, View));
+    /// <summary>Brings the addresses up to date, and tells the replica to whom it can announce itself.</summary>
+    /// <param name="leader">The status of another node that leads; null if there is none.</param>
+    internal void UpdateAddresses(PeerStatus? leader) => Post(() =>
+    {
+        if (leader is null)
+        {
+            _addresses.ForgetDeparted(View);
+        }
+        else
+        {
+            _addresses.RecordLeaderStatus(leader, View);
+        }
 
-    /// <inheritdoc cref="PeerAddresses.ForgetDeparted"/>
-    internal void ForgetDeparted() => Post(() => _addresses.ForgetDeparted(View));
+        Step(new PeersKnown([.. _peers.KnownAddresses.Select(address => address.Name)]));
+    });
 
     private void ReadStoredAddresses()
     {

@@ -14,14 +14,14 @@ public sealed class OutdatedSettingsTests : ClusterTest
     public async Task A_cluster_that_grew_from_one_node_survives_that_node_also_after_a_restart_and_a_restore()
     {
         await _cluster.GrowFromOneToThree();
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
         await _cluster.AssertWorks();
 
         await RestartRunning();
 
         await Start(_cluster[1]);
         await _cluster.Restore(_cluster[1]);
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
         await _cluster.AssertWorks();
     }
 
@@ -49,6 +49,24 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    public async Task A_learner_that_was_stopped_finds_another_learner_that_has_become_the_only_voter()
+    {
+        await _cluster.Bootstrap(voters: 1);
+        SetVoters(_cluster[2], _cluster[1]);
+        SetVoters(_cluster[3], _cluster[1]);
+        await Start(_cluster[2], _cluster[3]);
+        await Eventually.Holds(() => File.Exists(Path.Combine(DataOf(_cluster[3]), "peers")));
+        await Kill(_cluster[3]);
+        await _cluster.Promote(_cluster[2]);
+        await _cluster.Remove(_cluster[1]);
+
+        await Start(_cluster[3]);
+
+        await _cluster.AssertWorks();
+        Assert.Contains("n3", (await _cluster.Status()).Keys);
+    }
+
+    [Fact]
     public async Task Two_machines_at_new_addresses_survive_the_third()
     {
         await _cluster.Bootstrap(voters: 3);
@@ -56,7 +74,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         await _cluster.ReplaceMachine(_cluster[2]);
         await _cluster.ReplaceMachine(_cluster[3]);
 
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
 
         await _cluster.AssertWorks();
     }
@@ -72,7 +90,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         var file = Path.Combine(DataOf(_cluster[2]), "peers");
         await Eventually.Holds(() => File.Exists(file) && File.ReadLines(file).Contains($"n3={PeerUrlOf(_cluster[3])}"));
 
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
 
         await _cluster.AssertWorks();
     }
@@ -81,7 +99,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     public async Task A_node_that_names_only_itself_shows_the_setting_with_which_it_survives_the_loss_of_its_disk()
     {
         await _cluster.GrowFromOneToThree();
-        var settings = _cluster.Voters.Select(node => $"Cluster:Voters:{node.Name}={PeerUrlOf(node)}");
+        var settings = _cluster.Voters.Select(node => $"Cluster__Voters__{node.Name}={PeerUrlOf(node)}");
         await WaitForWarning(_cluster[1], $"second cluster after losing its disk. Replace the setting with {string.Join(' ', settings)} ");
 
         SetVoters(_cluster[1], _cluster.Voters);
@@ -98,7 +116,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         await _cluster.GrowFromOneToThree();
         await WaitForWarning(_cluster[2], "cannot save the other nodes");
 
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
         await _cluster.AssertWorks();
 
         obstacle.Delete();
@@ -144,8 +162,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
             await Start(node);
         }
 
-        await _cluster.TransferTo(_cluster[1]);
-        await Kill(_cluster[1]);
+        await KillAsLeader(_cluster[1]);
         await _cluster.AssertWorks();
 
         // The release ignores the file with the addresses.
@@ -160,6 +177,12 @@ public sealed class OutdatedSettingsTests : ClusterTest
     private Task WaitForWarning(ReplicaProcess node, string part) => Eventually.Holds(
         async () => (await _cluster.Status()).TryGetValue(node.Name, out var status) && Warns(status, part),
         () => $"{node.Name} warns: {part}");
+
+    private async Task KillAsLeader(ReplicaProcess node)
+    {
+        await _cluster.TransferTo(node);
+        await node.Kill();
+    }
 
     private async Task RestartRunning()
     {

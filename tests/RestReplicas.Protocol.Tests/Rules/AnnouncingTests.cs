@@ -29,6 +29,14 @@ public sealed class AnnouncingTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_node_announces_itself_to_known_learners_too_which_may_have_become_voters()
+    {
+        Driver = new(terms: [1], isVoter: false);
+        Driver.Step(new PeersKnown([Peers.Name(7)]));
+        Assert.Contains(Driver.TickFor(2000), effect => effect is Send { To.Value: "n7", Request: AnnounceRequest });
+    }
+
+    [Fact]
     public void A_node_that_hears_a_leader_does_not_announce_itself()
     {
         Driver = new(terms: [1], isVoter: false);

@@ -42,6 +42,17 @@ public sealed partial class PeerClientTests
     }
 
     [Fact]
+    public void A_configured_address_that_another_node_has_taken_over_is_not_tried_again()
+    {
+        _client.AddStored(new PeerAddress(Peer, "http://stored:5"));
+        _wire.Answer = attempt => attempt == 2 ? Ok(Messages.Responses["matched"]) : throw new HttpRequestException("refused");
+
+        SendHeartbeats(4);
+
+        Assert.Equal(["stored", "n2", "stored", "stored"], HostsTried);
+    }
+
+    [Fact]
     public async Task A_status_is_requested_at_all_addresses_and_the_peers_own_counts()
     {
         _client.AddStored(new PeerAddress(Peer, "http://stored:5"));

@@ -77,8 +77,18 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         };
     }
 
-    private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) => Task.WhenAll(Names(own).Select(async name =>
-        (name.Value, name == own.Name ? node.Report : await peers.GetStatus(name, Timeout, CancellationToken.None))));
+    private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) =>
+        Task.WhenAll(Names(own).Select(async name => (name.Value, name == own.Name ? node.Report : await Ask(name))));
+
+    /// <summary>
+    /// A known node at a former address of this one does not take its row. An unknown node does, because its warning may be about its name.
+    /// </summary>
+    private async Task<PeerStatus?> Ask(NodeName name)
+    {
+        var status = await peers.GetStatus(name, Timeout, CancellationToken.None);
+        var isOtherKnownNode = status is not null && status.Name != name.Value && peers.UrlOf(new NodeName(status.Name)) is not null;
+        return isOtherKnownNode ? null : status;
+    }
 
     private static ClusterNode Describe(
         string name, PeerStatus? status, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed) =>

@@ -28,9 +28,9 @@ internal sealed class PeerAddresses(PeerClient peers, TimeSpan quorumTimeout)
             return;
         }
 
-        // Only a leader knows whether the disk that votes under this name still responds.
+        // A follower leaves this to its leader, which knows whether the disk that votes under this name still responds.
         var votesWithOtherDisk = view.Configuration?.Find(sender.From) is { } voter && voter.Disk != sender.Disk;
-        if (votesWithOtherDisk && view.Role != Role.Leader)
+        if (votesWithOtherDisk && view is { LeaderHeard: true, Role: not Role.Leader })
         {
             peers.AddHint(new PeerAddress(sender.From, announce.Address.PeerUrl));
         }

@@ -5,14 +5,20 @@ namespace RestReplicas.Replication.Addresses;
 /// <summary>Checks whether <c>Cluster:Voters</c> would lead a node to its cluster. An empty disk has no other addresses.</summary>
 internal static class VotersSetting
 {
-    public const string Topic = "voters-setting";
-
-    /// <summary>Returns the warning, with the setting to use; null if the setting names another voter, or there is only one.</summary>
-    public static string? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
+    public static void Check(NodeStatus status, IReadOnlyList<PeerAddress> known, NodeWarnings warnings)
     {
         // A node that catches up passes through the configurations of the past.
         var isCatchingUp = status.View is { LeaderHeard: true, Freshness: null };
-        if (isCatchingUp || status.View.Configuration?.Voters is not { Count: > 1 } voters)
+        if (!isCatchingUp)
+        {
+            warnings.Set("voters-setting", FindProblem(status, known));
+        }
+    }
+
+    /// <summary>Returns the warning, with the setting to use; null if the setting names another voter, or there is only one.</summary>
+    private static string? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
+    {
+        if (status.View.Configuration?.Voters is not { Count: > 1 } voters)
         {
             return null;
         }
@@ -28,7 +34,7 @@ internal static class VotersSetting
             ? "Cluster:Voters names only this node, so it would start a second cluster after losing its disk."
             : "Cluster:Voters names none of the other voters, so this node might not find its cluster after losing its disk.";
         var urls = known.Append(new PeerAddress(status.Name, status.Address.PeerUrl)).ToDictionary(peer => peer.Name, peer => peer.Url);
-        var settings = voters.Select(voter => $"Cluster:Voters:{voter.Name}={urls.GetValueOrDefault(voter.Name, "ITS_PEER_URL")}");
+        var settings = voters.Select(voter => $"Cluster__Voters__{voter.Name}={urls.GetValueOrDefault(voter.Name, "ITS_PEER_URL")}");
         return $"{problem} Replace the setting with {string.Join(' ', settings.Order(StringComparer.Ordinal))} and restart the node. "
             + "With a cluster's folder, 'restreplicas cluster deploy' does that.";
     }

@@ -67,15 +67,24 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
             return $"No leader can be elected, because the disks of {Names(lost)} are lost. Unless you can put them back, {advice}";
         }
 
-        if (!countsAbsent || voters.Count - lost.Count - absent.Count >= majority)
+        if (voters.Count - lost.Count - absent.Count >= majority)
         {
             return null;
         }
 
+        const string UpdateVoters = "put all voters' addresses into this node's Cluster:Voters, and restart this node.";
         var attempts = absent.Select(voter => DescribeAbsent(voter.Name, urlsOf(new NodeName(voter.Name)))).Order(StringComparer.Ordinal);
-        return $"No leader can be elected, because no majority of the voters answers: {string.Join(", and ", attempts)}. "
-            + "Start the voters that are stopped, or repair the network. If a voter runs at another address, put all voters' addresses "
-            + $"into this node's Cluster:Voters, and restart this node. Only if those disks are lost for good, {advice}";
+        var problem = $"No leader can be elected, because no majority of the voters answers: {string.Join(", and ", attempts)}.";
+        var lacksAddress = absent.Exists(voter => urlsOf(new NodeName(voter.Name)).Count == 0);
+        var remedy = lacksAddress
+            ? $"First {UpdateVoters}"
+            : $"Start the voters that are stopped, or repair the network. If a voter runs at another address, {UpdateVoters}";
+        if (countsAbsent)
+        {
+            return $"{problem} {remedy} Only if those disks are lost for good, {advice}";
+        }
+
+        return lacksAddress ? $"{problem} {remedy}" : null;
     }
 
     /// <summary>Sorts the URLs, which take turns, because every change of a warning is logged.</summary>

@@ -83,8 +83,10 @@ internal sealed class NodeIdentity(
                     yieldChanged(yields);
                 }
 
-                warnings.Set("name", await _diskName.FindProblem(status().View.Configuration, status().Disk, stopping));
-                warnings.Set("majority", await _majority.FindProblem(status(), report(), stopping));
+                // Under a wrong name, a node would count its own disk as absent.
+                var nameProblem = await _diskName.FindProblem(status().View.Configuration, status().Disk, stopping);
+                warnings.Set("name", nameProblem);
+                warnings.Set("majority", nameProblem is null ? await _majority.FindProblem(status(), report(), stopping) : null);
                 await Related.LearnOrigin(status(), stopping);
                 warnings.Set("lineage", Related.WriteProblem);
                 await Related.WaitForNextCheck(stopping);

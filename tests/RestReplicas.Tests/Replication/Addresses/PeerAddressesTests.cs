@@ -59,15 +59,18 @@ public sealed class PeerAddressesTests : IDisposable
     }
 
     [Fact]
-    public void A_second_node_with_a_voters_name_does_not_displace_that_voter_on_a_follower()
+    public void A_second_node_with_a_voters_name_displaces_that_voter_on_a_follower_only_without_a_leader()
     {
         var name = new NodeName("n3");
         _peers.SetReported(name, "http://voter");
         var header = new Header(name, new DiskId(Guid.Empty), Cluster, View.Term);
+        var announcement = new AnnounceRequest(header, new NodeAddress("http://public", "http://second"));
 
-        _addresses.RecordAnnounced(new AnnounceRequest(header, new NodeAddress("http://public", "http://second")), View);
-
+        _addresses.RecordAnnounced(announcement, View);
         Assert.Equal([At("n3", "voter")], _peers.KnownAddresses);
+
+        _addresses.RecordAnnounced(announcement, View with { LeaderHeard = false });
+        Assert.Equal([At("n3", "second")], _peers.KnownAddresses);
     }
 
     [Fact]

@@ -49,8 +49,17 @@ public sealed class MajorityCheckTests
 
         Assert.Null(MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: false));
         var warning = MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: true)!;
-        Assert.Contains("n1 does not answer at http://a:1 or http://b:1, and n2 has no known address.", warning, StringComparison.Ordinal);
+        Assert.Contains("n1 does not answer at http://n1:1 or http://n1:2, and n2 does not", warning, StringComparison.Ordinal);
         Assert.True(warning.ContainsAll("Start the voters", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
+    }
+
+    [Fact]
+    public void A_missing_address_is_reported_without_delay_and_with_no_advice_to_start_or_recover()
+    {
+        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), [], _ => [], "/data", countsAbsent: false);
+
+        Assert.True(warning.ContainsAll("n2 has no known address", "Cluster:Voters"), warning);
+        Assert.DoesNotMatch("Start|recover", warning);
     }
 
     [Fact]
@@ -82,7 +91,7 @@ public sealed class MajorityCheckTests
         Assert.Contains("--name n3' on n3", warning, StringComparison.Ordinal);
     }
 
-    private static IReadOnlyList<Uri> UrlsOf(NodeName name) => name.Value == "n1" ? [new Uri("http://b:1"), new Uri("http://a:1")] : [];
+    private static IReadOnlyList<Uri> UrlsOf(NodeName name) => [new Uri($"http://{name}:2"), new Uri($"http://{name}:1")];
 
     private static PeerStatus Node(string name, string disk, string last) =>
         new(name) { Disk = disk, Last = last, Cluster = "shop", Voters = [new("n1", "a"), new("n2", "b"), new("n3", "c")] };
