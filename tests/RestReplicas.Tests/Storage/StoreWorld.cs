@@ -166,8 +166,11 @@ internal sealed class StoreWorld : IDisposable
 
     public static Entry Noop(long term, long index) => Entry.Create(new(new(term), index), EntryKind.Noop, index, default);
 
-    public static StorageThread NewStorage(DataDirectory directory, StorageOptions options, TimeProvider time, bool bootstraps = false) =>
-        new(new StoreSetup(directory, options, time, NullLogger<DatabaseWriter>.Instance) { Bootstraps = bootstraps });
+    public static StorageThread NewStorage(DataDirectory directory, StorageOptions options, TimeProvider time, bool bootstraps = false)
+    {
+        var setup = new StoreSetup(directory, options, TimeProvider.System, NullLogger<DatabaseWriter>.Instance);
+        return new StorageThread(setup with { Bootstraps = bootstraps, TransactionTime = time });
+    }
 
     /// <summary>Opens a store, and closes it again.</summary>
     public static StartState Load(DataDirectory directory, bool bootstraps = false)

@@ -61,7 +61,7 @@ public sealed partial class DataDirectory
         {
             Readers.EndLongQueries();
             using var connection = SqliteConnections.OpenWriter(Database, create: false);
-            _ = WalCheckpointer.Checkpoint(connection, SQLitePCL.raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
+            _ = WalCopier.Checkpoint(connection, SQLitePCL.raw.SQLITE_CHECKPOINT_TRUNCATE, out _);
         }
     }
 

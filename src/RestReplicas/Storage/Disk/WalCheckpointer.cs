@@ -1,5 +1,4 @@
 using RestReplicas.Storage.Pacing;
-using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;
 
@@ -12,18 +11,10 @@ namespace RestReplicas.Storage.Disk;
 /// <param name="onDiskFull">Called to free space if the file cannot grow.</param>
 /// <param name="wake">Called on any thread when <see cref="IsDue"/> may have become true without a commit.</param>
 internal sealed class WalCheckpointer(
-    string file,
-    SqliteConnection writer,
-    WalFrames wal,
-    IdleWal idle,
-    FilePreallocation preallocation,
-    ReaderGate readers,
-    Action onDiskFull,
-    Action wake) : IDisposable
+    IWalCopier copier, WalFrames wal, IdleWal idle, ReaderGate readers, TimeProvider time, Action onDiskFull, Action wake) : IDisposable
 {
-    private readonly CheckpointThread _thread = new(file, preallocation, wal.Brake, wake);
     private readonly QueryDrain _queries = new(readers);
-    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private readonly long _startedAt = time.GetTimestamp();
 
     /// <summary>The running checkpoint; null between checkpoints.</summary>
     private RunningCheckpoint? _running;
@@ -38,10 +29,10 @@ internal sealed class WalCheckpointer(
     public WalLimits Limits { get; set; } = new(long.MaxValue, long.MaxValue);
 
     /// <inheritdoc cref="PacedWrites.Operations"/>
-    public double Operations => _thread.Operations;
+    public double Operations => copier.Operations;
 
     /// <summary>Whether <see cref="Continue"/> would begin or end a round.</summary>
-    public bool IsDue => _running is null ? wal.Length >= StartAt || IsIdle : _thread.IsDone;
+    public bool IsDue => _running is null ? wal.Length >= StartAt || IsIdle : copier.IsDone;
 
     /// <summary>The time after which a checkpoint truncates the WAL's file unless much is written; null if the file is short.</summary>
     public TimeSpan? IdleIn => idle.DueAt(wal.PeakLength, wal.WrittenBytes, Now) - Now;
@@ -50,35 +41,14 @@ internal sealed class WalCheckpointer(
     public CheckpointOutlook? Outlook =>
         _running is null ? null : _running.OutlookAt(Operations) with { QueryTime = readers.LongestTime };
 
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_startedAt);
+    private TimeSpan Now => time.GetElapsedTime(_startedAt);
 
     private bool IsIdle => IdleIn <= TimeSpan.Zero;
 
     private long StartAt => Math.Max(_isInvited ? Limits.Start / 2 : Limits.Start, _retryAt);
 
-    /// <summary>
-    /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
-    /// </summary>
-    /// <param name="copied">See <see cref="CheckpointRound.Copied"/>.</param>
-    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied)
-    {
-        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out _, out copied);
-        if (result is SQLITE_OK or SQLITE_BUSY)
-        {
-            return result == SQLITE_OK;
-        }
-
-        throw DiskErrors.CheckpointFailure(connection.Handle!, result);
-    }
-
-    /// <summary>Copies the whole WAL to the database file, so that the file is complete without it.</summary>
-    public static void CheckpointFully(SqliteConnection connection)
-    {
-        if (!Checkpoint(connection, SQLITE_CHECKPOINT_TRUNCATE, out _))
-        {
-            throw new IOException("It is locked by another reader.");
-        }
-    }
+    /// <inheritdoc cref="WalFrames.TakeCost"/>
+    public DiskCost TakeCost() => wal.TakeCost();
 
     /// <summary>
     /// Lets the next <see cref="Continue"/> begin a checkpoint if half of the usual WAL is there. Can be called from any thread.
@@ -106,8 +76,7 @@ internal sealed class WalCheckpointer(
     {
         if (_running is null && IsDue)
         {
-            // A copy or a query may let the file grow beyond the limit. SQLite cuts it back when the WAL restarts.
-            writer.Run($"PRAGMA journal_size_limit = {Limits.Max}");
+            copier.BeginCheckpoint(Limits.Max);
             _running = new RunningCheckpoint(wal, Limits, Operations);
             BeginRound(_running);
         }
@@ -127,12 +96,12 @@ internal sealed class WalCheckpointer(
     public void Truncate()
     {
         readers.EndLongQueries();
-        Finish(SQLITE_CHECKPOINT_TRUNCATE, _running is null ? null : _thread.EndRound().Failure);
+        Finish(truncates: true, _running is null ? null : copier.EndRound().Failure);
     }
 
     public void Dispose()
     {
-        _thread.Dispose();
+        copier.Dispose();
         readers.EndLongQueries(); // a store that opens this file again needs the whole WAL
         readers.Open();
     }
@@ -141,12 +110,12 @@ internal sealed class WalCheckpointer(
     {
         running.BeginRound(Operations);
         _queries.BeginRound();
-        _thread.BeginRound(isRetry: !running.HasAdvanced);
+        copier.BeginRound(isRetry: !running.HasAdvanced);
     }
 
     private void EndRound(RunningCheckpoint running, double pace)
     {
-        var round = _thread.EndRound();
+        var round = copier.EndRound();
         running.EndRound(round.Copied, Operations);
         if (round.Failure is null && running.HasWalRestarted)
         {
@@ -154,7 +123,7 @@ internal sealed class WalCheckpointer(
         }
         else if (round.Failure is not null || (running.IsRestShort(pace) && _queries.TryEmpty()))
         {
-            Finish(IsIdle ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_RESTART, round.Failure);
+            Finish(truncates: IsIdle, round.Failure);
         }
         else
         {
@@ -164,16 +133,16 @@ internal sealed class WalCheckpointer(
     }
 
     /// <param name="failure">The error of the background thread's last round; null if there was none.</param>
-    private void Finish(int mode, SqliteException? failure)
+    private void Finish(bool truncates, SqliteException? failure)
     {
         var hasRestarted = false;
         try
         {
-            hasRestarted = failure is null ? Checkpoint(writer, mode, out _) : throw failure;
+            hasRestarted = failure is null ? copier.CopyRest(truncates) : throw failure;
             if (hasRestarted)
             {
                 wal.Clear();
-                wal.PeakLength = mode == SQLITE_CHECKPOINT_TRUNCATE ? 0 : wal.PeakLength;
+                wal.PeakLength = truncates ? 0 : wal.PeakLength;
             }
         }
         catch (SqliteException e) when (DiskErrors.IsFull(e))
@@ -197,7 +166,7 @@ internal sealed class WalCheckpointer(
         _running = null;
         _endedAt = Now;
         _queries.End();
-        preallocation.Reset();
+        copier.EndCheckpoint();
 
         // If a reader blocks the restart, wait for more pages, so that not every commit tries again.
         _retryAt = hasRestarted ? 0 : wal.Length + (Limits.Start / 4);

@@ -84,7 +84,7 @@ internal static partial class SnapshotInstaller
         {
             change(connection);
             StoreLoader.Read(connection);
-            WalCheckpointer.CheckpointFully(connection);
+            WalCopier.CheckpointFully(connection);
         }
 
         DurableFiles.SyncFile(database);

@@ -69,7 +69,7 @@ public sealed partial class DatabaseWriter
         {
             // The file has preallocated space for the content of the WAL, so a checkpoint works on a full disk, and frees space.
             disk.ReleaseReserve();
-            WalCheckpointer.CheckpointFully(connection);
+            WalCopier.CheckpointFully(connection);
             WriteAndCheckpoint();
         }
 
@@ -77,7 +77,7 @@ public sealed partial class DatabaseWriter
         {
             // This commit writes a page to the WAL, so that the checkpoint syncs the file even after a clean stop.
             connection.Run("UPDATE node SET starts = starts + 1");
-            WalCheckpointer.CheckpointFully(connection);
+            WalCopier.CheckpointFully(connection);
         }
     }
 

@@ -30,7 +30,8 @@ public sealed partial class DatabaseWriter : IDisposable
     /// <summary>Creates the parts that can refuse the file first, and the parts with threads or handles last.</summary>
     private DatabaseWriter(StoreSetup setup, SqliteConnection connection, DiskState disk, Action wake)
     {
-        var (directory, options, time, logger) = setup;
+        var (directory, options, _, logger) = setup;
+        var time = setup.TransactionTime;
         _directory = directory;
         _time = time;
         _wake = wake;
@@ -46,8 +47,8 @@ public sealed partial class DatabaseWriter : IDisposable
         }
 
         _damage = new(damage => _callbacks.Report(damage));
-        Connection = new(connection, directory, options, disk, new WriterCaches(_log.Reload, ReloadState, _damage.Report), wake);
-        Flow = new(Connection, disk, () => _log.HasBacklog(_state.LastIndex), measured => _callbacks.Report(measured));
+        Connection = new(connection, setup, disk, new WriterCaches(_log.Reload, ReloadState, _damage.Report), wake);
+        Flow = new(this, Connection.Checkpointer, setup.Time);
         _readers = new(directory, options.PooledReaders);
         Log = new(_readers);
         Repairs = new(Connection, directory, _log, _state, _damage, logger, wake);

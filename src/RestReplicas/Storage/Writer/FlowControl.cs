@@ -1,4 +1,4 @@
-using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Storage.Writer;
@@ -7,8 +7,7 @@ namespace RestReplicas.Storage.Writer;
 /// Charges transactions to the disk's budget, says which work must wait, and reports that to the node (PROTOCOL.md, Slow disks). Only the
 /// user of the write connection calls it.
 /// </summary>
-/// <param name="hasBacklog">Returns whether applying the saved entries would take long, even at full speed.</param>
-internal sealed class FlowControl(WriteConnection connection, DiskState disk, Func<bool> hasBacklog, Action<DiskMeasured> report)
+internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointer, TimeProvider clock)
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
@@ -16,7 +15,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     /// <summary>The time for which the disk counts as busy after a copy, or a large or background write.</summary>
     private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
 
-    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private readonly long _startedAt = clock.GetTimestamp();
     private readonly DiskBudget _budget = new();
     private readonly BackgroundTurns _maintenanceTurns = new();
     private readonly BackgroundTurns _backgroundTurns = new();
@@ -41,16 +40,16 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     /// <summary>The time until <see cref="Continue"/> must be called; null if only a transaction can change something.</summary>
     public TimeSpan? DueIn => _updateAt is { } time ? time - Now : null;
 
-    public bool IsDue => connection.IsCheckpointDue || DueIn <= TimeSpan.Zero;
+    public bool IsDue => checkpointer.IsDue || DueIn <= TimeSpan.Zero;
 
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_startedAt);
+    private TimeSpan Now => clock.GetElapsedTime(_startedAt);
 
     private bool IsInDebt => _budget.DelaysFollower || (_paused & DiskWork.Writes) != DiskWork.None;
 
     /// <summary>Lets the checkpoint continue, and the time repay debts.</summary>
     public void Continue()
     {
-        connection.Checkpoint(_budget.Pace);
+        store.ContinueCheckpoint(_budget.Pace);
         Update();
     }
 
@@ -60,7 +59,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     /// </summary>
     public void ChargeCommit(ReadOnlySpan<WriteWeight> applied, TimeSpan took)
     {
-        var cost = _costOfSaves.Plus(connection.TakeCost());
+        var cost = _costOfSaves.Plus(checkpointer.TakeCost());
         _costOfSaves = applied.IsEmpty ? cost : default;
         var pages = PagesOf(applied, DiskWork.Writes);
         foreach (var kind in (ReadOnlySpan<DiskWork>)[DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites])
@@ -82,7 +81,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
 
     public void ChargeMaintenance(TimeSpan took)
     {
-        _budget.Charge(DiskWork.Maintenance, connection.TakeCost());
+        _budget.Charge(DiskWork.Maintenance, checkpointer.TakeCost());
         _maintenanceTurns.RecordStep(took, Now);
     }
 
@@ -100,14 +99,14 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     private void Update()
     {
         var now = Now;
-        var checkpoint = connection.Outlook;
-        var copy = disk.MeasureCopies();
+        var checkpoint = checkpointer.Outlook;
+        var copy = store.MeasureCopies();
         _budget.Advance(now - _updatedAt, checkpoint, copy);
         _paused = _budget.Overdrawn;
         Gauge.Advance(now - _updatedAt, checkpoint, _paused);
         _updatedAt = now;
-        _updateAt = checkpoint is null ? now + connection.IdleIn : null;
-        _busyUntil = disk.HasCopies ? now + BusyTime : _busyUntil;
+        _updateAt = checkpoint is null ? now + checkpointer.IdleIn : null;
+        _busyUntil = store.HasCopies ? now + BusyTime : _busyUntil;
         UpdateAtLatest(checkpoint is not null || copy is not null, now + CheckpointInterval);
         UpdateAtLatest(Gauge.IsFading, now + ReportInterval);
         UpdateAtLatest(now < _busyUntil, _busyUntil);
@@ -136,7 +135,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
     /// </summary>
     private void Report(CheckpointOutlook? checkpoint)
     {
-        var isBehind = IsFollower && (checkpoint is { IsWalFull: true } || (_budget.LimitsClients && IsInDebt && hasBacklog()));
+        var isBehind = IsFollower && (checkpoint is { IsWalFull: true } || (_budget.LimitsClients && IsInDebt && store.HasBacklog));
         var overdrawn = isBehind ? _paused | DiskWork.LargeWrites | DiskWork.BackgroundWrites : _paused;
         var load = new DiskLoad(overdrawn & DiskWork.Writes, isBehind, Gauge.Pace);
         var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;
@@ -146,7 +145,7 @@ internal sealed class FlowControl(WriteConnection connection, DiskState disk, Fu
         {
             _reported = new DiskMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
             _reportedAt = _updatedAt;
-            report(_reported);
+            store.Report(_reported);
         }
     }
 }

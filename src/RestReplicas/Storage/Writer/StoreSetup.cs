@@ -7,4 +7,7 @@ public sealed record StoreSetup(DataDirectory Directory, StorageOptions Options,
 {
     /// <summary>True if the node bootstraps a cluster: the disk is then no longer marked as a replacement.</summary>
     public bool Bootstraps { get; init; }
+
+    /// <summary>The clock within transactions. Tests stop it, so that a busy machine cuts no transaction short.</summary>
+    public TimeProvider TransactionTime { get; init; } = Time;
 }

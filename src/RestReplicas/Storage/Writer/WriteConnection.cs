@@ -1,7 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
-using RestReplicas.Storage.Pacing;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Writer;
@@ -25,15 +24,14 @@ internal sealed class WriteConnection : IDisposable
     private readonly FilePreallocation _preallocation;
     private readonly WalFrames _wal;
     private readonly WalWriteBuffer _walBuffer;
-    private readonly WalCheckpointer _checkpointer;
     private bool _syncs = true;
     private long _maxDatabaseBytes;
 
     /// <param name="connection">An open connection, which this object closes.</param>
-    /// <param name="wake">Called on any thread when <see cref="IsCheckpointDue"/> may have become true without a commit.</param>
-    public WriteConnection(
-        SqliteConnection connection, DataDirectory directory, StorageOptions options, DiskState disk, WriterCaches caches, Action wake)
+    /// <param name="wake">Called on any thread when <see cref="WalCheckpointer.IsDue"/> may have become true without a commit.</param>
+    public WriteConnection(SqliteConnection connection, StoreSetup setup, DiskState disk, WriterCaches caches, Action wake)
     {
+        var (directory, options, time, _) = setup;
         _connection = connection;
         _options = options;
         _disk = disk;
@@ -46,9 +44,12 @@ internal sealed class WriteConnection : IDisposable
         _wal = new((int)PageSize) { Synced = directory.Copies.RecordSync };
         _walBuffer = new(connection, _wal, options.JoinWalWrites);
         var idle = new IdleWal(options.IdleTime);
-        _checkpointer = new(
-            directory.Database, connection, _wal, idle, _preallocation, directory.Readers, () => disk.ReleaseReserve(), wake);
+        var copier = new WalCopier(directory.Database, connection, _preallocation, _wal.Brake, wake);
+        Checkpointer = new WalCheckpointer(copier, _wal, idle, directory.Readers, time, () => disk.ReleaseReserve(), wake);
     }
+
+    /// <summary>Its work can fail, so it runs through <see cref="Checkpoint"/> and <see cref="TruncateWal"/>.</summary>
+    public WalCheckpointer Checkpointer { get; }
 
     public long PageSize { get; }
 
@@ -59,15 +60,7 @@ internal sealed class WriteConnection : IDisposable
     public TransactionResult.Failed? Failure { get; private set; }
 
     /// <summary>A number that changes while a transaction or a checkpoint makes progress. Can be read from any thread.</summary>
-    public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + (int)(long)_checkpointer.Operations);
-
-    public bool IsCheckpointDue => _checkpointer.IsDue;
-
-    /// <inheritdoc cref="WalCheckpointer.IdleIn"/>
-    public TimeSpan? IdleIn => _checkpointer.IdleIn;
-
-    /// <inheritdoc cref="WalCheckpointer.Outlook"/>
-    public CheckpointOutlook? Outlook => _checkpointer.Outlook;
+    public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + (int)(long)Checkpointer.Operations);
 
     /// <summary>Runs a transaction. Unless it commits or fails, the file and all caches are then as they were before.</summary>
     /// <param name="write">The changes. If the disk is full and the reserve can be released, this runs a second time.</param>
@@ -89,16 +82,13 @@ internal sealed class WriteConnection : IDisposable
     public DatabaseSize ReadSize() => DatabaseSize.Of(_connection);
 
     /// <inheritdoc cref="WalCheckpointer.Invite"/>
-    public void InviteCheckpoint() => _checkpointer.Invite();
-
-    /// <inheritdoc cref="WalFrames.TakeCost"/>
-    public DiskCost TakeCost() => _wal.TakeCost();
+    public void InviteCheckpoint() => Checkpointer.Invite();
 
     /// <inheritdoc cref="WalCheckpointer.Continue"/>
-    public void Checkpoint(double pace) => Require(Try(() => _checkpointer.Continue(pace)));
+    public void Checkpoint(double pace) => Require(Try(() => Checkpointer.Continue(pace)));
 
     /// <inheritdoc cref="WalCheckpointer.Truncate"/>
-    public void TruncateWal() => Require(Try(_checkpointer.Truncate));
+    public void TruncateWal() => Require(Try(Checkpointer.Truncate));
 
     /// <summary>Makes the connection fail unless work that cannot wait or be left out has committed. Returns the final result.</summary>
     public TransactionResult Require(TransactionResult result) => result switch
@@ -110,7 +100,7 @@ internal sealed class WriteConnection : IDisposable
 
     public void Dispose()
     {
-        _checkpointer.Dispose();
+        Checkpointer.Dispose();
         _walBuffer.Dispose();
         _connection.Dispose();
         _preallocation.Dispose();
@@ -189,13 +179,13 @@ internal sealed class WriteConnection : IDisposable
     private void RunTransaction(Action write, bool syncs)
     {
         LimitSize();
-        _checkpointer.LimitGrowth(isDiskLow: _disk.Level >= DiskLevel.Low);
+        Checkpointer.LimitGrowth(isDiskLow: _disk.Level >= DiskLevel.Low);
         SetDurability(syncs || _wal.UnsyncedBytes > MaxUnsyncedBytes);
         _begin.Run();
         write();
         ReserveSpace();
         _commit.Run();
-        _checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes, _checkpointer.SinceLastEnd);
+        Checkpointer.Limits = WalLimits.For(_options, FileBytes, _disk.FreeBytes, Checkpointer.SinceLastEnd);
     }
 
     /// <summary>Sets whether commits are synced. Works only outside a transaction.</summary>

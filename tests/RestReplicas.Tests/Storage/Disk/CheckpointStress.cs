@@ -136,7 +136,7 @@ public sealed class CheckpointStress : IDisposable
                 {
                     while (!_ends)
                     {
-                        WalCheckpointer.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out _);
+                        WalCopier.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out _);
                     }
                 },
                 CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -67,12 +67,12 @@ public sealed class CheckpointTests
         world.WaitUntilIdle();
         await world.Save(CommandEntry(1, 3, Put("b", new string('x', (int)MaxWal / 3))));
         world.WaitUntilIdle();
-        Assert.Equal(0, CheckpointerOf(connection).Operations);
+        Assert.Equal(0, connection.Checkpointer.Operations);
 
         await Eventually.Holds(() =>
         {
             connection.InviteCheckpoint();
-            return CheckpointerOf(connection).Operations > 0;
+            return connection.Checkpointer.Operations > 0;
         });
     }
 
@@ -88,7 +88,7 @@ public sealed class CheckpointTests
 
         await world.Run(Put("small"));
         Assert.NotEqual(idle, connection.Progress);
-        Assert.Equal(0, CheckpointerOf(connection).Operations);
+        Assert.Equal(0, connection.Checkpointer.Operations);
 
         await world.Run(Put("large", new string('x', (int)MaxWal)));
         var statements = SqliteConnections.StepsOf(world.WriterConnection)!;
@@ -112,16 +112,13 @@ public sealed class CheckpointTests
         world.Dispose(); // only here, for it waits for the writer
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_checkpointer")]
-    private static extern ref WalCheckpointer CheckpointerOf(WriteConnection writes);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_thread")]
-    private static extern ref CheckpointThread ThreadOf(WalCheckpointer checkpointer);
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "<copier>P")]
+    private static extern ref IWalCopier CopierOf(WalCheckpointer checkpointer);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_connection")]
-    private static extern ref SqliteConnection ConnectionOf(CheckpointThread thread);
+    private static extern ref SqliteConnection ConnectionOf(WalCopier copier);
 
-    private static SqliteConnection BackgroundOf(WriteConnection writes) => ConnectionOf(ThreadOf(CheckpointerOf(writes)));
+    private static SqliteConnection BackgroundOf(WriteConnection writes) => ConnectionOf((WalCopier)CopierOf(writes.Checkpointer));
 
     /// <summary>What this connection writes to the database's file fails from now on.</summary>
     private static unsafe void BreakWrites(SqliteConnection connection, int error)

@@ -63,7 +63,7 @@ public sealed class WalWriteBufferTests : FolderTest
             if (random.Next(8) == 0)
             {
                 var mode = random.Next(3) switch { 0 => SQLITE_CHECKPOINT_PASSIVE, 1 => SQLITE_CHECKPOINT_RESTART, _ => SQLITE_CHECKPOINT_TRUNCATE };
-                Assert.True(WalCheckpointer.Checkpoint(random.Next(2) == 0 ? _writer : beside, mode, out _));
+                Assert.True(WalCopier.Checkpoint(random.Next(2) == 0 ? _writer : beside, mode, out _));
             }
 
             if (random.Next(10) == 0)

@@ -4,71 +4,6 @@ namespace RestReplicas.Tests.Storage.Pacing;
 
 public sealed class DiskBudgetTests
 {
-    private readonly SimulatedClient _user = new(DiskWork.SmallWrites, Pages: 2, Milliseconds: 10);
-    private readonly SimulatedClient _crowd = new(DiskWork.SmallWrites, Pages: 64, Milliseconds: 8);
-    private readonly SimulatedClient _import = new(DiskWork.LargeWrites, Pages: 1000, Milliseconds: 60);
-    private readonly SimulatedClient _removals = new(DiskWork.BackgroundWrites, Pages: 200, Milliseconds: 5);
-    private readonly SimulatedClient _index = new(DiskWork.Maintenance, Pages: 50, Milliseconds: 5);
-
-    public static MatrixTheoryData<int, int> Disks => new([1000, 3000, 16_000], [1, 2, 3]);
-
-    [Theory]
-    [MemberData(nameof(Disks))]
-    public void Beside_all_kinds_of_load_checkpoints_end_with_a_short_round_and_no_kind_starves(int operationsPerSecond, int seed)
-    {
-        SimulatedClient[] clients = [_crowd, _import, _removals, _index];
-        var disk = new SimulatedDisk(seed, clients) { OperationsPerSecond = operationsPerSecond };
-        disk.Run(seconds: 60);
-
-        AssertConverges(disk);
-        Assert.InRange(_crowd.LongestWait, 0, 1000);
-        Assert.All(clients, client => Assert.True(client.Writes >= 2 * disk.LastRoundSeconds.Count, $"{client} starves."));
-    }
-
-    [Theory]
-    [MemberData(nameof(Disks))]
-    public void Users_never_wait_behind_an_import_or_background_work(int operationsPerSecond, int seed)
-    {
-        var disk = new SimulatedDisk(seed, _user, _import, _removals, _index) { OperationsPerSecond = operationsPerSecond };
-        disk.Run(seconds: 60);
-
-        AssertConverges(disk);
-        Assert.InRange(_user.LongestWait, 0, 50);
-    }
-
-    [Fact]
-    public void An_import_gets_most_of_the_disk()
-    {
-        new SimulatedDisk(seed: 1, _import) { OperationsPerSecond = 3000 }.Run(seconds: 60);
-
-        Assert.InRange(_import.Writes * _import.Pages / 60, 2400, 3300);
-    }
-
-    [Fact]
-    public void Without_the_budget_the_checkpoint_never_ends()
-    {
-        var disk = new SimulatedDisk(seed: 1, _import) { OperationsPerSecond = 3000, Paces = false };
-        disk.Run(seconds: 60);
-
-        Assert.Empty(disk.LastRoundSeconds);
-    }
-
-    [Fact]
-    public void The_pace_follows_a_disk_that_loses_its_burst_credits()
-    {
-        var disk = new SimulatedDisk(seed: 1, _user, _import) { OperationsPerSecond = 16_000 };
-        disk.Run(seconds: 10);
-        Assert.InRange(disk.Budget.Pace, 14_000, 16_001);
-
-        disk.OperationsPerSecond = 1000;
-        disk.LastRoundSeconds.Clear();
-        disk.Run(seconds: 60);
-
-        Assert.InRange(disk.Budget.Pace, 900, 1100);
-        Assert.InRange(disk.LastRoundSeconds[^1], 0, 0.1);
-        Assert.InRange(_user.LongestWait, 0, 1000);
-    }
-
     [Fact]
     public void Background_work_leaves_room_in_the_WAL_for_a_long_query_and_clients_do_not_wait_for_it()
     {
@@ -137,12 +72,5 @@ public sealed class DiskBudgetTests
 
         budget.Advance(TimeSpan.Zero, checkpoint: null);
         Assert.Equal((DiskWork.None, false), (budget.Overdrawn, budget.DelaysFollower));
-    }
-
-    private static void AssertConverges(SimulatedDisk disk)
-    {
-        Assert.True(disk.LastRoundSeconds.Count >= 2, $"Only {disk.LastRoundSeconds.Count} checkpoints have ended.");
-        Assert.InRange(disk.LastRoundSeconds.Max(), 0, 0.1);
-        Assert.InRange(disk.LongestWal, 0, SimulatedDisk.Limits.Max);
     }
 }

@@ -4,135 +4,129 @@ using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Tests.Storage.Pacing;
 
-/// <summary>A client that makes one write after the other, as soon as its kind is admitted.</summary>
-/// <param name="Pages">The random pages that each write changes.</param>
-/// <param name="Milliseconds">The least time from one write to the next.</param>
-internal sealed record SimulatedClient(DiskWork Kind, int Pages, int Milliseconds)
-{
-    public int Writes { get; set; }
-
-    public int DueAt { get; set; }
-
-    public int LongestWait { get; set; }
-}
-
 /// <summary>
-/// The budget and the books of checkpoints, with a disk that takes a fixed number of operations a second. It counts the operations of a
-/// round by itself, from the pages. Time passes in milliseconds.
+/// SQLite's WAL on a disk that takes a fixed number of operations a second. It counts a round's operations by itself, from the pages. It
+/// owns the clock, because a round advances with it.
 /// </summary>
-internal sealed class SimulatedDisk(int seed, params SimulatedClient[] clients)
+internal sealed class SimulatedDisk(int seed) : IWalCopier
 {
-    public static readonly WalLimits Limits = new(32 << 20, 64 << 20);
+    public const int PageSize = 4096;
 
-    private const int PageSize = 4096;
     private const int FilePages = 200_000;
-
-    /// <summary>A round's syncs.</summary>
+    private const int WalHeaderBytes = 32;
     private const int OperationsOfSyncs = 10;
 
     private readonly Random _random = new(seed);
-    private readonly WalFrames _wal = new(PageSize);
-    private readonly HashSet<int> _uncopied = [];
     private readonly byte[] _page = new byte[PageSize];
-    private RunningCheckpoint? _running;
-    private double _done;
-    private double _roundEnd;
-    private long _roundFrames;
-    private int _now;
 
-    public DiskBudget Budget { get; } = new();
+    /// <summary>The page of each frame.</summary>
+    private readonly List<int> _frames = [];
+    private int _copiedFrames;
+    private int _framesAfterRound;
+    private double _operationsAfterRound;
 
-    public int OperationsPerSecond { get; set; }
+    /// <summary>The operations that the current round still needs, with its syncs; null between rounds.</summary>
+    private double? _roundLeft;
 
-    /// <summary>False lets all clients ignore the budget.</summary>
-    public bool Paces { get; init; } = true;
+    /// <summary>The number of frames that a reader sees; null without a reader. No later frame can be copied.</summary>
+    private int? _readerMark;
 
-    /// <summary>The duration of each checkpoint's last round.</summary>
+    public SteppedClock Clock { get; } = new();
+
+    public WalFrames Wal { get; } = new(PageSize);
+
+    public int OperationsPerSecond { get; set; } = 3000;
+
+    public double Operations { get; private set; }
+
+    public bool IsDone => _roundLeft <= 0;
+
+    /// <summary>The duration of each checkpoint's last round, for which the writer has waited.</summary>
     public List<double> LastRoundSeconds { get; } = [];
+
+    public int Begun { get; private set; }
+
+    public int Truncations { get; private set; }
 
     public long LongestWal { get; private set; }
 
-    public void Run(int seconds)
+    public void Pass(TimeSpan time)
     {
-        for (var end = _now + (1000 * seconds); _now < end; _now++)
-        {
-            Copy();
-            Budget.Advance(TimeSpan.FromMilliseconds(1), _running?.OutlookAt(_done));
-            foreach (var client in clients.Where(client => client.DueAt <= _now))
-            {
-                client.LongestWait = Math.Max(client.LongestWait, _now - client.DueAt);
-                if (!Paces || !Budget.Overdrawn.HasFlag(client.Kind))
-                {
-                    Write(client);
-                }
-            }
-        }
+        Clock.Advance(time);
+        var operations = OperationsPerSecond * time.TotalSeconds;
+        Operations = Math.Min(_operationsAfterRound, Operations + operations);
+        _roundLeft -= operations;
     }
 
-    private void Write(SimulatedClient client)
+    /// <summary>Commits changes of random pages.</summary>
+    public void Write(int pages)
     {
+        if (_copiedFrames == _frames.Count && _roundLeft is null && _readerMark is null)
+        {
+            _frames.Clear();
+            _copiedFrames = 0;
+            Wal.RecordWrite(new byte[WalHeaderBytes], offset: 0);
+        }
+
         var header = new byte[WalFrames.HeaderBytes];
         BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(4), FilePages);
-        for (var i = 0; i < client.Pages; i++)
+        for (var i = 0; i < pages; i++)
         {
-            var page = _random.Next(1, FilePages);
-            var offset = Math.Max(_wal.Length, 32);
-            BinaryPrimitives.WriteInt32BigEndian(header, page);
-            _wal.RecordWrite(header, offset);
-            _wal.RecordWrite(_page, offset + header.Length);
-            _uncopied.Add(page);
+            var offset = WalHeaderBytes + ((long)_frames.Count * (header.Length + PageSize));
+            _frames.Add(_random.Next(1, FilePages));
+            BinaryPrimitives.WriteInt32BigEndian(header, _frames[^1]);
+            Wal.RecordWrite(header, offset);
+            Wal.RecordWrite(_page, offset + header.Length);
         }
 
-        Budget.Charge(client.Kind, _wal.TakeCost());
-        LongestWal = Math.Max(LongestWal, _wal.Length);
-        client.Writes++;
-        client.DueAt = _now + client.Milliseconds;
+        LongestWal = Math.Max(LongestWal, Wal.Length);
     }
 
-    private void Copy()
+    public void BeginReading() => _readerMark = _frames.Count;
+
+    public void EndReading() => _readerMark = null;
+
+    public void BeginCheckpoint(long maxWalBytes) => Begun++;
+
+    public void BeginRound(bool isRetry)
     {
-        if (_running is null)
-        {
-            if (_wal.Length >= Limits.Start)
-            {
-                _running = new RunningCheckpoint(_wal, Limits, _done);
-                BeginRound();
-            }
-
-            return;
-        }
-
-        _done = Math.Min(_roundEnd, _done + (OperationsPerSecond / 1000.0));
-        if (_done < _roundEnd)
-        {
-            return;
-        }
-
-        _running.EndRound(_roundFrames, _done);
-        if (_running.IsRestShort(Budget.Pace))
-        {
-            LastRoundSeconds.Add(TakeOperations() / OperationsPerSecond);
-            _wal.Clear();
-            _running = null;
-        }
-        else
-        {
-            BeginRound();
-        }
+        Assert.Null(_roundLeft);
+        _framesAfterRound = _readerMark ?? _frames.Count;
+        var operations = OperationsUpTo(_framesAfterRound);
+        _operationsAfterRound = Operations + operations;
+        _roundLeft = operations + OperationsOfSyncs;
     }
 
-    private void BeginRound()
+    public CheckpointRound EndRound()
     {
-        _running!.BeginRound(_done);
-        _roundFrames = _wal.Count;
-        _roundEnd = _done + TakeOperations();
+        Assert.True(IsDone, "The writer waits for a round.");
+        _roundLeft = null;
+        _copiedFrames = _framesAfterRound;
+        return new CheckpointRound(_copiedFrames, Failure: null);
     }
 
-    private double TakeOperations()
+    public bool CopyRest(bool truncates)
     {
-        var runs = _uncopied.Count(page => !_uncopied.Contains(page - 1));
-        var operations = OperationsOfSyncs + runs + (_uncopied.Count * PageSize / DiskCost.BytesPerOperation);
-        _uncopied.Clear();
-        return operations;
+        if (_readerMark is not null)
+        {
+            return false;
+        }
+
+        LastRoundSeconds.Add((OperationsUpTo(_frames.Count) + OperationsOfSyncs) / OperationsPerSecond);
+        Pass(TimeSpan.FromSeconds(LastRoundSeconds[^1]));
+        _copiedFrames = _frames.Count;
+        Truncations += truncates ? 1 : 0;
+        return true;
+    }
+
+    public void EndCheckpoint() => Assert.Null(_roundLeft);
+
+    public void Dispose() => _frames.Clear();
+
+    private double OperationsUpTo(int frames)
+    {
+        var pages = _frames[_copiedFrames..frames].ToHashSet();
+        var runs = pages.Count(page => !pages.Contains(page - 1));
+        return runs + (pages.Count * (PageSize / DiskCost.BytesPerOperation));
     }
 }

@@ -25,8 +25,8 @@ internal sealed class SteppedStore : IDisposable
     public SteppedStore(string path)
     {
         Data = DataDirectory.Open(path, "test", Options.CacheBytes);
-        var setup = new StoreSetup(Data, Options, new StoppedClock(), NullLogger<DatabaseWriter>.Instance);
-        Store = DatabaseWriter.Open(setup, wake: () => { });
+        var setup = new StoreSetup(Data, Options, TimeProvider.System, NullLogger<DatabaseWriter>.Instance);
+        Store = DatabaseWriter.Open(setup with { TransactionTime = new StoppedClock() }, wake: () => { });
         _committer = Store.Begin(new StoreCallbacks { Report = Reports.Enqueue, Applied = (_, _) => { }, Failed = _ => { } });
         _reader = new(Data, Options);
     }

@@ -3,16 +3,13 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;
 
-/// <summary>The result of one round of a checkpoint.</summary>
-/// <param name="Copied">The number of frames from the start of the WAL that are in the database file now; -1 if that is unknown.</param>
-internal readonly record struct CheckpointRound(long Copied, SqliteException? Failure);
-
-/// <summary>Copies the WAL to the database file while commits go on, one round at a time, with a connection of its own.</summary>
-internal sealed class CheckpointThread : IDisposable
+/// <summary>Copies the WAL with SQLite's checkpoints. Rounds have a thread and a connection of their own.</summary>
+internal sealed class WalCopier : IWalCopier
 {
     /// <summary>The interval of rounds while readers keep the checkpoint from copying.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
 
+    private readonly SqliteConnection _writer;
     private readonly SqliteConnection _connection;
     private readonly FilePreallocation _preallocation;
     private readonly DiskBrake _brake;
@@ -25,9 +22,10 @@ internal sealed class CheckpointThread : IDisposable
     private bool _isRetry;
     private volatile bool _isStopping;
 
-    /// <param name="whenDone">Called on this thread after each round.</param>
-    public CheckpointThread(string file, FilePreallocation preallocation, DiskBrake brake, Action whenDone)
+    /// <param name="whenDone">Called on the rounds' thread after each round.</param>
+    public WalCopier(string file, SqliteConnection writer, FilePreallocation preallocation, DiskBrake brake, Action whenDone)
     {
+        _writer = writer;
         _brake = brake;
         _preallocation = preallocation;
         _whenDone = whenDone;
@@ -37,13 +35,36 @@ internal sealed class CheckpointThread : IDisposable
         _thread.Start();
     }
 
-    /// <inheritdoc cref="PacedWrites.Operations"/>
     public double Operations => _writes.Operations;
 
-    /// <summary>Whether <see cref="EndRound"/> does not wait.</summary>
     public bool IsDone => _done.CurrentCount > 0;
 
-    /// <param name="isRetry">Whether the last round has copied nothing, so that this round begins after a pause.</param>
+    /// <summary>
+    /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
+    /// </summary>
+    /// <param name="copied">See <see cref="CheckpointRound.Copied"/>.</param>
+    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied)
+    {
+        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out _, out copied);
+        if (result is SQLITE_OK or SQLITE_BUSY)
+        {
+            return result == SQLITE_OK;
+        }
+
+        throw DiskErrors.CheckpointFailure(connection.Handle!, result);
+    }
+
+    /// <summary>Copies the whole WAL to the database file, so that the file is complete without it.</summary>
+    public static void CheckpointFully(SqliteConnection connection)
+    {
+        if (!Checkpoint(connection, SQLITE_CHECKPOINT_TRUNCATE, out _))
+        {
+            throw new IOException("It is locked by another reader.");
+        }
+    }
+
+    public void BeginCheckpoint(long maxWalBytes) => _writer.Run($"PRAGMA journal_size_limit = {maxWalBytes}");
+
     public void BeginRound(bool isRetry)
     {
         _isRetry = isRetry;
@@ -55,6 +76,10 @@ internal sealed class CheckpointThread : IDisposable
         _done.Wait();
         return _result;
     }
+
+    public bool CopyRest(bool truncates) => Checkpoint(_writer, truncates ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_RESTART, out _);
+
+    public void EndCheckpoint() => _preallocation.Reset();
 
     public void Dispose()
     {
@@ -88,7 +113,7 @@ internal sealed class CheckpointThread : IDisposable
     {
         try
         {
-            WalCheckpointer.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out var copied);
+            Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out var copied);
             _preallocation.Restore();
             _writes.EndPart();
             return new(copied, Failure: null);
