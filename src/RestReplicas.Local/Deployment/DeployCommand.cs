@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RestReplicas.CommandLine;
+using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Connections;
 
@@ -41,31 +42,49 @@ internal static class DeployCommand
         return command;
     }
 
-    private static async Task<int> Run(ParseResult parsed, CancellationToken stop)
+    /// <summary>Returns the exit code.</summary>
+    public static async Task<int> Deploy(DeploymentSetup setup, CancellationToken stop)
     {
-        var folder = parsed.GetValue(Folder) is { } path ? ClusterFolder.At(path) : ClusterFolder.Required;
-        var program = ProgramFile.Read(parsed.GetValue(Program));
+        var (folder, program, output) = setup;
         using var folderLock = folder.Lock();
         folder.Refresh();
 
-        using var machines = new Machines();
+        using var machines = new Machines(setup.Connect);
         await machines.Connect(folder, program, stop);
         var plan = new DeploymentPlan(machines.Reached, machines.Missing.Keys, folder.Description);
-        var report = new DeploymentReport(plan, folder);
+        var report = new DeploymentReport(plan, folder, output);
         report.PrintPlan();
-        DeploymentChecks.Run(plan.Nodes, folder.History.Read(), parsed.GetValue(Replace));
-        if (parsed.GetValue(DryRun))
+        DeploymentChecks.Run(plan.Nodes, folder.History.Read(), setup.Replaces);
+        if (setup.IsDryRun)
         {
-            Console.WriteLine("This was a dry run. No machine was changed.");
+            output.WriteLine("This was a dry run. No machine was changed.");
         }
         else
         {
-            await new Rollout(plan, machines, folder, Connect, stop).Run();
+            await new Rollout(plan, machines, setup, stop).Run();
             report.PrintAdvice();
         }
 
         return machines.Missing.Count == 0 ? 0 : 2;
+    }
 
-        ClusterApi Connect() => new(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+    private static async Task<int> Run(ParseResult parsed, CancellationToken stop)
+    {
+        var folder = parsed.GetValue(Folder) is { } path ? ClusterFolder.At(path) : ClusterFolder.Required;
+        var program = ProgramFile.Read(parsed.GetValue(Program));
+        var setup = new DeploymentSetup(folder, program, Console.Out)
+        {
+            Connect = name => new SshConnection(name, folder.Description.Nodes[name].SshDestination, program),
+            GrantVote = GrantVote,
+            IsDryRun = parsed.GetValue(DryRun),
+            Replaces = parsed.GetValue(Replace),
+        };
+        return await Deploy(setup, stop);
+
+        async Task GrantVote(string name)
+        {
+            using var api = new ClusterApi(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+            await new ClusterChanges(api, stop).GrantVote(name);
+        }
     }
 }

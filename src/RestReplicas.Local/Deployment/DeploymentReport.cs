@@ -4,7 +4,7 @@ using RestReplicas.Local.ClusterFolders;
 namespace RestReplicas.Local.Deployment;
 
 /// <summary>Prints what a deployment will change, and what is left to the user afterwards.</summary>
-internal sealed class DeploymentReport(DeploymentPlan plan, ClusterFolder folder)
+internal sealed class DeploymentReport(DeploymentPlan plan, ClusterFolder folder, TextWriter output)
 {
     /// <summary>The files for the balancer and Prometheus that have changed since the last deployment to any of the machines.</summary>
     private readonly List<string> _otherFiles = FindOtherFiles(plan, folder);
@@ -14,47 +14,47 @@ internal sealed class DeploymentReport(DeploymentPlan plan, ClusterFolder folder
         foreach (var node in plan.Order(plan.Nodes, plan.Leader))
         {
             var vote = node.AwaitsVote ? ", and will become a voter" : "";
-            Console.WriteLine($"{node.Name}{(node.Name == plan.Leader ? " (the leader)" : "")} {DescribeEffect(node)}{vote}.");
+            output.WriteLine($"{node.Name}{(node.Name == plan.Leader ? " (the leader)" : "")} {DescribeEffect(node)}{vote}.");
             foreach (var change in DescribeChanges(node.Difference))
             {
-                Console.WriteLine($"  {Printable.Of(change)}");
+                output.WriteLine($"  {Printable.Of(change)}");
             }
         }
 
         foreach (var name in plan.Missing)
         {
-            Console.WriteLine($"{name} was not reached, and stays as it is.");
+            output.WriteLine($"{name} was not reached, and stays as it is.");
         }
 
         if (!plan.HasSpareVoter && plan.Nodes.Any(node => node.Restarts && folder.Description.Nodes[node.Name].Voter))
         {
-            Console.WriteLine("With fewer than three voters, writes pause during a restart.");
+            output.WriteLine("With fewer than three voters, writes pause during a restart.");
         }
 
         if (_otherFiles.Count > 0)
         {
             var files = Printable.Of(string.Join(", ", _otherFiles));
-            Console.WriteLine($"Changed for the balancer or Prometheus, for you to install: {files}.");
+            output.WriteLine($"Changed for the balancer or Prometheus, for you to install: {files}.");
         }
 
-        Console.WriteLine();
+        output.WriteLine();
     }
 
     public void PrintAdvice()
     {
         if (HasChanged(FileNames.Balancer) && folder.Balancer is { } balancer)
         {
-            Console.WriteLine(balancer.DeliveryAdvice());
+            output.WriteLine(balancer.DeliveryAdvice());
         }
 
         if (HasChanged(FileNames.Monitoring) && folder.Monitoring is { } monitoring)
         {
-            Console.WriteLine(monitoring.DeliveryAdvice);
+            output.WriteLine(monitoring.DeliveryAdvice);
         }
 
         if (plan.Missing.Count > 0)
         {
-            Console.WriteLine($"Run this again when {string.Join(" and ", plan.Missing)} can be reached.");
+            output.WriteLine($"Run this again when {string.Join(" and ", plan.Missing)} can be reached.");
         }
 
         bool HasChanged(string subfolder) => _otherFiles.Exists(file => file.StartsWith($"{subfolder}/", StringComparison.Ordinal));

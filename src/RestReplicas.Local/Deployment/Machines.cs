@@ -4,14 +4,15 @@ using RestReplicas.Local.Common;
 namespace RestReplicas.Local.Deployment;
 
 /// <summary>The sessions on a cluster's machines. Each holds its machine's lock until the deployment ends.</summary>
-internal sealed class Machines : IDisposable
+/// <param name="connect">Opens the connection to a node's machine.</param>
+internal sealed class Machines(Func<string, IMachineConnection> connect) : IDisposable
 {
     /// <summary>Stands for the node's folder in a session's error, because the user knows that folder by another path.</summary>
     public const string FolderPlaceholder = "<node>";
 
     private const int UploadPart = 256 << 10;
 
-    private readonly Dictionary<string, SshConnection> _connections = [];
+    private readonly Dictionary<string, IMachineConnection> _connections = [];
     private string? _password;
 
     /// <summary>The replies to <see cref="SessionAction.Compare"/>, by node.</summary>
@@ -28,7 +29,7 @@ internal sealed class Machines : IDisposable
         foreach (var (name, node) in folder.Description.Nodes.OrderBy(node => node.Key, StringComparer.Ordinal))
         {
             ProgressBar.Say($"Connecting to {name} at {node.SshDestination}.");
-            _connections[name] = new SshConnection(name, node.SshDestination, program);
+            _connections[name] = connect(name);
             if (await Open(name, program, stop))
             {
                 Reached[name] = await Ask(name, new SessionRequest(SessionAction.Compare, ReadFiles(folder.Node(name), record)), stop);
@@ -77,7 +78,7 @@ internal sealed class Machines : IDisposable
         return files;
     }
 
-    private static Task Upload(string name, SshConnection connection, ReadOnlyMemory<byte> program, CancellationToken stop)
+    private static Task Upload(string name, IMachineConnection connection, ReadOnlyMemory<byte> program, CancellationToken stop)
     {
         var sent = 0;
         return ProgressBar.Show($"The program for {name}", () => program.Length, () => sent, Send());

@@ -1,23 +1,15 @@
 using RestReplicas.CommandLine;
-using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
-using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Deployment;
 
 /// <summary>Changes one machine after the other, until the first failure. It always ends with the state of each machine.</summary>
-/// <param name="connect">Connects to the nodes' public ports, which only a promotion needs.</param>
-internal sealed class Rollout(
-    DeploymentPlan plan, Machines machines, ClusterFolder folder, Func<ClusterApi> connect, CancellationToken stop)
+internal sealed class Rollout(DeploymentPlan plan, Machines machines, DeploymentSetup setup, CancellationToken stop)
 {
-    private const string Current = "up to date";
-
-    /// <summary>The time in which the first nodes of a new cluster become ready after the last.</summary>
-    private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(30);
-
-    private readonly Dictionary<string, string> _states =
-        plan.Nodes.ToDictionary(node => node.Name, node => node.IsCurrent ? Current : "not changed yet");
+    private readonly ClusterFolder _folder = setup.Folder;
+    private readonly Dictionary<string, MachineState> _states =
+        plan.Nodes.ToDictionary(node => node.Name, node => node.IsCurrent ? MachineState.Installed : MachineState.NotChanged);
 
     private string? _leader = plan.Leader;
     private bool _hasNextLevel;
@@ -46,7 +38,7 @@ internal sealed class Rollout(
 
         if (_hasNextLevel)
         {
-            Console.WriteLine("When the new release has proved itself: restreplicas cluster finish-upgrade");
+            setup.Output.WriteLine("When the new release has proved itself: restreplicas cluster finish-upgrade");
         }
     }
 
@@ -55,9 +47,9 @@ internal sealed class Rollout(
         if (!node.IsCurrent || !node.IsReady)
         {
             ProgressBar.Say($"{(node.IsCurrent ? "Waiting for" : "Changing")} {node.Name}.");
-            _states[node.Name] = node.IsCurrent ? $"{Current}, but not ready" : "begun, but not finished; it may have the change already";
+            _states[node.Name] = node.IsCurrent ? MachineState.NotReady : MachineState.Begun;
             await Ask(node.Name, node.IsPostponed ? SessionAction.InstallKeys : SessionAction.Install);
-            _states[node.Name] = node.IsPostponed ? "has the API keys; the rest needs a restart, which would cost the majority" : Current;
+            _states[node.Name] = MachineState.Installed;
         }
 
         if (node.AwaitsVote && _leader is not null)
@@ -68,27 +60,25 @@ internal sealed class Rollout(
 
     private async Task Promote(string name)
     {
-        var state = _states[name];
-        _states[name] = $"{state}, but not a voter yet";
-        using var api = connect();
-        await new ClusterChanges(api, stop).GrantVote(name);
-        folder.Description.Nodes[name].AwaitsVote = false;
-        folder.WriteDescription();
-        _states[name] = state;
+        _states[name] = MachineState.NotPromoted;
+        await setup.GrantVote(name);
+        _folder.Description.Nodes[name].AwaitsVote = false;
+        _folder.WriteDescription();
+        _states[name] = MachineState.Installed;
     }
 
     private async Task WaitUntilAllAreReady()
     {
         foreach (var name in plan.Nodes.Select(node => node.Name))
         {
-            if (await Waiting.Until(() => FindObstacle(name), ReadyLimit, stop) is { } obstacle)
+            if (await Waiting.Until(() => FindObstacle(name), setup.ReadyLimit, stop) is { } obstacle)
             {
-                _states[name] += ", but not ready";
+                _states[name] = MachineState.NotReady;
                 throw new UserErrorException(
                     $"{obstacle} A new cluster needs all its voters, with open peer ports. 'restreplicas cluster status' says more.");
             }
 
-            if (folder.Description.Nodes[name].AwaitsVote)
+            if (_folder.Description.Nodes[name].AwaitsVote)
             {
                 await Promote(name);
             }
@@ -105,7 +95,7 @@ internal sealed class Rollout(
         _hasNextLevel |= reply.HasNextLevel;
         if (reply.IsReady)
         {
-            folder.RecordStarted();
+            _folder.RecordStarted();
         }
 
         return reply;
@@ -113,9 +103,28 @@ internal sealed class Rollout(
 
     private void PrintStates()
     {
-        foreach (var name in folder.Description.Nodes.Keys)
+        foreach (var name in _folder.Description.Nodes.Keys)
         {
-            Console.WriteLine($"{name}: {_states.GetValueOrDefault(name) ?? $"NOT reached ({Printable.Of(machines.Missing[name])})"}.");
+            setup.Output.WriteLine($"{name}: {DescribeState(name)}.");
         }
+    }
+
+    private string DescribeState(string name)
+    {
+        if (machines.Missing.TryGetValue(name, out var reason))
+        {
+            return $"NOT reached ({Printable.Of(reason)})";
+        }
+
+        var isPostponed = plan.Nodes.Single(node => node.Name == name).IsPostponed;
+        var installed = isPostponed ? "has the API keys; the rest needs a restart, which would cost the majority" : "up to date";
+        return _states[name] switch
+        {
+            MachineState.NotChanged => "not changed yet",
+            MachineState.Begun => "begun, but not finished; it may have the change already",
+            MachineState.NotReady => $"{installed}, but not ready",
+            MachineState.NotPromoted => $"{installed}, but not a voter yet",
+            _ => installed,
+        };
     }
 }

@@ -8,7 +8,7 @@ namespace RestReplicas.Local.Deployment;
 /// The system's <c>ssh</c>, which runs <c>session.sh</c> as root on one machine. Lines with <see cref="Marker"/> are messages for this
 /// program, and all others are shown. The command line contains nothing from the cluster's folder but the destination.
 /// </summary>
-internal sealed class SshConnection : IDisposable
+internal sealed class SshConnection : IMachineConnection
 {
     public const string Marker = "@restreplicas ";
 
@@ -41,10 +41,8 @@ internal sealed class SshConnection : IDisposable
 
     public string LastLine => _lastLine;
 
-    /// <summary>Whether ssh has ended because it could not connect, or has lost the connection.</summary>
     public bool HasFailed => _ssh is { HasExited: true, ExitCode: ConnectionFailure };
 
-    /// <summary>Returns the next message; null if the connection has ended.</summary>
     public async Task<(string Kind, string Text)?> Receive(CancellationToken stop)
     {
         while (await _ssh.StandardOutput.ReadLineAsync(stop) is { } line)
@@ -64,8 +62,6 @@ internal sealed class SshConnection : IDisposable
         stop.ThrowIfCancellationRequested();
         return null;
     }
-
-    public Task SendLine(string text, CancellationToken stop) => Send(Encoding.UTF8.GetBytes(text + "\n"), stop);
 
     public async Task Send(ReadOnlyMemory<byte> bytes, CancellationToken stop)
     {

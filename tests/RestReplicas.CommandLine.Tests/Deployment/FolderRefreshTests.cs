@@ -5,7 +5,7 @@ using RestReplicas.Local.Deployment;
 
 namespace RestReplicas.CommandLine.Tests.Deployment;
 
-/// <summary>The part of <c>cluster deploy</c> before it connects. <c>tests/pages/three-hosts.sh</c> tests the rest.</summary>
+/// <summary>The part of <c>cluster deploy</c> before it connects. <see cref="RolloutTests"/> tests the rest.</summary>
 public sealed class FolderRefreshTests : ClusterFolderTest
 {
     [Fact]
