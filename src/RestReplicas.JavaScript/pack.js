@@ -29,9 +29,19 @@ try {
 
 console.log(path.join(destination, `${manifest.name}-${version}.tgz`));
 
+/** @param {string} command */
+function git(command) {
+  return execSync(`git ${command}`, { cwd: source, encoding: 'utf8', stdio: 'pipe' }).trim();
+}
+
 function releaseVersion() {
   try {
-    return `1.0.${execSync('git rev-list --count HEAD', { cwd: source, encoding: 'utf8', stdio: 'pipe' }).trim()}`;
+    if (git('rev-parse --is-shallow-repository') === 'true') {
+      console.error('This clone is shallow, so the version, which counts commits, is too low. '
+        + "Run 'git fetch --unshallow', and pack again.");
+    }
+
+    return `1.0.${git('rev-list --count HEAD')}`;
   } catch {
     console.error(`Git cannot count the commits here, so the version is ${manifest.version}.`);
     return manifest.version;
