@@ -27,12 +27,16 @@ test('A feed without since begins at its first request, and not at the call', as
 test('A new watch does not go back to the page of a slow query of an equal watch', async () => {
   const [held, released] = [gate(), gate()];
   let feedIndex = 0;
+  let staleResponses = 0;
   const store = connect({
     /** @type {typeof fetch} */
     fetch: async (url, options) => {
       feedIndex = Number(/since=\d+\.(\d+)/.exec(String(url))?.[1] ?? feedIndex);
       const response = await fetch(url, options);
-      if (String(url).includes('_find') && (await response.clone().text()).includes('"n":2')) {
+      const isStale = String(url).includes('_find') && (await response.clone().text()).includes('"n":2');
+
+      // Only the first is held: a follower that lags gives the new watch the same page, and is then asked again.
+      if (isStale && ++staleResponses === 1) {
         held.open();
         await released.opened;
       }

@@ -35,9 +35,15 @@ export class Journal {
     return subscription;
   }
 
-  /** @returns {Promise<string[]>} */
-  async read(store = this.store) {
-    return (await store.collection('journals').get(this.items.name))?.value.lines ?? [];
+  /**
+   * @param {ReplicaStore} [store] the store whose session must have the lines. Without one, the read is linearizable,
+   * because another store may have written them
+   * @returns {Promise<string[]>}
+   */
+  async read(store) {
+    const journals = (store ?? this.store).collection('journals');
+    const journal = await journals.get(this.items.name, store ? {} : { consistency: 'linearizable' });
+    return journal?.value.lines ?? [];
   }
 
   /**
