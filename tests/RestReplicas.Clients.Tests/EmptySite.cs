@@ -41,9 +41,9 @@ internal sealed class EmptySite : IAsyncDisposable
             {
                 // The browser thought better of it.
             }
-            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            catch (Exception e) when (e is SocketException or InvalidOperationException)
             {
-                return;
+                return; // the listener was disposed, during the wait for a connection or before it
             }
         }
     }

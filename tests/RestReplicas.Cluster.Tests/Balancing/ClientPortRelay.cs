@@ -74,6 +74,8 @@ internal sealed partial class ClientPortRelay : IDisposable
         using var node = new TcpClient();
         _sockets.Add(client);
         await node.ConnectAsync(IPAddress.Loopback, _target);
-        await Task.WhenAny(CopyRequests(client.GetStream(), node.GetStream()), node.GetStream().CopyToAsync(client.GetStream()));
+        var toClient = client.GetStream();
+        var toNode = node.GetStream();
+        await Task.WhenAny(CopyRequests(toClient, toNode), toNode.CopyToAsync(toClient));
     }
 }

@@ -189,8 +189,8 @@ internal sealed class Network : IAsyncDisposable
                         await server.ConnectAsync(IPAddress.Loopback, _target, end.Token);
                         client.NoDelay = server.NoDelay = true;
                         await await Task.WhenAny(
-                            Pump(client.GetStream(), server.GetStream(), there, end.Token),
-                            Pump(server.GetStream(), client.GetStream(), back, end.Token));
+                            Pump(client.Client, server.Client, there, end.Token),
+                            Pump(server.Client, client.Client, back, end.Token));
                     }
                 }
                 catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
@@ -226,13 +226,14 @@ internal sealed class Network : IAsyncDisposable
             }
         }
 
-        private static async Task Pump(NetworkStream from, NetworkStream to, Link link, CancellationToken cancellationToken)
+        /// <summary>Takes sockets, because <see cref="TcpClient.GetStream"/> throws once the other direction has met a reset.</summary>
+        private static async Task Pump(Socket from, Socket to, Link link, CancellationToken cancellationToken)
         {
             var buffer = new byte[64 * 1024];
-            for (int count; (count = await from.ReadAsync(buffer, cancellationToken)) > 0;)
+            for (int count; (count = await from.ReceiveAsync(buffer, cancellationToken)) > 0;)
             {
                 await link.Pass(cancellationToken);
-                await to.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+                await to.SendAsync(buffer.AsMemory(0, count), cancellationToken);
             }
 
             await link.Pass(cancellationToken);

@@ -92,7 +92,7 @@ public sealed class LeaseRefusals
                 while (true)
                 {
                     using var client = await server.AcceptSocketAsync(Cancelled);
-                    await client.SendAsync(Encoding.ASCII.GetBytes($"-{sentence}\r\n"), Cancelled);
+                    client.Send(Encoding.ASCII.GetBytes($"-{sentence}\r\n"), SocketFlags.None, out _); // the caller may have given up
                 }
             },
             Cancelled);
