@@ -2,6 +2,7 @@
 # NOT IN CI
 # LIMIT 1200
 source tests/pages/lib.bash
+source tests/pages/released-clients.bash
 # The packages and the first program of docs/clients/dotnet-client.md, and the shop of docs/build/recipes.md, in empty projects.
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
@@ -11,18 +12,10 @@ export TreatWarningsAsErrors=true
 
 # keeps_working RELEASE: for programs that were written for the client of that commit.
 keeps_working() {
-    local release=/tmp/release-$1 program=/tmp/program-$1 package folder
+    local release=/tmp/release-$1 program=/tmp/program-$1 folder
     local assembly=src/RestReplicas.Client/bin/Release/net10.0/RestReplicas.Client.dll
 
-    step "The client has all that programs were compiled against in the release $1"
-    mkdir "$release"
-    git archive "$1" Directory.* global.json docs src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC "$release"
-    dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
-    package=$(echo "$release"/artifacts/packages/*.nupkg)
-    rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that exists already is not validated
-    EnablePackageValidation=true ApiCompatEnableRuleCannotChangeParameterName=true PackageValidationBaselinePath=$package \
-        dotnet pack src/RestReplicas.Client --nologo --verbosity quiet
-    compgen -G 'src/RestReplicas.Client/obj/Release/*ValidatePackage.semaphore'
+    validate_package "$1"
 
     step "A program that was compiled against $1 runs with the new assembly, and again with its own"
     dotnet new web --name earlier --output "$program" --no-restore
