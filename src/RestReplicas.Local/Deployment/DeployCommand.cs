@@ -2,6 +2,7 @@ using System.CommandLine;
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Deployment;
@@ -45,12 +46,12 @@ internal static class DeployCommand
     /// <summary>Returns the exit code.</summary>
     public static async Task<int> Deploy(DeploymentSetup setup, CancellationToken stop)
     {
-        var (folder, program, output) = setup;
+        var (folder, _, output) = setup;
         using var folderLock = folder.Lock();
         folder.Refresh();
 
-        using var machines = new Machines(setup.Connect);
-        await machines.Connect(folder, program, stop);
+        using var machines = new Machines(setup);
+        await machines.Connect(stop);
         var plan = new DeploymentPlan(machines.Reached, machines.Missing.Keys, folder.Description);
         var report = new DeploymentReport(plan, folder, output);
         report.PrintPlan();
@@ -68,6 +69,11 @@ internal static class DeployCommand
         return machines.Missing.Count == 0 ? 0 : 2;
     }
 
+    private static Task<string> AskPassword(string name, CancellationToken stop) => Console.IsInputRedirected
+        ? throw new UserErrorException(
+            $"On {name}, sudo asks for a password. Nothing was changed. Run this in a terminal, or as a user who needs none for sudo.")
+        : Task.Run(() => SecretPrompt.Ask($"Your password for sudo on {name}"), stop).WaitAsync(stop);
+
     private static async Task<int> Run(ParseResult parsed, CancellationToken stop)
     {
         var folder = parsed.GetValue(Folder) is { } path ? ClusterFolder.At(path) : ClusterFolder.Required;
@@ -75,6 +81,7 @@ internal static class DeployCommand
         var setup = new DeploymentSetup(folder, program, Console.Out)
         {
             Connect = name => new SshConnection(name, folder.Description.Nodes[name].SshDestination, program),
+            AskPassword = name => AskPassword(name, stop),
             GrantVote = GrantVote,
             IsDryRun = parsed.GetValue(DryRun),
             Replaces = parsed.GetValue(Replace),

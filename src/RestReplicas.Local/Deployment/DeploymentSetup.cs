@@ -8,6 +8,9 @@ internal sealed record DeploymentSetup(ClusterFolder Folder, ProgramFile Program
     /// <summary>Opens the connection to a node's machine.</summary>
     public required Func<string, IMachineConnection> Connect { get; init; }
 
+    /// <summary>Asks the user for the password of <c>sudo</c> on a node's machine.</summary>
+    public required Func<string, Task<string>> AskPassword { get; init; }
+
     /// <summary>Makes a node a voter. Only this step needs the nodes' public ports.</summary>
     public required Func<string, Task> GrantVote { get; init; }
 

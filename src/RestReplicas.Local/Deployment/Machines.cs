@@ -4,8 +4,7 @@ using RestReplicas.Local.Common;
 namespace RestReplicas.Local.Deployment;
 
 /// <summary>The sessions on a cluster's machines. Each holds its machine's lock until the deployment ends.</summary>
-/// <param name="connect">Opens the connection to a node's machine.</param>
-internal sealed class Machines(Func<string, IMachineConnection> connect) : IDisposable
+internal sealed class Machines(DeploymentSetup setup) : IDisposable
 {
     /// <summary>Stands for the node's folder in a session's error, because the user knows that folder by another path.</summary>
     public const string FolderPlaceholder = "<node>";
@@ -22,14 +21,15 @@ internal sealed class Machines(Func<string, IMachineConnection> connect) : IDisp
     public Dictionary<string, string> Missing { get; } = [];
 
     /// <summary>Connects in the order of the names, so that one of two concurrent deployments gets all locks.</summary>
-    public async Task Connect(ClusterFolder folder, ProgramFile program, CancellationToken stop)
+    public async Task Connect(CancellationToken stop)
     {
+        var (folder, program, _) = setup;
         DeploymentChecks.CheckDestinations(folder.Description);
         var record = JsonSerializer.SerializeToUtf8Bytes(DeploymentRecord.Of(folder));
         foreach (var (name, node) in folder.Description.Nodes.OrderBy(node => node.Key, StringComparer.Ordinal))
         {
             ProgressBar.Say($"Connecting to {name} at {node.SshDestination}.");
-            _connections[name] = connect(name);
+            _connections[name] = setup.Connect(name);
             if (await Open(name, program, stop))
             {
                 Reached[name] = await Ask(name, new SessionRequest(SessionAction.Compare, ReadFiles(folder.Node(name), record)), stop);
@@ -92,11 +92,6 @@ internal sealed class Machines(Func<string, IMachineConnection> connect) : IDisp
         }
     }
 
-    private static Task<string> AskPassword(string name, CancellationToken stop) => Console.IsInputRedirected
-        ? throw new UserErrorException(
-            $"On {name}, sudo asks for a password. Nothing was changed. Run this in a terminal, or as a user who needs none for sudo.")
-        : Task.Run(() => SecretPrompt.Ask($"Your password for sudo on {name}"), stop).WaitAsync(stop);
-
     /// <summary>Answers <c>sudo</c> and <c>session.sh</c> until the program runs. Returns false if it does not.</summary>
     private async Task<bool> Open(string name, ProgramFile program, CancellationToken stop)
     {
@@ -107,7 +102,7 @@ internal sealed class Machines(Func<string, IMachineConnection> connect) : IDisp
             switch (kind)
             {
                 case "password":
-                    _password = untriedPassword ?? await AskPassword(name, stop);
+                    _password = untriedPassword ?? await setup.AskPassword(name);
                     untriedPassword = null;
                     await connection.SendLine(_password, stop);
                     break;

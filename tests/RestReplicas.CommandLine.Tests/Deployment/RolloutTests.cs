@@ -22,18 +22,15 @@ public sealed class RolloutTests : ClusterFolderTest
         await CreateKey("billing");
         await LoseEachMessage("copy n2, copy n3, copy n1");
 
-        ChangeSetting();
+        _program = "2.0";
         await LoseEachMessage("restart n2, restart n3, restart n1");
 
         await Run("cluster add n4=127.0.0.4 --voter");
         await LoseEachMessage("start n4, promote n4, restart n1, restart n3, restart n2");
-
-        _program = "2.0";
-        await LoseEachMessage("restart n2, restart n3, restart n4, restart n1");
     }
 
     [Fact]
-    public async Task A_voter_that_was_added_before_the_first_deployment_gets_its_vote_when_there_is_a_leader()
+    public async Task A_voter_that_was_added_before_the_first_deployment_is_promoted_only_when_there_is_a_leader()
     {
         await Init("n2=127.0.0.2");
         await Run("cluster add n1=127.0.0.1 --voter");
@@ -116,6 +113,30 @@ public sealed class RolloutTests : ClusterFolderTest
         await Expect(1, events: "", "this program is older");
         _site.Machines.Keys.ToList().ForEach(name => _site.Change(name, machine => machine with { IsReachable = false }));
         await Expect(1, events: "", "No machine was reached.");
+    }
+
+    [Fact]
+    public async Task A_dry_run_refuses_an_outdated_folder_which_only_replace_deploys()
+    {
+        await DeployFirst();
+        var outdated = await CopyFolder("outdated");
+        ChangeSetting();
+        await Expect(0, "restart n2, restart n3, restart n1");
+
+        Assert.Equal(1, (await Deploy(outdated, _site, isDryRun: true)).Code);
+        Assert.Equal(0, (await Deploy(outdated, _site, replaces: true)).Code);
+        AssertMatches(outdated, _site);
+    }
+
+    [Fact]
+    public async Task The_user_is_asked_again_only_for_a_machine_with_another_password()
+    {
+        await Init(ThreeNodes);
+        _site.Change("n1", machine => machine with { Password = "first" });
+        _site.Change("n2", machine => machine with { Password = "first" });
+        _site.Change("n3", machine => machine with { Password = "second" });
+
+        await Expect(0, "password n1, password n3, start n1, start n2, start n3");
     }
 
     private static IEnumerable<string> WithoutCopies(IEnumerable<string> events) =>
@@ -205,14 +226,16 @@ public sealed class RolloutTests : ClusterFolderTest
         }
     }
 
-    private async Task<(int Code, string Output)> Deploy(string folder, SimulatedSite site, bool isDryRun = false)
+    private async Task<(int Code, string Output)> Deploy(string folder, SimulatedSite site, bool isDryRun = false, bool replaces = false)
     {
         await using var output = new StringWriter();
         var setup = new DeploymentSetup(ClusterFolder.At(folder), new ProgramFile("restreplicas", content: []), output)
         {
             Connect = name => new SimulatedSession(site, name, _program),
+            AskPassword = site.AskPassword,
             GrantVote = site.GrantVote,
             IsDryRun = isDryRun,
+            Replaces = replaces,
             ReadyLimit = TimeSpan.Zero,
         };
         try

@@ -28,6 +28,9 @@ internal sealed record SimulatedMachine
     /// <summary>Whether another deployment has its lock.</summary>
     public bool IsBusy { get; init; }
 
+    /// <summary>The password for which <c>sudo</c> asks three times; null if it needs none.</summary>
+    public string? Password { get; init; }
+
     public string? InstallError { get; init; }
 
     public NodeDifference Compare(ImmutableDictionary<string, string> files, string program)

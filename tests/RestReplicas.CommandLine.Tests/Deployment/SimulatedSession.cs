@@ -14,6 +14,7 @@ internal sealed class SimulatedSession : IMachineConnection
     private readonly string _program;
     private ImmutableDictionary<string, string> _files = [];
     private (string Kind, string Text) _next;
+    private int _wrongPasswords;
 
     public SimulatedSession(SimulatedSite site, string name, string program)
     {
@@ -23,12 +24,14 @@ internal sealed class SimulatedSession : IMachineConnection
         site.Machines.TryAdd(name, new SimulatedMachine());
         site.OpenSessions[name] = true;
         HasFailed = !Machine.IsReachable;
-        _next = (Machine.IsBusy ? "busy" : "ready", "");
+        _next = Machine.Password is null ? Greeting : ("password", "");
     }
 
     public string LastLine => "Connection closed";
 
     public bool HasFailed { get; private set; }
+
+    private (string Kind, string Text) Greeting => (Machine.IsBusy ? "busy" : "ready", "");
 
     private SimulatedMachine Machine
     {
@@ -41,7 +44,11 @@ internal sealed class SimulatedSession : IMachineConnection
 
     public Task Send(ReadOnlyMemory<byte> bytes, CancellationToken stop)
     {
-        if (TryDeliver())
+        if (_next.Kind == "password")
+        {
+            CheckPassword(Encoding.UTF8.GetString(bytes.Span));
+        }
+        else if (TryDeliver())
         {
             _next = ("reply", JsonSerializer.Serialize(Answer(JsonSerializer.Deserialize<SessionRequest>(bytes.Span)!)));
         }
@@ -50,6 +57,18 @@ internal sealed class SimulatedSession : IMachineConnection
     }
 
     public void Dispose() => _site.OpenSessions.TryRemove(_name, out _);
+
+    private void CheckPassword(string line)
+    {
+        if (line == $"{Machine.Password}\n")
+        {
+            _next = Greeting;
+        }
+        else
+        {
+            HasFailed = ++_wrongPasswords == 3;
+        }
+    }
 
     private bool TryDeliver()
     {

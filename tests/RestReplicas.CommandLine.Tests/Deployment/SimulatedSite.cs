@@ -61,6 +61,12 @@ internal sealed class SimulatedSite
         }
     }
 
+    public Task<string> AskPassword(string name)
+    {
+        Events.Add($"password {name}");
+        return Task.FromResult(Machines[name].Password!);
+    }
+
     public Task GrantVote(string name)
     {
         ThrowIfLost();

@@ -42,6 +42,16 @@ public sealed class WriteQueueTests : IDisposable
     }
 
     [Fact]
+    public void A_held_write_does_not_wait_for_the_budget_of_another_kind_that_was_held_after_it()
+    {
+        var small = Add(documents: 1);
+        Add(documents: 1000);
+        Assert.Empty(Propose(held: DiskWork.ClientWrites));
+
+        Assert.Equal([small], Propose(held: DiskWork.LargeWrites));
+    }
+
+    [Fact]
     public void Small_writes_pass_large_ones_that_are_held()
     {
         var large = Add(documents: 1000);
