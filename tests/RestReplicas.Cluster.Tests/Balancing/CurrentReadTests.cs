@@ -17,11 +17,12 @@ public sealed class CurrentReadTests : BalancedTest
         shape.Settings["Writes__OnFollower"] = "Redirect";
         var cluster = await StartCluster(shape);
         var follower = (await cluster.Followers())[0];
+        var applied = (await follower.Http.Get("/v1/books")).Header("Replica-Position");
         DiskFaults.HangSyncs(follower);
         await cluster.Put("/v1/books/edda", """{"n":1}""");
 
         Assert.Equal("""{"n":1}""", (await follower.Http.Get("/v1/books/edda")).Text);
-        Assert.Equal("""{"n":1}""", (await follower.Http.Get("/v1/books/edda?minPosition=1.1")).Text);
+        Assert.Equal("""{"n":1}""", (await follower.Http.Get($"/v1/books/edda?minPosition={applied}")).Text);
         Assert.Equal(1, (await follower.Http.Ask("POST", "/v1/books/_find", "{}")).Json.GetProperty("items").GetArrayLength());
         Reply[] stale =
         [
