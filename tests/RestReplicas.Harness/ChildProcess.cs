@@ -62,6 +62,15 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Forgets the lines so far, so that the next test on a shared node waits for its own. The log keeps them.</summary>
+    public void ClearOutput()
+    {
+        lock (_lock)
+        {
+            _lines.Clear();
+        }
+    }
+
     /// <param name="limit">Null: that of all waits.</param>
     /// <returns>The exit code, once all output has been read.</returns>
     public async Task<int> WaitForExit(TimeSpan? limit = null)

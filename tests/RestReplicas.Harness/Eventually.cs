@@ -11,7 +11,8 @@ internal static class Eventually
     /// </summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private const double MinPauseMilliseconds = 20;
+    private const double MaxPauseMilliseconds = 100;
 
     /// <param name="otherwise">What the test's failure says; null: the condition, as it is written.</param>
     public static Task Holds(Func<bool> condition, Func<string>? otherwise = null, TimeSpan? limit = null, [CallerArgumentExpression(nameof(condition))] string written = "") =>
@@ -28,7 +29,9 @@ internal static class Eventually
                 Assert.Fail($"Not within {(limit ?? Limit).TotalSeconds} s: {otherwise?.Invoke() ?? written}");
             }
 
-            await Task.Delay(Pause, TestContext.Current.CancellationToken);
+            // A long wait asks less often, because its requests take processor time from the nodes that it waits for.
+            var pause = Math.Clamp(watch.Elapsed.TotalMilliseconds / 20, MinPauseMilliseconds, MaxPauseMilliseconds);
+            await Task.Delay(TimeSpan.FromMilliseconds(pause), TestContext.Current.CancellationToken);
         }
     }
 

@@ -1,20 +1,26 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>Real syncs that fail with EIO: what is acknowledged stays, and the node comes back from a file that it could sync.</summary>
-public sealed class FailedSyncTests : ClusterTest
+public sealed class FailedSyncTests(FailedSyncTests.FailingDisks shared) : IClassFixture<FailedSyncTests.FailingDisks>, IAsyncLifetime
 {
     private readonly List<string> _acknowledged = [];
     private TestCluster _cluster = null!;
 
-    public override async ValueTask InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
-        _cluster = await StartCluster(new()
-        {
-            HasDefaultTimeouts = true,
-            HasDiskFaults = true,
-            Settings = { ["Reads__CatchUp"] = "00:00:10" }, // no follower is too slow to answer a read
-        });
+        _cluster = await shared.Reset();
         await WriteSome();
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        foreach (var node in _cluster.Nodes)
+        {
+            DiskFaults.End(node);
+            node.Process.ClearOutput();
+        }
+
+        return default;
     }
 
     [Fact]
@@ -88,4 +94,11 @@ public sealed class FailedSyncTests : ClusterTest
             Assert.True(read.IsSuccess, $"{id} on {node.Name}: {read.Status}");
         }
     }
+
+    public sealed class FailingDisks() : SharedCluster(new()
+    {
+        HasDefaultTimeouts = true,
+        HasDiskFaults = true,
+        Settings = { ["Reads__CatchUp"] = "00:00:10" }, // no follower is too slow to answer a read
+    });
 }

@@ -26,6 +26,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Voters_with_new_names_and_a_learner_outlive_all_voters_in_their_settings()
     {
         await _cluster.Bootstrap(voters: 3);
@@ -67,6 +68,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task Two_machines_at_new_addresses_survive_the_third()
     {
         await _cluster.Bootstrap(voters: 3);
@@ -96,6 +98,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_node_that_names_only_itself_shows_the_setting_with_which_it_survives_the_loss_of_its_disk()
     {
         await _cluster.GrowFromOneToThree();
@@ -110,6 +113,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_node_that_cannot_save_the_addresses_says_so_and_still_fails_over()
     {
         var obstacle = Directory.CreateDirectory(Path.Combine(DataOf(_cluster[2]), "peers"));
@@ -124,6 +128,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_copy_with_other_settings_and_a_restored_directory_send_nothing_to_the_original_nodes()
     {
         await _cluster.GrowFromOneToThree();

@@ -12,7 +12,7 @@ public sealed class WindowsTests
     [InlineData("win-arm64", "e_sqlite3.dll")]
     public void The_program_has_the_native_libraries_for_Windows(string platform, string library)
     {
-        var file = Path.Combine(Path.GetDirectoryName(Programs.Local)!, "runtimes", platform, "native", library);
+        var file = Path.Combine(Programs.LocalBuild, "runtimes", platform, "native", library);
         Assert.True(File.Exists(file), $"There is no {file}.");
     }
 
