@@ -86,8 +86,13 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     private async Task<PeerStatus?> Ask(NodeName name)
     {
         var status = await peers.GetStatus(name, Timeout, CancellationToken.None);
-        var isOtherKnownNode = status is not null && status.Name != name.Value && peers.UrlOf(new NodeName(status.Name)) is not null;
-        return isOtherKnownNode ? null : status;
+        if (status is null || status.Name == name.Value)
+        {
+            return status;
+        }
+
+        var other = new NodeName(status.Name);
+        return other == node.Status.Name || peers.UrlOf(other) is not null ? null : status;
     }
 
     private static ClusterNode Describe(

@@ -75,16 +75,16 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         const string UpdateVoters = "put all voters' addresses into this node's Cluster:Voters, and restart this node.";
         var attempts = absent.Select(voter => DescribeAbsent(voter.Name, urlsOf(new NodeName(voter.Name)))).Order(StringComparer.Ordinal);
         var problem = $"No leader can be elected, because no majority of the voters answers: {string.Join(", and ", attempts)}.";
-        var lacksAddress = absent.Exists(voter => urlsOf(new NodeName(voter.Name)).Count == 0);
-        var remedy = lacksAddress
+        var withoutAddress = absent.Count(voter => urlsOf(new NodeName(voter.Name)).Count == 0);
+        var remedy = withoutAddress == absent.Count
             ? $"First {UpdateVoters}"
-            : $"Start the voters that are stopped, or repair the network. If a voter runs at another address, {UpdateVoters}";
+            : $"Start the voters that are stopped, or repair the network. If an address is missing or outdated, {UpdateVoters}";
         if (countsAbsent)
         {
             return $"{problem} {remedy} Only if those disks are lost for good, {advice}";
         }
 
-        return lacksAddress ? $"{problem} {remedy}" : null;
+        return withoutAddress > 0 ? $"{problem} {remedy}" : null;
     }
 
     /// <summary>Sorts the URLs, which take turns, because every change of a warning is logged.</summary>
