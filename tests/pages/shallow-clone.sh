@@ -5,7 +5,13 @@ source tests/pages/lib.bash
 
 git clone --quiet --depth 1 "file://$clone" /tmp/shallow
 cd /tmp/shallow || exit
-warns() { [[ $("$@" 2>&1 | tee -a /tmp/output) == *"shallow"*"git fetch --unshallow"* ]]; }
+
+# warns COMMAND...: and succeeds.
+warns() {
+    local output
+    output=$("$@" 2>&1 | tee -a /tmp/output)
+    [[ $output == *"shallow"*"git fetch --unshallow"* ]]
+}
 
 step "It builds without a warning, and the README's first command works"
 dotnet build src/RestReplicas.Local -warnaserror

@@ -17,7 +17,7 @@ public sealed class CurrentReadTests : BalancedTest
         shape.Settings["Writes__OnFollower"] = "Redirect";
         var cluster = await StartCluster(shape);
         var follower = (await cluster.Followers())[0];
-        var applied = (await follower.Http.Get("/v1/books")).Header("Replica-Position");
+        var applied = (await follower.Http.Get("/v1/books?consistency=local")).Header("Replica-Position");
         DiskFaults.HangSyncs(follower);
         await cluster.Put("/v1/books/edda", """{"n":1}""");
 

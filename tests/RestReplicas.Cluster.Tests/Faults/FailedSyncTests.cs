@@ -17,6 +17,7 @@ public sealed class FailedSyncTests(FailedSyncTests.FailingDisks shared) : IClas
         foreach (var node in _cluster.Nodes)
         {
             DiskFaults.End(node);
+            TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', node.Process.Output));
             node.Process.ClearOutput();
         }
 
