@@ -120,7 +120,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
             _before = reply.State;
             InstallChecks.CheckLevel(_before);
 
-            // Prefer the leader's view, because a follower cannot reach a moved node until the follower has the new settings.
+            // Prefer the leader's view, because a follower of an earlier release may lack a moved node's address.
             if (_before is not null && await api.PreferLeader(_before, stop) is var view && view.Find(_before.Node) is not null)
             {
                 reply = reply with { State = view with { Node = _before.Node } };
