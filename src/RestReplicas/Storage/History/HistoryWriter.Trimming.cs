@@ -1,5 +1,5 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.History;

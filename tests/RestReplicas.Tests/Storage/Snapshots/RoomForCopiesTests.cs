@@ -1,6 +1,7 @@
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
 using static RestReplicas.Tests.Storage.StoreWorld;

@@ -1,4 +1,6 @@
-namespace RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Disk;
+
+namespace RestReplicas.Storage.DataDirectories;
 
 /// <summary>
 /// Limits the history, so that the disk has room for backups and snapshots. Removing history later would not help, because the file
