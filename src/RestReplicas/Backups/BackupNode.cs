@@ -7,7 +7,7 @@ using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Backups;
 

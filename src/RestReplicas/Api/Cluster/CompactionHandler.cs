@@ -4,6 +4,7 @@ using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Api.Cluster;

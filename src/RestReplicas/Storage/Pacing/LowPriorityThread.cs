@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Pacing;
 
 /// <summary>
 /// Runs work that can wait. On Linux, the thread gets a tenth of the normal share of a busy processor; elsewhere, its priority is normal.
