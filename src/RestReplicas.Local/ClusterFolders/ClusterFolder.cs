@@ -1,7 +1,7 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.ClusterFolders;
 

@@ -1,6 +1,6 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.ClusterFolders;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.ClusterFolders;
 

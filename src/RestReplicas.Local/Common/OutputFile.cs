@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using RestReplicas.Backups.Encryption;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Common;
 

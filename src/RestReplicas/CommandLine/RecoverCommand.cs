@@ -4,7 +4,7 @@ using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.CommandLine;

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;

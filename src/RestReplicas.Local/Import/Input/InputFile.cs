@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using RestReplicas.Local.Common;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Import.Input;
 

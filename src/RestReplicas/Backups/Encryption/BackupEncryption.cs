@@ -1,7 +1,7 @@
 using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
 using Org.BouncyCastle.Security;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Backups.Encryption;
 

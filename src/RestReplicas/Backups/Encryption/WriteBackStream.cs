@@ -1,5 +1,5 @@
 using Org.BouncyCastle.Utilities.IO;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Backups.Encryption;
 

@@ -6,6 +6,7 @@ using RestReplicas.Replication;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Snapshots;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Snapshots;
 

@@ -2,7 +2,7 @@ using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Backups.Restore;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Peers;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Replication.Addresses;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Peers;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Replication.Identity;
 

@@ -2,6 +2,7 @@ using RestReplicas.Common;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Replication.Snapshots;

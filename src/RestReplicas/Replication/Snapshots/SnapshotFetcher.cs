@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Peers;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Replication.Snapshots;

@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Storage.DataDirectories;
 

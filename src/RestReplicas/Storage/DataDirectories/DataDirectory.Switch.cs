@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;

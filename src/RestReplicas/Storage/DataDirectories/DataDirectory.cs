@@ -1,5 +1,6 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.State;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Storage.Disk;

@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Storage.Log;
 

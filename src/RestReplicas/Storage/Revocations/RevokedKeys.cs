@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Storage.Revocations;
 

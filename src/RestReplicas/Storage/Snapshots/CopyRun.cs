@@ -1,5 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 using static SQLitePCL.raw;
 

@@ -1,6 +1,7 @@
 using Dapper;
 using RestReplicas.Common;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 

@@ -1,5 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Storage.Snapshots;

@@ -2,7 +2,7 @@ using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Tests.Backups.Restore;
 

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>
 /// Creates the folders of a data directory. Missing parents are created too, so a process that removes its data as it ends first calls

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>Gives files to the node's user: a recovery often runs as root, and the node could not open root's files.</summary>
 internal static class DataDirectoryOwner

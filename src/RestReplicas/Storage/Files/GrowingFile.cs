@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>A file to which something else appends, and whose new parts go to the disk as it grows (<see cref="WriteBack"/>).</summary>
 internal sealed class GrowingFile(string path) : IDisposable

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>
 /// The clusters that share data with this one (PROTOCOL.md, Restored clusters). They are stored in the data directory, outside the

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>
 /// Creates files that only their owner may read, because they hold documents. On Windows, the directory's permissions apply.

@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>
 /// Sends a file's changes to the disk in small parts. A sync of all changes together would fill the disk's queue, and the syncs of the WAL,

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>Properties of a file on Linux that .NET does not provide: struct statx, which is the same on every architecture.</summary>
 [StructLayout(LayoutKind.Explicit, Size = 256)]

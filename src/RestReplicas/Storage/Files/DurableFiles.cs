@@ -1,6 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Files;
 
 /// <summary>Writes files so that a power failure loses none. Even a synced file can be lost if its directory is not synced.</summary>
 internal static class DurableFiles
