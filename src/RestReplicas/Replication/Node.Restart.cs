@@ -1,6 +1,6 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;

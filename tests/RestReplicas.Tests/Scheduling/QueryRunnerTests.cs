@@ -2,6 +2,7 @@ using RestReplicas.Common;
 using RestReplicas.Queries;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Scheduling;

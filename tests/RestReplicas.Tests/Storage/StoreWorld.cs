@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using RestReplicas.Storage.Writer;
 

@@ -3,9 +3,9 @@ using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Api.Cluster;
 

@@ -1,10 +1,10 @@
 using Dapper;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Backups.Files;
 

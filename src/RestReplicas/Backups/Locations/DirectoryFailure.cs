@@ -1,5 +1,5 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Backups.Locations;
 

@@ -1,9 +1,9 @@
 using RestReplicas.Common;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Replication.Snapshots;
 

@@ -1,7 +1,7 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.DataDirectories;
 

@@ -2,6 +2,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.DataDirectories;

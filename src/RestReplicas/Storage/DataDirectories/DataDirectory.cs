@@ -3,6 +3,7 @@ using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.DataDirectories;

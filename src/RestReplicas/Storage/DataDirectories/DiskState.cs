@@ -1,6 +1,6 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.DataDirectories;
 

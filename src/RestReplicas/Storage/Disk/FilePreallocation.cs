@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;

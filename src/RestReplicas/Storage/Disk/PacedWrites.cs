@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Disk;
 

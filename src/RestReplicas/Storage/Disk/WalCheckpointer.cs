@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Disk;
 

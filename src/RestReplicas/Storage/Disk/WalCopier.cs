@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;

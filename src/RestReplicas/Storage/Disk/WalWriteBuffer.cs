@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Disk;

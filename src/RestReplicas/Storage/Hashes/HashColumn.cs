@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Hashes;
 

@@ -1,6 +1,6 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.History;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Idempotency;
 

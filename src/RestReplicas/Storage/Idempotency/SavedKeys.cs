@@ -1,7 +1,7 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Idempotency;
 

@@ -1,5 +1,5 @@
 using System.IO.Hashing;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Indexes;

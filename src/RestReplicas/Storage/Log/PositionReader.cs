@@ -1,5 +1,5 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Log;
 

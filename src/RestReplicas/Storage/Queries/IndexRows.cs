@@ -1,5 +1,5 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Queries;
 

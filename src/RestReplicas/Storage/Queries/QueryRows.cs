@@ -1,6 +1,6 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Queries;
 

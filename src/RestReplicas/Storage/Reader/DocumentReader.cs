@@ -1,9 +1,9 @@
 using Dapper;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;

@@ -1,6 +1,6 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;

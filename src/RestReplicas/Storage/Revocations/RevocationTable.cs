@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Dapper;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Revocations;
 

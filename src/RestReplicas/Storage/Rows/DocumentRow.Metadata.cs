@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Rows;
 

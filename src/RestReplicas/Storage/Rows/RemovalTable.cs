@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Rows;
 

@@ -1,9 +1,9 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Revocations;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Snapshots;
 

@@ -1,9 +1,9 @@
 using Dapper;
 using RestReplicas.Common;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Snapshots;
 

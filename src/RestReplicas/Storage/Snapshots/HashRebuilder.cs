@@ -1,11 +1,11 @@
 using Dapper;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;

@@ -1,5 +1,5 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Snapshots;

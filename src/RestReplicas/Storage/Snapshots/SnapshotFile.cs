@@ -1,8 +1,8 @@
 using Dapper;
 using RestReplicas.Common;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static SQLitePCL.raw;
 

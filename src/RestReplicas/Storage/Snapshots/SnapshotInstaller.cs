@@ -2,6 +2,7 @@ using Dapper;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Snapshots;
 

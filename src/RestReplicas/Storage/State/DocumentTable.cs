@@ -1,10 +1,10 @@
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.State;
 

@@ -1,9 +1,9 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.State;

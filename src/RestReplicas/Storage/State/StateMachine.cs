@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Idempotency;
@@ -9,6 +8,7 @@ using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.State;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Storage.Constraints;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.State;
 

@@ -1,5 +1,6 @@
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Writer;
 

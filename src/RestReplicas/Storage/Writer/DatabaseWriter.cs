@@ -1,8 +1,8 @@
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Writer;

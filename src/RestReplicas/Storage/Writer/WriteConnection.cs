@@ -1,6 +1,7 @@
 using Dapper;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Writer;

@@ -1,5 +1,5 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Api.Access.RevocationRequests;
 
 namespace RestReplicas.Tests.Api.Access;

@@ -8,7 +8,7 @@ using RestReplicas.Documents.History;
 using RestReplicas.Queries;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Constraints;

@@ -1,5 +1,5 @@
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.Constraints;
 

@@ -1,8 +1,8 @@
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;

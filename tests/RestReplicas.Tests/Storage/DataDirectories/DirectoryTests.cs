@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.DataDirectories;
 

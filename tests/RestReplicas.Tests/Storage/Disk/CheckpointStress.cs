@@ -3,6 +3,7 @@ using Microsoft.Data.Sqlite;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.Writer;
 using static RestReplicas.Tests.Storage.StoreWorld;
 using static SQLitePCL.raw;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.Writer;
 using static RestReplicas.Tests.Storage.StoreWorld;
 using static SQLitePCL.raw;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.Disk;
 

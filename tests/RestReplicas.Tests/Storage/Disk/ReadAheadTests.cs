@@ -1,6 +1,6 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.Disk;
 

@@ -1,9 +1,9 @@
 using System.Data;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

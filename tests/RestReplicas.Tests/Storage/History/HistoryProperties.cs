@@ -1,8 +1,8 @@
 using Dapper;
 using RestReplicas.Queries;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using RestReplicas.Tests.Api.Queries;
 

@@ -2,9 +2,9 @@ using Dapper;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Idempotency;

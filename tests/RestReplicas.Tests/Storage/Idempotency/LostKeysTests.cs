@@ -1,8 +1,8 @@
 using RestReplicas.Backups.Files;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Idempotency;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Idempotency;

@@ -1,7 +1,7 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

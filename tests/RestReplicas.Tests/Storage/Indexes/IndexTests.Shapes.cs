@@ -1,7 +1,7 @@
 using RestReplicas.Queries;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Indexes;

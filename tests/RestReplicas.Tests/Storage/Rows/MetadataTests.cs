@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.Rows;
 

@@ -1,7 +1,7 @@
 using Dapper;
 using RestReplicas.Common;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;

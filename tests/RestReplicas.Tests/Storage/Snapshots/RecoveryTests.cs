@@ -1,7 +1,7 @@
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;

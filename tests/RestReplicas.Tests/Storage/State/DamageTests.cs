@@ -1,7 +1,7 @@
 using RestReplicas.Storage;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Log;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;

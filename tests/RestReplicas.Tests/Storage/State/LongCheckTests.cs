@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Storage;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

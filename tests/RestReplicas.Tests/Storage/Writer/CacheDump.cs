@@ -2,8 +2,8 @@ using System.Collections;
 using System.Reflection;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Queries;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
 namespace RestReplicas.Tests.Storage.Writer;

@@ -3,11 +3,11 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Queries;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 using RestReplicas.Storage.Writer;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>sqlite3_file: an open file, with SQLite's table of methods (https://sqlite.org/c3ref/io_methods.html).</summary>
 internal unsafe struct NativeFile

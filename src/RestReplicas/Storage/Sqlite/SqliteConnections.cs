@@ -1,6 +1,6 @@
 using SQLitePCL;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>Opens connections to a node's database.</summary>
 internal static class SqliteConnections

@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
+using RestReplicas.Storage.Disk;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>
 /// Reads a database file in chunks where a transaction asks for consecutive pages, upwards or downwards. SQLite makes a system call for

@@ -1,7 +1,7 @@
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>
 /// A prepared statement that calls SQLite directly. <see cref="SqliteCommand"/> looks up parameters by name, copies

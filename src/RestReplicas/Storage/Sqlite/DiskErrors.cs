@@ -1,7 +1,7 @@
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>Distinguishes a full disk from a failing one.</summary>
 internal static class DiskErrors

@@ -1,6 +1,6 @@
 using Dapper;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>
 /// The size of a database, including its WAL's changes. The file never shrinks: pages of deleted rows stay in it, and are used again.

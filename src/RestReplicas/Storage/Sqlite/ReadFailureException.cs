@@ -1,7 +1,7 @@
 using SQLitePCL;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>
 /// Data could not be read. It may be intact, although SQLite reports such failures as damage: its unixRead turns EIO, ENXIO and ERANGE into

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>Counts the steps of one thread's work on the disk, so that another thread can tell slow work from work that hangs.</summary>
 internal sealed class StepCounter
