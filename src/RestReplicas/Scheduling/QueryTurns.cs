@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 
 namespace RestReplicas.Scheduling;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Queries;
 using RestReplicas.Scheduling;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Tests.Storage;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common.Credentials;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Revocations;
 using RestReplicas.Storage.Snapshots;

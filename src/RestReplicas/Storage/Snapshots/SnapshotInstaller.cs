@@ -1,5 +1,5 @@
 using Dapper;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Sqlite;

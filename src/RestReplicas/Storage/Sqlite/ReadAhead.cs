@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Sqlite;

@@ -1,5 +1,5 @@
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Writer;

@@ -1,6 +1,6 @@
 using Dapper;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 

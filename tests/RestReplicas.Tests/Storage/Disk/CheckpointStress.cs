@@ -1,7 +1,7 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Disk;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.Writer;

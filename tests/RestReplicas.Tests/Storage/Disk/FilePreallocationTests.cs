@@ -1,5 +1,5 @@
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 
 namespace RestReplicas.Tests.Storage.Disk;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Disk;

@@ -1,4 +1,4 @@
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Tests.Storage.Pacing;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Tests.Storage.Pacing;

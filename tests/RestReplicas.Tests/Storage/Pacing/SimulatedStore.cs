@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.Disk;
+using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Writer;
 

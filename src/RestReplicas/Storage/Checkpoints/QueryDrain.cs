@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Closes the <see cref="ReaderGate"/> once queries are in a checkpoint's way, and opens it when the checkpoint ends. A snapshot or a

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using RestReplicas.Common;
 using RestReplicas.Storage.Pacing;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Follows what the writer writes to the WAL (https://sqlite.org/fileformat2.html#walformat): its length, and the work of copying its pages

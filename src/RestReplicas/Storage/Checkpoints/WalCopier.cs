@@ -2,7 +2,7 @@ using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>Copies the WAL with SQLite's checkpoints. Rounds have a thread and a connection of their own.</summary>
 internal sealed class WalCopier : IWalCopier

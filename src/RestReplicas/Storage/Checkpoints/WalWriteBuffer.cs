@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for

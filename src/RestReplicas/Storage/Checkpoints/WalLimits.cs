@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <param name="Start">The length of the WAL at which a checkpoint begins.</param>
 /// <param name="Max">The length at which writes wait for the checkpoint, and long queries end.</param>

@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Pacing;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Tracks one checkpoint: what its rounds have copied, and what is left. The parameters named <c>operations</c> are the readings of

@@ -4,7 +4,7 @@ using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Sqlite;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Makes a checkpoint wait for the disk after each small part of its pages, and counts its operations. It replaces a method of a

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>The result of one round of a checkpoint.</summary>
 /// <param name="Copied">The number of frames from the start of the WAL that are in the database file now; -1 if that is unknown.</param>

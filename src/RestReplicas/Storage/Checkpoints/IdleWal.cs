@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Decides when the WAL's file gives its space back: when hardly anything was written for a while. A busy node keeps the file, because a

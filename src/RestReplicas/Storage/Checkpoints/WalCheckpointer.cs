@@ -1,7 +1,7 @@
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Sqlite;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Limits the size of the WAL, and never makes the writer wait for more than a short last round. A background thread copies the WAL to the

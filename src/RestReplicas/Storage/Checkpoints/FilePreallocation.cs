@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Preallocates space in the database file for every page in the WAL, before the commit. So on a full disk a write can fail, but never a

@@ -1,6 +1,6 @@
 using RestReplicas.Common;
 
-namespace RestReplicas.Storage.Disk;
+namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Tracks the queries that keep a snapshot between their turns. The WAL restarts only while nobody reads it, which overlapping queries
