@@ -5,7 +5,7 @@ using RestReplicas.Backups.Restore;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Restore;
 
 namespace RestReplicas.CommandLine;
 

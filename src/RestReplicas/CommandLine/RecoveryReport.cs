@@ -1,6 +1,6 @@
 using RestReplicas.Backups.Restore;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Restore;
 
 namespace RestReplicas.CommandLine;
 

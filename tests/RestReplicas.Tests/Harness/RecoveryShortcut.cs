@@ -1,5 +1,5 @@
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Restore;
 
 namespace RestReplicas.Tests.Harness;
 

@@ -2,7 +2,7 @@ using RestReplicas.Backups.Planning;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Restore;
 
 namespace RestReplicas.Backups.Restore;
 

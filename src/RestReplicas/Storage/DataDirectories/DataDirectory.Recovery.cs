@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Files;
+using RestReplicas.Storage.Restore;
 using RestReplicas.Storage.Revocations;
-using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.DataDirectories;

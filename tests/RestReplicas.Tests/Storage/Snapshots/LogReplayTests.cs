@@ -1,6 +1,6 @@
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Snapshots;
+using RestReplicas.Storage.Restore;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;

@@ -8,7 +8,7 @@ using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
-namespace RestReplicas.Storage.Snapshots;
+namespace RestReplicas.Storage.Restore;
 
 /// <summary>Accepts the rows of a damaged state by computing their hashes again. Used only when an operator forces a recovery.</summary>
 internal static class HashRebuilder

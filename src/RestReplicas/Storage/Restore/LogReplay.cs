@@ -2,7 +2,7 @@ using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
 
-namespace RestReplicas.Storage.Snapshots;
+namespace RestReplicas.Storage.Restore;
 
 /// <summary>
 /// Applies the archived log to a copy of a backup. It trims the log and the history meanwhile, so that the file stays about as large as its

@@ -3,9 +3,10 @@ using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Revocations;
+using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.Sqlite;
 
-namespace RestReplicas.Storage.Snapshots;
+namespace RestReplicas.Storage.Restore;
 
 /// <summary>Describes the recovered data, so that the operator can see what may be missing.</summary>
 /// <param name="Term">The first term of the new cluster.</param>
