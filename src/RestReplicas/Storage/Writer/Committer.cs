@@ -13,7 +13,7 @@ internal readonly record struct QueuedSave(Save Save, bool WaitsForSpace);
 /// </summary>
 internal sealed class Committer(
     WriteConnection connection,
-    DiskState disk,
+    SpaceMonitor disk,
     FlowControl flow,
     LogStore log,
     EntryApplier applier,
@@ -29,7 +29,7 @@ internal sealed class Committer(
     /// <summary>The saves that have found no space, or are behind one that has.</summary>
     private readonly Queue<QueuedSave> _unsaved = [];
 
-    private bool IsDiskFull => disk.Level == DiskLevel.Full;
+    private bool IsDiskFull => disk.Level == SpaceLevel.Full;
 
     /// <summary>Whether entries can be applied or, if there was no space, it is time to try again.</summary>
     public bool IsDue(long applyThrough) => IsDiskFull ? disk.MayRun(StorageWork.Commit) : applier.CanApply(applyThrough);

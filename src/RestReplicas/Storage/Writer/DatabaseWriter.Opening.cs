@@ -15,7 +15,7 @@ public sealed partial class DatabaseWriter
         SqliteConnection? connection = null;
         try
         {
-            var disk = new DiskState(setup.Directory, setup.Options, setup.Logger);
+            var disk = new SpaceMonitor(setup.Directory, setup.Options, setup.Logger);
             AnnounceLongRecovery(file, setup.Logger);
             connection = SqliteConnections.OpenWriter(file, create: false);
             SyncFile(connection, disk);
@@ -60,7 +60,7 @@ public sealed partial class DatabaseWriter
     private static partial void LogRecovering(ILogger logger, long mebibytes);
 
     /// <summary>Makes a full checkpoint, so that all data is known to be synced (PROTOCOL.md, Disks that fail).</summary>
-    private static void SyncFile(SqliteConnection connection, DiskState disk)
+    private static void SyncFile(SqliteConnection connection, SpaceMonitor disk)
     {
         try
         {

@@ -17,7 +17,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private readonly DataDirectory _directory;
     private readonly TimeProvider _time;
     private readonly Action _wake;
-    private readonly DiskState _disk;
+    private readonly SpaceMonitor _disk;
     private readonly StateMachine _state;
     private readonly LogStore _log;
     private readonly DamageLatch _damage;
@@ -28,7 +28,7 @@ public sealed partial class DatabaseWriter : IDisposable
     private LogBounds? _measuredBounds;
 
     /// <summary>Creates the parts that can refuse the file first, and the parts with threads or handles last.</summary>
-    private DatabaseWriter(StoreSetup setup, SqliteConnection connection, DiskState disk, Action wake)
+    private DatabaseWriter(StoreSetup setup, SqliteConnection connection, SpaceMonitor disk, Action wake)
     {
         var (directory, options, _, logger) = setup;
         var time = setup.TransactionTime;
@@ -79,13 +79,13 @@ public sealed partial class DatabaseWriter : IDisposable
 
     internal Maintenance Maintenance { get; }
 
-    /// <inheritdoc cref="DiskState.HasPausedWork"/>
+    /// <inheritdoc cref="SpaceMonitor.HasPausedWork"/>
     internal bool HasPausedWork => _disk.HasPausedWork;
 
-    /// <inheritdoc cref="DiskState.IsRoomForCopiesScarce"/>
+    /// <inheritdoc cref="SpaceMonitor.IsRoomForCopiesScarce"/>
     internal bool IsRoomForCopiesScarce => _disk.IsRoomForCopiesScarce;
 
-    internal bool IsDiskFull => _disk.Level == DiskLevel.Full;
+    internal bool IsDiskFull => _disk.Level == SpaceLevel.Full;
 
     /// <summary>Whether a request with this key was applied, as far as keys are remembered.</summary>
     public bool Knows(IdempotencyKey key) => _state.Keys.Knows(key);
@@ -145,9 +145,9 @@ public sealed partial class DatabaseWriter : IDisposable
     private (DatabaseSize Database, long History) ReadSizes() =>
         (_readers.Use(reader => DatabaseSize.Of(reader.Connection)), _state.History.Bytes);
 
-    private void OnDiskMeasured(DiskReading reading)
+    private void OnDiskMeasured(SpaceReading reading)
     {
-        _state.History.IsShort = reading.Level >= DiskLevel.Short;
+        _state.History.IsShort = reading.Level >= SpaceLevel.Short;
         _state.History.Room = reading.HistoryRoom;
         _log.SetSpace(reading.LogSpace);
         if (_log.Bounds is var bounds && bounds != _measuredBounds)
@@ -158,7 +158,7 @@ public sealed partial class DatabaseWriter : IDisposable
 
         if (reading.HasLowChanged)
         {
-            _callbacks.Report(new DiskSpace(reading.Level == DiskLevel.Low));
+            _callbacks.Report(new DiskSpace(reading.Level == SpaceLevel.Low));
         }
 
         _wake();

@@ -10,10 +10,10 @@ internal interface IPacedStore
     /// <summary>Whether applying the saved entries would take long, even at full speed.</summary>
     bool HasBacklog { get; }
 
-    /// <inheritdoc cref="DiskState.HasCopies"/>
+    /// <inheritdoc cref="SpaceMonitor.HasCopies"/>
     bool HasCopies { get; }
 
-    /// <inheritdoc cref="DiskState.MeasureCopies"/>
+    /// <inheritdoc cref="SpaceMonitor.MeasureCopies"/>
     CopyOutlook? MeasureCopies();
 
     /// <summary>Calls <see cref="WalCheckpointer.Continue"/>, and handles its failure.</summary>

@@ -8,7 +8,7 @@ namespace RestReplicas.Storage.Writer;
 /// Removes applied entries from the log, and saves their idempotency keys. It needs no sync: the WAL keeps transactions in order, so if a
 /// trim survives a crash, the saves before it do too.
 /// </summary>
-internal sealed class LogTrimming(WriteConnection connection, DiskState disk, LogStore log, StateMachine state, TimeProvider time)
+internal sealed class LogTrimming(WriteConnection connection, SpaceMonitor disk, LogStore log, StateMachine state, TimeProvider time)
     : IMaintenanceJob
 {
     /// <summary>Entries removed by one statement. Removing many costs little more than removing one.</summary>
@@ -35,7 +35,7 @@ internal sealed class LogTrimming(WriteConnection connection, DiskState disk, Lo
         {
             var through = Math.Min(Volatile.Read(ref _requested), state.LastIndex);
             var keepAfter = Volatile.Read(ref _keepAfter);
-            if (through <= keepAfter || disk.Level >= DiskLevel.Low)
+            if (through <= keepAfter || disk.Level >= SpaceLevel.Low)
             {
                 return through;
             }

@@ -16,7 +16,7 @@ internal interface IMaintenanceJob
 }
 
 /// <summary>Runs the jobs between commits. A job that finds no space pauses, and does not stop the log or the other jobs.</summary>
-internal sealed class Maintenance(DiskState disk, FlowControl flow, DamageLatch damage, params IMaintenanceJob[] jobs)
+internal sealed class Maintenance(SpaceMonitor disk, FlowControl flow, DamageLatch damage, params IMaintenanceJob[] jobs)
 {
     public bool IsDue => Array.Exists(jobs, MayRun);
 

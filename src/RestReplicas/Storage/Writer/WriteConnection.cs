@@ -17,7 +17,7 @@ internal sealed class WriteConnection : IDisposable
 
     private readonly SqliteConnection _connection;
     private readonly StorageOptions _options;
-    private readonly DiskState _disk;
+    private readonly SpaceMonitor _disk;
     private readonly WriterCaches _caches;
     private readonly SqliteStatement _begin;
     private readonly SqliteStatement _commit;
@@ -30,7 +30,7 @@ internal sealed class WriteConnection : IDisposable
 
     /// <param name="connection">An open connection, which this object closes.</param>
     /// <param name="wake">Called on any thread when <see cref="WalCheckpointer.IsDue"/> may have become true without a commit.</param>
-    public WriteConnection(SqliteConnection connection, StoreSetup setup, DiskState disk, WriterCaches caches, Action wake)
+    public WriteConnection(SqliteConnection connection, StoreSetup setup, SpaceMonitor disk, WriterCaches caches, Action wake)
     {
         var (directory, options, time, _) = setup;
         _connection = connection;
@@ -69,7 +69,7 @@ internal sealed class WriteConnection : IDisposable
     public TransactionResult Transact(StorageWork work, Action write, bool syncs = false)
     {
         var result = Attempt(write, syncs);
-        if (result is not TransactionResult.NoSpace || !DiskState.MayUseReserve(work))
+        if (result is not TransactionResult.NoSpace || !SpaceMonitor.MayUseReserve(work))
         {
             return result;
         }
@@ -180,7 +180,7 @@ internal sealed class WriteConnection : IDisposable
     private void RunTransaction(Action write, bool syncs)
     {
         LimitSize();
-        Checkpointer.LimitGrowth(isDiskLow: _disk.Level >= DiskLevel.Low);
+        Checkpointer.LimitGrowth(isDiskLow: _disk.Level >= SpaceLevel.Low);
         SetDurability(syncs || _wal.UnsyncedBytes > MaxUnsyncedBytes);
         _begin.Run();
         write();

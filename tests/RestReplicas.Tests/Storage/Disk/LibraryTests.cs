@@ -43,5 +43,5 @@ public sealed class LibraryTests : FolderTest
     [InlineData(38, true)] // ENOSYS
     [InlineData(22, true)] // EINVAL
     public void A_file_system_that_does_not_support_preallocation_does_not_count_as_full(int error, bool isFree) =>
-        Assert.Equal(isFree, DiskReserve.IsNoLackOfSpace(error));
+        Assert.Equal(isFree, SpaceReserve.IsNoLackOfSpace(error));
 }

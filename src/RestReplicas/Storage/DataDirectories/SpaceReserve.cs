@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.DataDirectories;
 /// An allocated file that reserves disk space for votes, configurations, deletes and trimming (PROTOCOL.md, Disks that fail). It is deleted
 /// when the disk is full. One thread at a time may release or check it.
 /// </summary>
-internal sealed partial class DiskReserve
+internal sealed partial class SpaceReserve
 {
     private readonly string _root;
     private readonly string _file;
@@ -16,7 +16,7 @@ internal sealed partial class DiskReserve
     private bool _triedToRestore;
 
     /// <summary>Allocates the reserve, if there is space.</summary>
-    public DiskReserve(string dataDirectory, long bytes, ILogger log)
+    public SpaceReserve(string dataDirectory, long bytes, ILogger log)
     {
         _root = dataDirectory;
         _file = Path.Combine(dataDirectory, "reserve");

@@ -5,7 +5,7 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Storage.DataDirectories;
 
 /// <summary>How much space the disk has (PROTOCOL.md, Disks that fail). The levels are in order.</summary>
-internal enum DiskLevel
+internal enum SpaceLevel
 {
     Normal,
 
@@ -23,7 +23,7 @@ internal enum DiskLevel
 /// Measures the free space every second, and says which work may run now. Work that has found no space pauses, and then tries again. Can be
 /// used from any thread; only the thread that has the write connection records results.
 /// </summary>
-internal sealed partial class DiskState(DataDirectory directory, StorageOptions options, ILogger log) : IDisposable
+internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptions options, ILogger log) : IDisposable
 {
     private const int PauseMilliseconds = 1000;
 
@@ -31,19 +31,19 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 
     private readonly Lock _checking = new();
     private readonly Func<long> _freeBytes = directory.FreeBytes;
-    private readonly DiskReserve _reserve = new(directory.Root, options.Reserve, log);
+    private readonly SpaceReserve _reserve = new(directory.Root, options.Reserve, log);
     private readonly HistoryRoom _historyRoom = new(options);
 
     /// <summary>For each kind of work whose last attempt found no space, the time when it may try again; 0 for the others.</summary>
     private readonly long[] _pausedUntil = new long[Enum.GetValues<StorageWork>().Length];
     private Func<(DatabaseSize Database, long History)>? _readSizes;
-    private Action<DiskReading>? _measured;
-    private volatile DiskLevel _measuredLevel;
+    private Action<SpaceReading>? _measured;
+    private volatile SpaceLevel _measuredLevel;
     private volatile bool _isRoomForCopiesScarce;
     private long _measuredFreeBytes;
     private Timer? _timer;
 
-    public DiskLevel Level => FoundNoSpace(StorageWork.Commit) ? DiskLevel.Full : _measuredLevel;
+    public SpaceLevel Level => FoundNoSpace(StorageWork.Commit) ? SpaceLevel.Full : _measuredLevel;
 
     /// <summary>The free space on the disk; 0 if it is not measured.</summary>
     public long FreeBytes => Volatile.Read(ref _measuredFreeBytes);
@@ -65,7 +65,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     public static bool MayUseReserve(StorageWork work) => work != StorageWork.BuildIndexes;
 
     public bool MayRun(StorageWork work) =>
-        Environment.TickCount64 >= Volatile.Read(ref _pausedUntil[(int)work]) && (Level < DiskLevel.Low || MayUseReserve(work));
+        Environment.TickCount64 >= Volatile.Read(ref _pausedUntil[(int)work]) && (Level < SpaceLevel.Low || MayUseReserve(work));
 
     /// <summary>Whether the last attempt at this work found no space.</summary>
     public bool FoundNoSpace(StorageWork work) => Volatile.Read(ref _pausedUntil[(int)work]) != 0;
@@ -76,7 +76,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
     /// <summary>Measures now, and then regularly. Without a reserve, nothing is measured.</summary>
     /// <param name="readSizes">Returns the size of the database, and the bytes of it that are history.</param>
     /// <param name="measured">Called with each reading, one at a time.</param>
-    public void Watch(Func<(DatabaseSize Database, long History)> readSizes, Action<DiskReading> measured)
+    public void Watch(Func<(DatabaseSize Database, long History)> readSizes, Action<SpaceReading> measured)
     {
         if (options.Reserve > 0)
         {
@@ -143,7 +143,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException)
         {
-            DiskReserve.LogUnknown(log, directory.Root, e);
+            SpaceReserve.LogUnknown(log, directory.Root, e);
         }
     }
 
@@ -154,11 +154,11 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         var belowLimit = options.MaxDatabaseBytes == 0 ? long.MaxValue : options.MaxDatabaseBytes - database.Used;
 
         // Do not restore the reserve while the disk is full, because a waiting commit needs that space.
-        _reserve.Check(mayRestore: Level != DiskLevel.Full && Math.Min(freeOnDisk, belowLimit) >= 2 * options.Reserve);
+        _reserve.Check(mayRestore: Level != SpaceLevel.Full && Math.Min(freeOnDisk, belowLimit) >= 2 * options.Reserve);
 
         var level = LevelWith(free: Math.Min(freeOnDisk + database.Unused, belowLimit), history);
-        var isLow = level == DiskLevel.Low;
-        var hasLowChanged = isLow != (_measuredLevel == DiskLevel.Low);
+        var isLow = level == SpaceLevel.Low;
+        var hasLowChanged = isLow != (_measuredLevel == SpaceLevel.Low);
         _measuredLevel = level;
         if (hasLowChanged)
         {
@@ -168,7 +168,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         MeasureRoomForCopies(freeOnDisk, copyBytes: database.Used - history);
         var spare = Math.Min(freeOnDisk - directory.Copies.BytesToWrite + database.Unused, belowLimit) - (2 * options.Reserve);
         var historyRoom = _historyRoom.Measure(database, history, freeOnDisk);
-        _measured!(new DiskReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
+        _measured!(new SpaceReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
     }
 
     /// <summary>
@@ -183,14 +183,14 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
         }
     }
 
-    private DiskLevel LevelWith(long free, long history)
+    private SpaceLevel LevelWith(long free, long history)
     {
         if (!_reserve.IsAllocated || free + history < options.Reserve)
         {
-            return DiskLevel.Low;
+            return SpaceLevel.Low;
         }
 
-        return free < 2 * options.Reserve ? DiskLevel.Short : DiskLevel.Normal;
+        return free < 2 * options.Reserve ? SpaceLevel.Short : SpaceLevel.Normal;
     }
 
     [LoggerMessage(LogLevel.Warning, "Free space on the disk of '{Directory}' is {State}")]
@@ -198,7 +198,7 @@ internal sealed partial class DiskState(DataDirectory directory, StorageOptions 
 }
 
 /// <summary>One measurement of the free space.</summary>
-/// <param name="Level">Never <see cref="DiskLevel.Full"/>, which only a commit finds out.</param>
-/// <param name="HasLowChanged">Whether the level has become, or has ceased to be, <see cref="DiskLevel.Low"/>.</param>
+/// <param name="Level">Never <see cref="SpaceLevel.Full"/>, which only a commit finds out.</param>
+/// <param name="HasLowChanged">Whether the level has become, or has ceased to be, <see cref="SpaceLevel.Low"/>.</param>
 /// <param name="HistoryRoom">The maximum size of the history in bytes.</param>
-internal readonly record struct DiskReading(DiskLevel Level, bool HasLowChanged, long HistoryRoom, LogSpace LogSpace);
+internal readonly record struct SpaceReading(SpaceLevel Level, bool HasLowChanged, long HistoryRoom, LogSpace LogSpace);
