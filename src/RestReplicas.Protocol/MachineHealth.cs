@@ -19,7 +19,7 @@ internal sealed class MachineHealth(LocalState local)
     private readonly MedianDelay _diskDelay = new();
     private readonly MedianDelay _unexcusedDiskDelay = new();
     private readonly MedianDelay _processorDelay = new();
-    private DiskMeasured _disk = new(default(DiskLoad));
+    private IoMeasured _disk = new(default(IoLoad));
     private TimeSpan _diskMeasuredAt;
     private TimeSpan? _slowSince;
     private TimeSpan _standsBackUntil;
@@ -29,18 +29,18 @@ internal sealed class MachineHealth(LocalState local)
     /// <summary>
     /// The last reported load. An old report counts as not overdrawn, so that writes do not wait for ever for a store that hangs.
     /// </summary>
-    public DiskLoad Load => local.Clock - _diskMeasuredAt < MaxLoadAge ? _disk.Load : _disk.Load with { Overdrawn = DiskWork.None };
+    public IoLoad Load => local.Clock - _diskMeasuredAt < MaxLoadAge ? _disk.Load : _disk.Load with { Overdrawn = IoWork.None };
 
     /// <summary>The delay by which this machine is judged: without most of what the node's own heavy work causes.</summary>
     public TimeSpan UnexcusedDelay => _unexcusedDiskDelay.Value + _processorDelay.Value;
 
-    /// <inheritdoc cref="DiskMeasured.IsLimit"/>
+    /// <inheritdoc cref="IoMeasured.IsLimit"/>
     public bool IsDiskLimit => _disk.IsLimit;
 
     /// <summary>The pace of the last checkpoint; 0 if there was none.</summary>
     public int DiskPace { get; private set; }
 
-    /// <summary>The time since which <see cref="DiskMeasured.IsStalled"/> holds; null if it does not.</summary>
+    /// <summary>The time since which <see cref="IoMeasured.IsStalled"/> holds; null if it does not.</summary>
     public TimeSpan? CheckpointStalledSince { get; private set; }
 
     /// <summary>A machine for which writes wait less than this does not count as slow. With the default settings, it is 40 ms.</summary>
@@ -69,7 +69,7 @@ internal sealed class MachineHealth(LocalState local)
         _unexcusedDiskDelay.Add(_disk.IsBusy ? duration / BusyTolerance : duration, local.Clock);
     }
 
-    public void RecordDisk(DiskMeasured disk)
+    public void RecordDisk(IoMeasured disk)
     {
         _disk = disk;
         _diskMeasuredAt = local.Clock;

@@ -122,7 +122,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     public MachineReport? Machine { get; private set; }
 
     /// <summary>The load of the follower's disk. It has the default value for earlier releases, which report no load.</summary>
-    public DiskLoad Load => Machine?.Load ?? default;
+    public IoLoad Load => Machine?.Load ?? default;
 
     /// <summary>The follower's report on its state and its disk, from its last reply.</summary>
     public StateReport Report { get; private set; } = StateReport.Nothing;

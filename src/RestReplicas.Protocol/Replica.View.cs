@@ -54,7 +54,7 @@ public sealed partial class Replica
         IsNetworkSlow: _leader?.Slowness.IsNetworkSlow ?? false,
         HoldsWrites: _leader?.HoldsWrites ?? false,
         OutOfSpace: _local.Machine.IsOutOfSpace,
-        HeldWork: _leader?.HeldWork ?? DiskWork.None,
+        HeldWork: _leader?.HeldWork ?? IoWork.None,
         IsDiskLimit: _local.Machine.IsDiskLimit,
         SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble,
         Confirmation: confirmation,

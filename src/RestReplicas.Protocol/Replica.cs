@@ -111,7 +111,7 @@ public sealed partial class Replica
             case SnapshotNotFetched not: OnFetched(not.Id, done: false); break;
             case StateDamaged damage: _local.Integrity.MarkDamaged(damage.Why, damage.IsPermanent); break;
             case DiskSpace space: _local.Machine.IsBelowReserve = space.Low; break;
-            case DiskMeasured disk: _local.Machine.RecordDisk(disk); break;
+            case IoMeasured disk: _local.Machine.RecordDisk(disk); break;
             case OutOfSpace space: OnOutOfSpace(space.IsOut); break;
             case PeersKnown known: _knownPeers = known.Names; break;
             case Yield yields: OnYield(yields.Why); break;

@@ -9,7 +9,7 @@ namespace RestReplicas.Protocol;
 /// </param>
 public readonly record struct MachineReport(TimeSpan Disk, TimeSpan Processor, bool StandsBack = false)
 {
-    public DiskLoad Load { get; init; }
+    public IoLoad Load { get; init; }
 
     /// <summary>How long a write waits for this machine.</summary>
     public TimeSpan Delay => Disk + Processor;

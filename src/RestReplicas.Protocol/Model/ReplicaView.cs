@@ -80,7 +80,7 @@ public sealed record ReplicaView(
     bool IsNetworkSlow = false,
     bool HoldsWrites = false,
     bool OutOfSpace = false,
-    DiskWork HeldWork = DiskWork.None,
+    IoWork HeldWork = IoWork.None,
     bool IsDiskLimit = false,
     SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None,
     StalenessBound? Confirmation = null,

@@ -34,12 +34,12 @@ internal static class MachineHeader
             return null;
         }
 
-        var overdrawn = (DiskWork)ReadNumber(items, "overdrawn=") & DiskWork.Writes;
-        var load = new DiskLoad(overdrawn, items.Contains(Behind), ReadNumber(items, "pace="));
+        var overdrawn = (IoWork)ReadNumber(items, "overdrawn=") & IoWork.Writes;
+        var load = new IoLoad(overdrawn, items.Contains(Behind), ReadNumber(items, "pace="));
         return new MachineReport(disk, processor, value.EndsWith(StandsBack, StringComparison.Ordinal)) { Load = load };
     }
 
-    private static string Text(DiskLoad load)
+    private static string Text(IoLoad load)
     {
         var behind = load.IsBehind ? $", {Behind}" : "";
         return load == default

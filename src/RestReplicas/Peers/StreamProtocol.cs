@@ -17,7 +17,7 @@ internal static class StreamProtocol
     /// <summary>The header of an upgrade with which a follower offers to take batches before it has answered the earlier ones.</summary>
     public const string PipeliningHeader = "Replica-Pipelining";
 
-    /// <summary>The header of the response to an upgrade with which a leader offers to read a <see cref="DiskLoad"/> in frames.</summary>
+    /// <summary>The header of the response to an upgrade with which a leader offers to read a <see cref="IoLoad"/> in frames.</summary>
     public const string DiskLoadHeader = "Replica-Disk-Load";
 
     /// <summary>The time after which a leader closes an unused stream, before a firewall silently drops its connection.</summary>

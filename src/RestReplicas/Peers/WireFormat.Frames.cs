@@ -60,8 +60,8 @@ internal static partial class WireFormat
     private static MachineReport? ReadMachine(ByteReader reader) =>
         reader.Flag() ? new MachineReport(ReadDuration(reader), ReadDuration(reader), reader.Flag()) { Load = ReadLoad(reader) } : null;
 
-    private static DiskLoad ReadLoad(ByteReader reader) =>
-        reader.AtEnd ? default : new DiskLoad((DiskWork)reader.Int() & DiskWork.Writes, reader.Flag(), reader.Int());
+    private static IoLoad ReadLoad(ByteReader reader) =>
+        reader.AtEnd ? default : new IoLoad((IoWork)reader.Int() & IoWork.Writes, reader.Flag(), reader.Int());
 
     private static string? ReadOptionalText(ByteReader reader) => reader.Text() is { Length: > 0 } text ? text : null;
 }

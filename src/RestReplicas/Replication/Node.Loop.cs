@@ -104,7 +104,7 @@ public sealed partial class Node
         Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress, FetchProgress = _fetcher.Progress });
         _storeProgress = progress;
         Warnings.Set("space", _store is { IsRoomForCopiesScarce: true } && !View.Low ? ViewWarnings.ScarceSpace : null);
-        JoinCheckpoint(isLimited: (View.HeldWork & DiskWork.ClientWrites) != DiskWork.None);
+        JoinCheckpoint(isLimited: (View.HeldWork & IoWork.ClientWrites) != IoWork.None);
     }
 
     /// <summary>

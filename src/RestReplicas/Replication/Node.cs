@@ -116,7 +116,7 @@ public sealed partial class Node : IHostedService, IDisposable
     public int PendingWriteCount => _proposer.Inbox.PendingCount;
 
     /// <summary>The disk's measurements; null while the store is closed.</summary>
-    internal DiskGauge? DiskGauge => Store?.Flow.Gauge;
+    internal IoGauge? IoGauge => Store?.Flow.Gauge;
 
     /// <summary>The current time of this node's two clocks.</summary>
     public ClockReading Now

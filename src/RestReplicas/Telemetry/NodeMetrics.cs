@@ -95,10 +95,10 @@ internal static class NodeMetrics
         Gauge(
             "disk.pace",
             "The operations a second that the disk took in the last large checkpoint; missing before the first.",
-            _ => node.DiskGauge?.LastPace is > 0 and var pace ? pace : null);
+            _ => node.IoGauge?.LastPace is > 0 and var pace ? pace : null);
         meter.CreateObservableCounter(
             "restreplicas.disk.limited",
-            () => node.DiskGauge?.LimitedSeconds ?? 0,
+            () => node.IoGauge?.LimitedSeconds ?? 0,
             "s",
             "The time for which this node's disk had no budget for clients' writes.");
 

@@ -29,7 +29,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
     private long _applyThrough;
     private bool _applying;
     private bool _outOfSpace;
-    private DiskLoad _load;
+    private IoLoad _load;
     private long _numbers;
     private Term _ledTerm;
 
@@ -148,8 +148,8 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
     /// <summary>Whether the node says that its disk has no budget, and that it should get no entries.</summary>
     public void SetBehind(bool isBehind)
     {
-        _load = isBehind ? new DiskLoad(DiskWork.Writes, IsBehind: true, Pace: 0) : default;
-        WhenUnfrozen(() => Step(new DiskMeasured(_load)));
+        _load = isBehind ? new IoLoad(IoWork.Writes, IsBehind: true, Pace: 0) : default;
+        WhenUnfrozen(() => Step(new IoMeasured(_load)));
     }
 
     /// <summary>From now on, nothing is applied.</summary>

@@ -32,7 +32,7 @@ public sealed class StreamFrameTests
     [Fact]
     public void The_load_of_the_disk_is_sent_only_to_a_leader_that_reads_it()
     {
-        var machine = Machine with { Load = new(DiskWork.LargeWrites, IsBehind: true, Pace: 2400) };
+        var machine = Machine with { Load = new(IoWork.LargeWrites, IsBehind: true, Pace: 2400) };
         var loaded = Reply with { Header = Reply.Header with { Machine = machine } };
 
         Assert.Equal(loaded, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(loaded, withLoad: true)));

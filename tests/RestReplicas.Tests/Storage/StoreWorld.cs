@@ -36,7 +36,7 @@ internal sealed class StoreWorld : IDisposable
     private readonly ClusterId _cluster = new(Guid.NewGuid());
     private Exception? _failure;
     private bool _isOutOfSpace;
-    private DiskMeasured _disk = new(default(DiskLoad));
+    private IoMeasured _disk = new(default(IoLoad));
     private long _ticket;
     private long _last;
 
@@ -109,7 +109,7 @@ internal sealed class StoreWorld : IDisposable
     public bool SavesWaitForSpace { get; set; }
 
     /// <summary>The last disk measurement that the store has reported.</summary>
-    public DiskMeasured Disk => Locked(() => _disk);
+    public IoMeasured Disk => Locked(() => _disk);
 
     public Exception? Failure => Locked(() => _failure);
 
@@ -252,7 +252,7 @@ internal sealed class StoreWorld : IDisposable
     public async Task Save(params Entry[] entries) => await WaitUntilSaved(Enqueue(null, null, entries));
 
     /// <summary>Waits as a leader does before it proposes.</summary>
-    public Task WaitForBudget() => Eventually.Holds(() => Disk.Load.Overdrawn == DiskWork.None);
+    public Task WaitForBudget() => Eventually.Holds(() => Disk.Load.Overdrawn == IoWork.None);
 
     public Task WaitUntilSaved(long ticket) => Eventually.Holds(() => ThrowFailure() && Saved.Contains(ticket));
 
@@ -446,7 +446,7 @@ internal sealed class StoreWorld : IDisposable
     {
         switch (input)
         {
-            case DiskMeasured disk:
+            case IoMeasured disk:
                 _disk = disk;
                 break;
             case Protocol.Saved(var through):

@@ -15,19 +15,19 @@ internal sealed class WriteAdmission
     /// <summary>The time for which a kind counts as short of budget after it was held.</summary>
     private static readonly TimeSpan Shortage = TimeSpan.FromSeconds(1);
 
-    private readonly Account[] _accounts = [new(DiskWork.SmallWrites), new(DiskWork.LargeWrites), new(DiskWork.BackgroundWrites)];
-    private DiskWork _held;
-    private DiskWork _short;
+    private readonly Account[] _accounts = [new(IoWork.SmallWrites), new(IoWork.LargeWrites), new(IoWork.BackgroundWrites)];
+    private IoWork _held;
+    private IoWork _short;
 
     /// <summary>Must be called before each proposal is put together.</summary>
     public void Update(ReplicaView view, TimeSpan now)
     {
         _held = view.HeldWork;
-        _short = DiskWork.None;
+        _short = IoWork.None;
         foreach (var account in _accounts)
         {
             account.ShortUntil = _held.HasFlag(account.Kind) ? now + Shortage : account.ShortUntil;
-            _short |= now < account.ShortUntil ? account.Kind : DiskWork.None;
+            _short |= now < account.ShortUntil ? account.Kind : IoWork.None;
             while (account.Unapplied.TryPeek(out var oldest) && HasEnded(oldest.Write, view))
             {
                 account.UnappliedPages -= account.Unapplied.Dequeue().Pages;
@@ -36,12 +36,12 @@ internal sealed class WriteAdmission
     }
 
     /// <summary>Whether a write of one of these kinds would be admitted.</summary>
-    public bool AdmitsAny(DiskWork kinds) => Array.Exists(_accounts, account => kinds.HasFlag(account.Kind) && Admits(account));
+    public bool AdmitsAny(IoWork kinds) => Array.Exists(_accounts, account => kinds.HasFlag(account.Kind) && Admits(account));
 
     /// <summary>Tries to admit a write. An admitted write must be part of the next proposal.</summary>
     public bool TryAdmit(PendingWrite write)
     {
-        if (_short == DiskWork.None)
+        if (_short == IoWork.None)
         {
             return true;
         }
@@ -64,9 +64,9 @@ internal sealed class WriteAdmission
     private bool Admits(Account account) =>
         !_held.HasFlag(account.Kind) && (!_short.HasFlag(account.Kind) || account.UnappliedPages < PortionPages);
 
-    private sealed class Account(DiskWork kind)
+    private sealed class Account(IoWork kind)
     {
-        public DiskWork Kind => kind;
+        public IoWork Kind => kind;
 
         public Queue<(PendingWrite Write, int Pages)> Unapplied { get; } = new();
 

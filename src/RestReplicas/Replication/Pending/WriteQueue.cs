@@ -12,7 +12,7 @@ internal sealed class WriteQueue
     private readonly Queue<PendingWrite> _held = new();
 
     /// <summary>At least the kinds of the held writes.</summary>
-    private DiskWork _heldKinds;
+    private IoWork _heldKinds;
     private int _leaderAckCount;
 
     public WriteAdmission Admission { get; } = new();
@@ -37,7 +37,7 @@ internal sealed class WriteQueue
         var isFull = false;
         if (_held.Count > 0 && Admission.AdmitsAny(_heldKinds))
         {
-            _heldKinds = DiskWork.None;
+            _heldKinds = IoWork.None;
             for (var left = _held.Count; left > 0; left--)
             {
                 Offer(_held.Dequeue());

@@ -18,7 +18,7 @@ internal sealed unsafe class PacedWrites : IDisposable
     private readonly NativeFile* _file;
     private readonly ReplacedMethods* _replaced;
     private readonly SafeFileHandle _handle;
-    private readonly DiskBrake _brake;
+    private readonly IoBrake _brake;
     private double _done;
     private double _partOperations;
     private long _partStart;
@@ -26,7 +26,7 @@ internal sealed unsafe class PacedWrites : IDisposable
 
     /// <param name="connection">The connection, which must be closed after this object.</param>
     /// <param name="handle">Another handle of the connection's database file.</param>
-    public PacedWrites(SqliteConnection connection, SafeFileHandle handle, DiskBrake brake)
+    public PacedWrites(SqliteConnection connection, SafeFileHandle handle, IoBrake brake)
     {
         _brake = brake;
         _handle = handle;
@@ -37,7 +37,7 @@ internal sealed unsafe class PacedWrites : IDisposable
         _file->Methods = &_replaced->Methods;
     }
 
-    /// <summary>The operations so far, as <see cref="DiskCost"/> counts them. Can be read from any thread.</summary>
+    /// <summary>The operations so far, as <see cref="IoCost"/> counts them. Can be read from any thread.</summary>
     public double Operations => Volatile.Read(ref _done);
 
     /// <summary>Waits for the pages that have not been sent to the disk yet.</summary>
@@ -60,8 +60,8 @@ internal sealed unsafe class PacedWrites : IDisposable
     /// <summary>Adds a write to the current part. Parts consist of whole blocks, so that no block is written twice.</summary>
     private void Add(long offset, int length)
     {
-        var start = offset / DiskCost.BlockBytes * DiskCost.BlockBytes;
-        var end = start + Math.Max(length, DiskCost.BlockBytes);
+        var start = offset / IoCost.BlockBytes * IoCost.BlockBytes;
+        var end = start + Math.Max(length, IoCost.BlockBytes);
         if (end == _end && _partOperations > 0)
         {
             return;
@@ -77,7 +77,7 @@ internal sealed unsafe class PacedWrites : IDisposable
             EndPart();
         }
 
-        var operations = (start == _end ? 0 : 1) + ((end - start) / DiskCost.BytesPerOperation);
+        var operations = (start == _end ? 0 : 1) + ((end - start) / IoCost.BytesPerOperation);
         _partStart = _partOperations > 0 ? _partStart : start;
         _partOperations += operations;
         _end = end;

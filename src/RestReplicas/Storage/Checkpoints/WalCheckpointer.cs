@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Limits the size of the WAL, and never makes the writer wait for more than a short last round. A background thread copies the WAL to the
-/// database file in rounds. Each round leaves the pages that were written meanwhile, which <see cref="DiskBudget"/> keeps few. When those
+/// database file in rounds. Each round leaves the pages that were written meanwhile, which <see cref="IoBudget"/> keeps few. When those
 /// pages are few enough, and no query reads the WAL, the writer copies them itself, so that the WAL can restart. Only the user of the write
 /// connection calls this class.
 /// </summary>
@@ -49,7 +49,7 @@ internal sealed class WalCheckpointer(
     private long StartAt => Math.Max(_isInvited ? Limits.Start / 2 : Limits.Start, _retryAt);
 
     /// <inheritdoc cref="WalFrames.TakeCost"/>
-    public DiskCost TakeCost() => wal.TakeCost();
+    public IoCost TakeCost() => wal.TakeCost();
 
     /// <summary>
     /// Lets the next <see cref="Continue"/> begin a checkpoint if half of the usual WAL is there. Can be called from any thread.
@@ -72,7 +72,7 @@ internal sealed class WalCheckpointer(
     /// <summary>
     /// Begins a round, or ends the checkpoint. Must be called outside transactions. Throws errors of the background thread.
     /// </summary>
-    /// <param name="pace">See <see cref="DiskBudget.Pace"/>.</param>
+    /// <param name="pace">See <see cref="IoBudget.Pace"/>.</param>
     public void Continue(double pace)
     {
         if (_running is null && IsDue)

@@ -13,7 +13,7 @@ internal sealed class WalCopier : IWalCopier
     private readonly SqliteConnection _writer;
     private readonly SqliteConnection _connection;
     private readonly FilePreallocation _preallocation;
-    private readonly DiskBrake _brake;
+    private readonly IoBrake _brake;
     private readonly Action _whenDone;
     private readonly PacedWrites _writes;
     private readonly Thread _thread;
@@ -24,7 +24,7 @@ internal sealed class WalCopier : IWalCopier
     private volatile bool _isStopping;
 
     /// <param name="whenDone">Called on the rounds' thread after each round.</param>
-    public WalCopier(string file, SqliteConnection writer, FilePreallocation preallocation, DiskBrake brake, Action whenDone)
+    public WalCopier(string file, SqliteConnection writer, FilePreallocation preallocation, IoBrake brake, Action whenDone)
     {
         _writer = writer;
         _brake = brake;

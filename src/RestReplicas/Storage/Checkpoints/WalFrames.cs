@@ -13,10 +13,10 @@ internal sealed class WalFrames(int pageSize)
     /// <summary>A frame's header has its page's number. The next four bytes are 0, except in a transaction's last frame.</summary>
     public const int HeaderBytes = 24;
 
-    private readonly int _pagesPerBlock = Math.Max(1, DiskCost.BlockBytes / pageSize);
-    private readonly double _operationsPerBlock = Math.Max(pageSize, DiskCost.BlockBytes) / DiskCost.BytesPerOperation;
+    private readonly int _pagesPerBlock = Math.Max(1, IoCost.BlockBytes / pageSize);
+    private readonly double _operationsPerBlock = Math.Max(pageSize, IoCost.BlockBytes) / IoCost.BytesPerOperation;
     private readonly NumberSet _changedBlocks = new();
-    private DiskCost _cost;
+    private IoCost _cost;
 
     /// <summary>The end of the last commit. The file may be longer.</summary>
     public long Length { get; private set; }
@@ -34,7 +34,7 @@ internal sealed class WalFrames(int pageSize)
 
     public long UnsyncedBytes { get; private set; }
 
-    public DiskBrake Brake { get; } = new();
+    public IoBrake Brake { get; } = new();
 
     /// <summary>Called with the duration and the bytes of each sync.</summary>
     public Action<TimeSpan, long>? Synced { get; init; }
@@ -51,7 +51,7 @@ internal sealed class WalFrames(int pageSize)
     {
         WrittenBytes += bytes.Length;
         UnsyncedBytes += bytes.Length;
-        _cost = _cost.Plus(new DiskCost(Operations: 0, bytes.Length));
+        _cost = _cost.Plus(new IoCost(Operations: 0, bytes.Length));
         if (offset == 0)
         {
             Restarts++;
@@ -91,7 +91,7 @@ internal sealed class WalFrames(int pageSize)
     }
 
     /// <summary>Returns the cost of the writes since the last call.</summary>
-    public DiskCost TakeCost()
+    public IoCost TakeCost()
     {
         var cost = _cost with { Operations = Math.Max(0, _cost.Operations) };
         _cost = default;
@@ -110,7 +110,7 @@ internal sealed class WalFrames(int pageSize)
             var neighbours = (_changedBlocks.Contains(block - 1) ? 1 : 0) + (_changedBlocks.Contains(block + 1) ? 1 : 0);
             var operations = 1 - neighbours + _operationsPerBlock;
             Operations += operations;
-            _cost = _cost.Plus(new DiskCost(operations, WalBytes: 0));
+            _cost = _cost.Plus(new IoCost(operations, WalBytes: 0));
         }
     }
 }

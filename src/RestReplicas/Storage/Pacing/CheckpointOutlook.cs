@@ -1,6 +1,6 @@
 namespace RestReplicas.Storage.Pacing;
 
-/// <summary>A checkpoint that has begun and not ended, at one moment. Operations are counted as in <see cref="DiskCost"/>.</summary>
+/// <summary>A checkpoint that has begun and not ended, at one moment. Operations are counted as in <see cref="IoCost"/>.</summary>
 /// <param name="IsCopying">False while the checkpoint waits for readers.</param>
 /// <param name="Done">The operations that the checkpoint has done.</param>
 /// <param name="Left">The operations that the checkpoint still needs if nothing more is written.</param>

@@ -3,13 +3,13 @@ namespace RestReplicas.Storage.Pacing;
 /// <summary>The budget from which a command is paid, and a guess at its cost before that is known.</summary>
 /// <param name="Kind">A single kind.</param>
 /// <param name="Pages">About the number of pages with documents that the command changes.</param>
-internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
+internal readonly record struct WriteWeight(IoWork Kind, int Pages)
 {
     /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
     public const int LargeBytes = 32 * 1024;
 
     /// <summary>The weight of an entry without a command.</summary>
-    public static readonly WriteWeight Least = new(DiskWork.SmallWrites, 1);
+    public static readonly WriteWeight Least = new(IoWork.SmallWrites, 1);
 
     private const int MaxSmallPages = 32;
     private const int PageBytes = 2048;
@@ -25,11 +25,11 @@ internal readonly record struct WriteWeight(DiskWork Kind, int Pages)
         var pages = Math.Max(changes.Count, 1 + (payloadBytes / PageBytes));
         return changes switch
         {
-            [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..] => new(DiskWork.BackgroundWrites, PagesOfStep),
+            [ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..] => new(IoWork.BackgroundWrites, PagesOfStep),
             [Change.RevokeKey, ..] => Least,
-            _ when pages <= MaxSmallPages && payloadBytes < LargeBytes => new(DiskWork.SmallWrites, pages),
-            [Change.RemoveHidden, ..] => new(DiskWork.BackgroundWrites, pages),
-            _ => new(DiskWork.LargeWrites, pages),
+            _ when pages <= MaxSmallPages && payloadBytes < LargeBytes => new(IoWork.SmallWrites, pages),
+            [Change.RemoveHidden, ..] => new(IoWork.BackgroundWrites, pages),
+            _ => new(IoWork.LargeWrites, pages),
         };
     }
 }

@@ -33,7 +33,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     /// <summary>Called whenever the copy shows that it does not hang.</summary>
     public Action? Advanced { get; set; }
 
-    public DiskBrake Brake { get; } = new();
+    public IoBrake Brake { get; } = new();
 
     public CopyProgress Progress
     {

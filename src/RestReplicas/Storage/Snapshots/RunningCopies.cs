@@ -33,7 +33,7 @@ internal sealed class RunningCopies(Func<long> freeBytes)
 
     public void End(CopyRun run) => ImmutableInterlocked.Update(ref _runs, runs => runs.Remove(run));
 
-    /// <inheritdoc cref="DiskBrake.RecordSync"/>
+    /// <inheritdoc cref="IoBrake.RecordSync"/>
     public void RecordSync(TimeSpan took, long bytes)
     {
         foreach (var run in _runs)

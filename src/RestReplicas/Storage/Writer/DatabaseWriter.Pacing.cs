@@ -12,5 +12,5 @@ public sealed partial class DatabaseWriter : IPacedStore
 
     void IPacedStore.ContinueCheckpoint(double pace) => Connection.Checkpoint(pace);
 
-    void IPacedStore.Report(DiskMeasured measured) => _callbacks.Report(measured);
+    void IPacedStore.Report(IoMeasured measured) => _callbacks.Report(measured);
 }

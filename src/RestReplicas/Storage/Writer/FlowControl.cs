@@ -16,26 +16,26 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
     private static readonly TimeSpan BusyTime = TimeSpan.FromMilliseconds(500);
 
     private readonly long _startedAt = clock.GetTimestamp();
-    private readonly DiskBudget _budget = new();
+    private readonly IoBudget _budget = new();
     private readonly BackgroundTurns _maintenanceTurns = new();
     private readonly BackgroundTurns _backgroundTurns = new();
-    private DiskMeasured _reported = new(default(DiskLoad));
-    private DiskCost _costOfSaves;
-    private DiskWork _paused;
+    private IoMeasured _reported = new(default(IoLoad));
+    private IoCost _costOfSaves;
+    private IoWork _paused;
     private TimeSpan _reportedAt;
     private TimeSpan _busyUntil;
     private TimeSpan _updatedAt;
     private TimeSpan? _updateAt;
 
-    public DiskGauge Gauge { get; } = new();
+    public IoGauge Gauge { get; } = new();
 
     /// <summary>Whether this node may delay entries. A leader may not, because all later writes would wait behind them.</summary>
     public bool IsFollower { get; set; }
 
-    /// <inheritdoc cref="DiskBudget.DelaysFollower"/>
+    /// <inheritdoc cref="IoBudget.DelaysFollower"/>
     public bool DelaysFollower => _budget.DelaysFollower;
 
-    public bool AdmitsMaintenance => !_paused.HasFlag(DiskWork.Maintenance);
+    public bool AdmitsMaintenance => !_paused.HasFlag(IoWork.Maintenance);
 
     /// <summary>The time until <see cref="Continue"/> must be called; null if only a transaction can change something.</summary>
     public TimeSpan? DueIn => _updateAt is { } time ? time - Now : null;
@@ -44,7 +44,7 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
 
     private TimeSpan Now => clock.GetElapsedTime(_startedAt);
 
-    private bool IsInDebt => _budget.DelaysFollower || (_paused & DiskWork.Writes) != DiskWork.None;
+    private bool IsInDebt => _budget.DelaysFollower || (_paused & IoWork.Writes) != IoWork.None;
 
     /// <summary>Lets the checkpoint continue, and the time repay debts.</summary>
     public void Continue()
@@ -61,14 +61,14 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
     {
         var cost = _costOfSaves.Plus(checkpointer.TakeCost());
         _costOfSaves = applied.IsEmpty ? cost : default;
-        var pages = PagesOf(applied, DiskWork.Writes);
-        foreach (var kind in (ReadOnlySpan<DiskWork>)[DiskWork.SmallWrites, DiskWork.LargeWrites, DiskWork.BackgroundWrites])
+        var pages = PagesOf(applied, IoWork.Writes);
+        foreach (var kind in (ReadOnlySpan<IoWork>)[IoWork.SmallWrites, IoWork.LargeWrites, IoWork.BackgroundWrites])
         {
             _budget.Charge(kind, cost.Times(PagesOf(applied, kind) / Math.Max(1, pages)));
         }
 
-        _busyUntil = PagesOf(applied, DiskWork.SmallWrites) < pages ? Now + BusyTime : _busyUntil;
-        var backgroundTime = took * (PagesOf(applied, DiskWork.BackgroundWrites) / Math.Max(1, pages));
+        _busyUntil = PagesOf(applied, IoWork.SmallWrites) < pages ? Now + BusyTime : _busyUntil;
+        var backgroundTime = took * (PagesOf(applied, IoWork.BackgroundWrites) / Math.Max(1, pages));
         _maintenanceTurns.RecordClients(took - backgroundTime);
         _backgroundTurns.RecordClients(took - backgroundTime);
         if (backgroundTime > TimeSpan.Zero && !IsFollower)
@@ -81,11 +81,11 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
 
     public void ChargeMaintenance(TimeSpan took)
     {
-        _budget.Charge(DiskWork.Maintenance, checkpointer.TakeCost());
+        _budget.Charge(IoWork.Maintenance, checkpointer.TakeCost());
         _maintenanceTurns.RecordStep(took, Now);
     }
 
-    private static double PagesOf(ReadOnlySpan<WriteWeight> entries, DiskWork kinds)
+    private static double PagesOf(ReadOnlySpan<WriteWeight> entries, IoWork kinds)
     {
         var pages = 0L;
         foreach (var entry in entries)
@@ -110,14 +110,14 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
         UpdateAtLatest(checkpoint is not null || copy is not null, now + CheckpointInterval);
         UpdateAtLatest(Gauge.IsFading, now + ReportInterval);
         UpdateAtLatest(now < _busyUntil, _busyUntil);
-        PauseUntil(DiskWork.Maintenance, _maintenanceTurns.DueAt);
-        PauseUntil(DiskWork.BackgroundWrites, _backgroundTurns.DueAt);
+        PauseUntil(IoWork.Maintenance, _maintenanceTurns.DueAt);
+        PauseUntil(IoWork.BackgroundWrites, _backgroundTurns.DueAt);
         Report(checkpoint);
     }
 
-    private void PauseUntil(DiskWork kind, TimeSpan time)
+    private void PauseUntil(IoWork kind, TimeSpan time)
     {
-        _paused |= time > _updatedAt ? kind : DiskWork.None;
+        _paused |= time > _updatedAt ? kind : IoWork.None;
         UpdateAtLatest(time > _updatedAt, time);
     }
 
@@ -136,14 +136,14 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
     private void Report(CheckpointOutlook? checkpoint)
     {
         var isBehind = IsFollower && (checkpoint is { IsWalFull: true } || (_budget.LimitsClients && IsInDebt && store.HasBacklog));
-        var overdrawn = isBehind ? _paused | DiskWork.LargeWrites | DiskWork.BackgroundWrites : _paused;
-        var load = new DiskLoad(overdrawn & DiskWork.Writes, isBehind, Gauge.Pace);
+        var overdrawn = isBehind ? _paused | IoWork.LargeWrites | IoWork.BackgroundWrites : _paused;
+        var load = new IoLoad(overdrawn & IoWork.Writes, isBehind, Gauge.Pace);
         var isBusy = checkpoint is { IsCopying: true } || _updatedAt < _busyUntil;
-        var isRepeated = load.Overdrawn != DiskWork.None && _updatedAt - _reportedAt >= ReportInterval;
+        var isRepeated = load.Overdrawn != IoWork.None && _updatedAt - _reportedAt >= ReportInterval;
         var reported = (_reported.Load, _reported.IsBusy, _reported.IsLimit, _reported.IsStalled);
         if (isRepeated || (load, isBusy, Gauge.IsLimit, Gauge.IsStalled) != reported)
         {
-            _reported = new DiskMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
+            _reported = new IoMeasured(load) { IsBusy = isBusy, IsLimit = Gauge.IsLimit, IsStalled = Gauge.IsStalled };
             _reportedAt = _updatedAt;
             store.Report(_reported);
         }

@@ -19,5 +19,5 @@ internal interface IPacedStore
     /// <summary>Calls <see cref="WalCheckpointer.Continue"/>, and handles its failure.</summary>
     void ContinueCheckpoint(double pace);
 
-    void Report(DiskMeasured measured);
+    void Report(IoMeasured measured);
 }

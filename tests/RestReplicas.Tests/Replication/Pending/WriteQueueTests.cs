@@ -19,7 +19,7 @@ public sealed class WriteQueueTests : IDisposable
     public void A_held_write_is_not_proposed_after_its_key_was_revoked()
     {
         var write = Add(documents: 1000);
-        Propose(held: DiskWork.LargeWrites);
+        Propose(held: IoWork.LargeWrites);
 
         _key.Cancel();
 
@@ -33,7 +33,7 @@ public sealed class WriteQueueTests : IDisposable
     public void A_held_write_is_refused_if_it_has_too_little_time_left_to_be_committed(int millisecondsLeft, bool isProposed)
     {
         var write = Add(documents: 1000);
-        Propose(held: DiskWork.LargeWrites);
+        Propose(held: IoWork.LargeWrites);
 
         _now += Timeout - TimeSpan.FromMilliseconds(millisecondsLeft);
 
@@ -46,9 +46,9 @@ public sealed class WriteQueueTests : IDisposable
     {
         var small = Add(documents: 1);
         Add(documents: 1000);
-        Assert.Empty(Propose(held: DiskWork.ClientWrites));
+        Assert.Empty(Propose(held: IoWork.ClientWrites));
 
-        Assert.Equal([small], Propose(held: DiskWork.LargeWrites));
+        Assert.Equal([small], Propose(held: IoWork.LargeWrites));
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class WriteQueueTests : IDisposable
         var large = Add(documents: 1000);
         var small = Add(documents: 1);
 
-        Assert.Equal([small], Propose(held: DiskWork.LargeWrites));
-        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+        Assert.Equal([small], Propose(held: IoWork.LargeWrites));
+        Assert.Empty(Propose(held: IoWork.LargeWrites));
         Assert.Equal([large], Propose());
     }
 
@@ -66,7 +66,7 @@ public sealed class WriteQueueTests : IDisposable
     public void A_write_that_only_the_leader_must_acknowledge_is_held_too_and_times_out_without_a_position()
     {
         var write = Add(documents: 1, Acks.Leader);
-        Assert.Empty(Propose(held: DiskWork.SmallWrites));
+        Assert.Empty(Propose(held: IoWork.SmallWrites));
         Assert.False(_queue.HasLeaderAckWrites); // or all other writes would ignore the window meanwhile
 
         _now += Timeout;
@@ -80,7 +80,7 @@ public sealed class WriteQueueTests : IDisposable
     public void After_a_hold_writes_go_in_portions_until_the_shortage_is_over()
     {
         var writes = Enumerable.Range(0, 9).Select(_ => Add(documents: 200)).ToArray();
-        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+        Assert.Empty(Propose(held: IoWork.LargeWrites));
 
         Assert.Equal(writes[..2], Propose());
         Assert.Empty(Propose());
@@ -98,8 +98,8 @@ public sealed class WriteQueueTests : IDisposable
         computed.Basis = new WriteBasis(new Dictionary<int, PendingWrite> { [0] = large }, new Command(null, computed.Changes), false);
         var other = Add(documents: 1);
 
-        Assert.Equal([other], Propose(held: DiskWork.LargeWrites));
-        Assert.Empty(Propose(held: DiskWork.LargeWrites));
+        Assert.Equal([other], Propose(held: IoWork.LargeWrites));
+        Assert.Empty(Propose(held: IoWork.LargeWrites));
         Assert.Equal([large, computed], Propose());
     }
 
@@ -107,7 +107,7 @@ public sealed class WriteQueueTests : IDisposable
     public void Held_writes_expire_with_the_others()
     {
         var held = Add(documents: 1000);
-        Propose(held: DiskWork.LargeWrites);
+        Propose(held: IoWork.LargeWrites);
         var arrived = Add(documents: 1);
 
         Assert.Empty(_queue.TakeExpired(_now));
@@ -123,7 +123,7 @@ public sealed class WriteQueueTests : IDisposable
         return write;
     }
 
-    private List<PendingWrite> Propose(DiskWork held = DiskWork.None)
+    private List<PendingWrite> Propose(IoWork held = IoWork.None)
     {
         var view = Views.Leading(2, _last, 0) with { Applied = _applied, HeldWork = held };
         _queue.Admission.Update(view, _now);

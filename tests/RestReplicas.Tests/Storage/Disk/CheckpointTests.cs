@@ -48,13 +48,13 @@ public sealed class CheckpointTests
             world.Storage.Apply(index, isFollower: true);
             await world.WaitUntilSaved(world.Enqueue(new HardState(new(2), VotedFor: null), removeFrom: null));
             await Eventually.Holds(() => world.Disk.IsStalled);
-            Assert.Equal(DiskWork.Writes, world.Disk.Load.Overdrawn);
+            Assert.Equal(IoWork.Writes, world.Disk.Load.Overdrawn);
             Assert.Empty(world.Applied);
 
             await world.ApplyThrough(index); // as a leader
         }
 
-        await Eventually.Holds(() => world.Disk is { IsStalled: false, IsBusy: false, Load.Overdrawn: DiskWork.None });
+        await Eventually.Holds(() => world.Disk is { IsStalled: false, IsBusy: false, Load.Overdrawn: IoWork.None });
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class CheckpointTests
 
         await world.Run(Put("large", new string('x', (int)MaxWal)));
         var statements = SqliteConnections.StepsOf(world.WriterConnection)!;
-        await Eventually.Holds(() => connection.Progress - statements.Count >= MaxWal / DiskCost.BytesPerOperation);
+        await Eventually.Holds(() => connection.Progress - statements.Count >= MaxWal / IoCost.BytesPerOperation);
     }
 
     /// <summary>Without room, commits stay in the WAL, and a later checkpoint tries again. After any other failure the node has to start from its file.</summary>

@@ -11,22 +11,22 @@ public sealed class FlowControlTests : IDisposable
     /// <summary>The WAL has so much room that only operations are charged.</summary>
     private readonly SimulatedStore _store = new() { Checkpointer = { Limits = SimulatedStore.Limits with { Max = 1 << 30 } } };
 
-    private DiskWork Overdrawn => _store.Reported.Load.Overdrawn;
+    private IoWork Overdrawn => _store.Reported.Load.Overdrawn;
 
     public void Dispose() => _store.Dispose();
 
     [Theory]
-    [InlineData(DiskWork.SmallWrites)]
-    [InlineData(DiskWork.LargeWrites)]
-    [InlineData(DiskWork.BackgroundWrites)]
-    public void A_commit_overdraws_only_its_kind_immediately_and_time_alone_repays_that(DiskWork kind)
+    [InlineData(IoWork.SmallWrites)]
+    [InlineData(IoWork.LargeWrites)]
+    [InlineData(IoWork.BackgroundWrites)]
+    public void A_commit_overdraws_only_its_kind_immediately_and_time_alone_repays_that(IoWork kind)
     {
         BeginCheckpoint();
 
         Apply(kind, pages: 1000);
 
         Assert.Equal(kind, Overdrawn);
-        Assert.InRange(_store.RunUntil(() => Overdrawn == DiskWork.None), 0.5, 0.6);
+        Assert.InRange(_store.RunUntil(() => Overdrawn == IoWork.None), 0.5, 0.6);
     }
 
     [Fact]
@@ -35,9 +35,9 @@ public sealed class FlowControlTests : IDisposable
         _store.Checkpointer.Limits = SimulatedStore.Limits with { Max = SimulatedStore.Limits.Start + (1 << 20) };
         BeginCheckpoint();
 
-        Apply(DiskWork.LargeWrites, pages: 128);
+        Apply(IoWork.LargeWrites, pages: 128);
 
-        Assert.InRange(_store.RunUntil(() => Overdrawn == DiskWork.None), 2.7, 3.2);
+        Assert.InRange(_store.RunUntil(() => Overdrawn == IoWork.None), 2.7, 3.2);
     }
 
     [Fact]
@@ -46,13 +46,13 @@ public sealed class FlowControlTests : IDisposable
         BeginCheckpoint();
         _store.Commit(pages: 500);
         _store.Commit(pages: 500);
-        Assert.Equal(DiskWork.None, Overdrawn);
+        Assert.Equal(IoWork.None, Overdrawn);
 
-        _store.Commit(pages: 1, new WriteWeight(DiskWork.SmallWrites, 10), new WriteWeight(DiskWork.LargeWrites, 990));
-        Apply(DiskWork.SmallWrites, pages: 1);
+        _store.Commit(pages: 1, new WriteWeight(IoWork.SmallWrites, 10), new WriteWeight(IoWork.LargeWrites, 990));
+        Apply(IoWork.SmallWrites, pages: 1);
 
-        Assert.Equal(DiskWork.LargeWrites, Overdrawn);
-        Assert.InRange(_store.RunUntil(() => Overdrawn == DiskWork.None), 0.5, 0.6);
+        Assert.Equal(IoWork.LargeWrites, Overdrawn);
+        Assert.InRange(_store.RunUntil(() => Overdrawn == IoWork.None), 0.5, 0.6);
     }
 
     [Fact]
@@ -62,9 +62,9 @@ public sealed class FlowControlTests : IDisposable
         _store.Disk.Write(pages: 2000);
         _store.Flow.ChargeMaintenance(TimeSpan.Zero);
 
-        Apply(DiskWork.SmallWrites, pages: 1);
+        Apply(IoWork.SmallWrites, pages: 1);
 
-        Assert.Equal(DiskWork.None, Overdrawn);
+        Assert.Equal(IoWork.None, Overdrawn);
         Assert.False(_store.Flow.DelaysFollower);
         Assert.InRange(_store.RunUntil(() => _store.Flow.AdmitsMaintenance), 1.2, 1.4);
     }
@@ -75,20 +75,20 @@ public sealed class FlowControlTests : IDisposable
     public void Only_a_leader_pauses_background_writes_for_the_time_that_clients_have_used(bool isFollower, double pause)
     {
         _store.Flow.IsFollower = isFollower;
-        Apply(DiskWork.BackgroundWrites, pages: 500);
-        Assert.Equal(DiskWork.None, Overdrawn);
+        Apply(IoWork.BackgroundWrites, pages: 500);
+        Assert.Equal(IoWork.None, Overdrawn);
 
-        Apply(DiskWork.SmallWrites, pages: 1000);
-        Apply(DiskWork.BackgroundWrites, pages: 500);
+        Apply(IoWork.SmallWrites, pages: 1000);
+        Apply(IoWork.BackgroundWrites, pages: 500);
 
-        Assert.Equal(pause, _store.RunUntil(() => Overdrawn == DiskWork.None), tolerance: 0.002);
+        Assert.Equal(pause, _store.RunUntil(() => Overdrawn == IoWork.None), tolerance: 0.002);
     }
 
     [Fact]
     public void Maintenance_pauses_for_the_time_that_clients_have_used()
     {
-        Apply(DiskWork.SmallWrites, pages: 1000);
-        Apply(DiskWork.BackgroundWrites, pages: 1000);
+        Apply(IoWork.SmallWrites, pages: 1000);
+        Apply(IoWork.BackgroundWrites, pages: 1000);
 
         _store.Flow.ChargeMaintenance(TimeSpan.FromMilliseconds(20));
         _store.Flow.Continue();
@@ -111,12 +111,12 @@ public sealed class FlowControlTests : IDisposable
         _store.Checkpointer.Limits = SimulatedStore.Limits;
         BeginCheckpoint();
 
-        Apply(DiskWork.LargeWrites, pages);
+        Apply(IoWork.LargeWrites, pages);
 
         var isWalFull = pages > PagesUntilCheckpoint;
         Assert.Equal(isBehind, _store.Reported.Load.IsBehind);
-        Assert.Equal(isBehind || isWalFull, Overdrawn.HasFlag(DiskWork.BackgroundWrites));
-        Assert.Equal(isWalFull, Overdrawn.HasFlag(DiskWork.SmallWrites));
+        Assert.Equal(isBehind || isWalFull, Overdrawn.HasFlag(IoWork.BackgroundWrites));
+        Assert.Equal(isWalFull, Overdrawn.HasFlag(IoWork.SmallWrites));
         Assert.Equal(isWalFull, _store.Flow.DelaysFollower);
     }
 
@@ -125,7 +125,7 @@ public sealed class FlowControlTests : IDisposable
     {
         _store.Disk.OperationsPerSecond = 0;
         BeginCheckpoint();
-        Apply(DiskWork.SmallWrites, pages: 5000);
+        Apply(IoWork.SmallWrites, pages: 5000);
         Assert.InRange(_store.RunUntil(() => _store.Reported.IsStalled), 0.1, 0.3);
         _store.Run(seconds: 10);
 
@@ -140,10 +140,10 @@ public sealed class FlowControlTests : IDisposable
     [Fact]
     public void A_disk_is_busy_during_a_checkpoint_and_for_half_a_second_after_a_large_write()
     {
-        Apply(DiskWork.SmallWrites, pages: 10);
+        Apply(IoWork.SmallWrites, pages: 10);
         Assert.Single(_store.Reports);
 
-        Apply(DiskWork.LargeWrites, pages: 100);
+        Apply(IoWork.LargeWrites, pages: 100);
         Assert.Equal(0.5, _store.RunUntil(() => !_store.Reported.IsBusy), tolerance: 0.002);
         Assert.Null(_store.Flow.DueIn);
 
@@ -157,19 +157,19 @@ public sealed class FlowControlTests : IDisposable
         _store.Copy = new CopyOutlook(TimeLeft: TimeSpan.FromSeconds(49.5), WalRoom: 100 << 20);
         _store.Flow.Continue();
 
-        Apply(DiskWork.SmallWrites, pages: 256);
+        Apply(IoWork.SmallWrites, pages: 256);
 
-        Assert.Equal(0.8, _store.RunUntil(() => Overdrawn == DiskWork.None), tolerance: 0.03);
+        Assert.Equal(0.8, _store.RunUntil(() => Overdrawn == IoWork.None), tolerance: 0.03);
         Assert.True(_store.Reported.IsBusy);
     }
 
     [Fact]
     public void An_invitation_begins_a_checkpoint_from_half_of_the_usual_size_and_is_not_remembered()
     {
-        Apply(DiskWork.SmallWrites, PagesUntilCheckpoint / 3);
+        Apply(IoWork.SmallWrites, PagesUntilCheckpoint / 3);
         _store.Checkpointer.Invite();
         _store.Flow.Continue();
-        Apply(DiskWork.SmallWrites, PagesUntilCheckpoint / 3);
+        Apply(IoWork.SmallWrites, PagesUntilCheckpoint / 3);
         _store.Run(seconds: 1);
         Assert.Equal(0, _store.Disk.Begun);
 
@@ -197,12 +197,12 @@ public sealed class FlowControlTests : IDisposable
         BeginCheckpoint();
         _store.Disk.BeginReading();
         _store.Run(seconds: 5);
-        Apply(DiskWork.SmallWrites, PagesUntilCheckpoint / 5);
+        Apply(IoWork.SmallWrites, PagesUntilCheckpoint / 5);
         _store.Run(seconds: 1);
         Assert.Equal(1, _store.Disk.Begun);
 
         _store.Disk.EndReading();
-        Apply(DiskWork.SmallWrites, PagesUntilCheckpoint / 10);
+        Apply(IoWork.SmallWrites, PagesUntilCheckpoint / 10);
         _store.Run(seconds: 5);
         Assert.Equal(2, _store.Disk.Begun);
 
@@ -227,13 +227,13 @@ public sealed class FlowControlTests : IDisposable
         Assert.True(_store.Readers.AdmitsBriefQueries);
     }
 
-    private void Apply(DiskWork kind, int pages) => _store.Commit(pages, new WriteWeight(kind, pages));
+    private void Apply(IoWork kind, int pages) => _store.Commit(pages, new WriteWeight(kind, pages));
 
     private void BeginCheckpoint()
     {
-        Apply(DiskWork.SmallWrites, PagesUntilCheckpoint);
+        Apply(IoWork.SmallWrites, PagesUntilCheckpoint);
         _store.Flow.Continue();
         Assert.NotNull(_store.Checkpointer.Outlook);
-        Assert.Equal(DiskWork.None, Overdrawn);
+        Assert.Equal(IoWork.None, Overdrawn);
     }
 }

@@ -49,7 +49,7 @@ public sealed class PacingPartsTests
     [InlineData(5000, 4096, 25)]
     public void A_checkpoint_pauses_after_a_slow_small_sync_and_recovers(int milliseconds, long bytes, int pause)
     {
-        var brake = new DiskBrake();
+        var brake = new IoBrake();
         brake.RecordSync(TimeSpan.FromMilliseconds(milliseconds), bytes);
 
         var pauses = Enumerable.Range(0, 400).Select(_ => brake.NextPause().TotalMilliseconds).ToList();
@@ -61,30 +61,30 @@ public sealed class PacingPartsTests
     [Fact]
     public void A_disk_is_the_limit_after_five_seconds_of_waiting_and_for_a_minute_afterwards()
     {
-        var gauge = new DiskGauge();
+        var gauge = new IoGauge();
         for (var second = 0; second <= 5; second++)
         {
             Assert.False(gauge.IsLimit);
-            gauge.Advance(Second, new CheckpointOutlook(true, Done: 2000 * second, Left: 1, WalRoom: 1, default), DiskWork.LargeWrites);
+            gauge.Advance(Second, new CheckpointOutlook(true, Done: 2000 * second, Left: 1, WalRoom: 1, default), IoWork.LargeWrites);
         }
 
-        gauge.Advance(TimeSpan.Zero, checkpoint: null, DiskWork.None);
+        gauge.Advance(TimeSpan.Zero, checkpoint: null, IoWork.None);
         Assert.Equal((true, 5, 2000), (gauge.IsLimit, gauge.LimitedSeconds, gauge.Pace));
 
-        gauge.Advance(59 * Second, checkpoint: null, DiskWork.None);
+        gauge.Advance(59 * Second, checkpoint: null, IoWork.None);
         Assert.Equal((true, 0, 2000), (gauge.IsLimit, gauge.Pace, gauge.LastPace));
 
-        gauge.Advance(2 * Second, checkpoint: null, DiskWork.None);
+        gauge.Advance(2 * Second, checkpoint: null, IoWork.None);
         Assert.False(gauge.IsLimit);
     }
 
     [Fact]
     public void Waiting_background_work_does_not_make_a_disk_the_limit_or_a_checkpoint_stalled()
     {
-        var gauge = new DiskGauge();
+        var gauge = new IoGauge();
         for (var second = 0; second < 10; second++)
         {
-            gauge.Advance(Second, new CheckpointOutlook(true, Done: 0, Left: 1, WalRoom: 1, default), DiskWork.BackgroundWrites);
+            gauge.Advance(Second, new CheckpointOutlook(true, Done: 0, Left: 1, WalRoom: 1, default), IoWork.BackgroundWrites);
         }
 
         Assert.Equal((false, false, 0), (gauge.IsLimit, gauge.IsStalled, gauge.LimitedSeconds));

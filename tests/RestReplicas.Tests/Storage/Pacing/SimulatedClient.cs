@@ -5,11 +5,11 @@ namespace RestReplicas.Tests.Storage.Pacing;
 /// <summary>A client that makes one write after the other, or a maintenance job that makes one step after the other.</summary>
 /// <param name="pages">The random pages that each write changes.</param>
 /// <param name="pause">The milliseconds from the end of one write to the next.</param>
-internal sealed class SimulatedClient(DiskWork kind, int pages, int pause)
+internal sealed class SimulatedClient(IoWork kind, int pages, int pause)
 {
     private readonly Change[] _changes = [.. Enumerable.Repeat(ChangeOf(kind), pages)];
 
-    public DiskWork Kind => kind;
+    public IoWork Kind => kind;
 
     public int Pages => pages;
 
@@ -45,6 +45,6 @@ internal sealed class SimulatedClient(DiskWork kind, int pages, int pause)
         DueAt = now + TimeSpan.FromMilliseconds(pause);
     }
 
-    private static Change ChangeOf(DiskWork kind) =>
-        kind == DiskWork.BackgroundWrites ? new Change.RemoveHidden("things", "a", Position.Zero) : StoreWorld.Put("a").Changes[0];
+    private static Change ChangeOf(IoWork kind) =>
+        kind == IoWork.BackgroundWrites ? new Change.RemoveHidden("things", "a", Position.Zero) : StoreWorld.Put("a").Changes[0];
 }

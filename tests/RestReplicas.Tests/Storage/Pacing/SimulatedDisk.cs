@@ -127,6 +127,6 @@ internal sealed class SimulatedDisk(int seed) : IWalCopier
     {
         var pages = _frames[_copiedFrames..frames].ToHashSet();
         var runs = pages.Count(page => !pages.Contains(page - 1));
-        return runs + (pages.Count * (PageSize / DiskCost.BytesPerOperation));
+        return runs + (pages.Count * (PageSize / IoCost.BytesPerOperation));
     }
 }

@@ -5,11 +5,11 @@ namespace RestReplicas.Tests.Storage.Pacing;
 /// <summary>Flow control as a whole, under loads that last.</summary>
 public sealed class SimulatedLoadTests
 {
-    private readonly SimulatedClient _user = new(DiskWork.SmallWrites, pages: 2, pause: 10);
-    private readonly SimulatedClient _crowd = new(DiskWork.SmallWrites, pages: 32, pause: 3);
-    private readonly SimulatedClient _import = new(DiskWork.LargeWrites, pages: 1000, pause: 40);
-    private readonly SimulatedClient _removals = new(DiskWork.BackgroundWrites, pages: 200, pause: 1);
-    private readonly SimulatedClient _index = new(DiskWork.Maintenance, pages: 50, pause: 4);
+    private readonly SimulatedClient _user = new(IoWork.SmallWrites, pages: 2, pause: 10);
+    private readonly SimulatedClient _crowd = new(IoWork.SmallWrites, pages: 32, pause: 3);
+    private readonly SimulatedClient _import = new(IoWork.LargeWrites, pages: 1000, pause: 40);
+    private readonly SimulatedClient _removals = new(IoWork.BackgroundWrites, pages: 200, pause: 1);
+    private readonly SimulatedClient _index = new(IoWork.Maintenance, pages: 50, pause: 4);
 
     public static MatrixTheoryData<int, int> Disks => new([1000, 3000, 16_000], [1, 2, 3]);
 
@@ -48,7 +48,7 @@ public sealed class SimulatedLoadTests
         Assert.InRange(store.Reports.Max(report => report.Load.Pace), 2700, 3000);
         store.Clients.Clear();
         Assert.InRange(store.RunUntil(() => !store.Reported.IsLimit), 55, 65);
-        Assert.Equal(new DiskMeasured(default(DiskLoad)), store.Reported);
+        Assert.Equal(new IoMeasured(default(IoLoad)), store.Reported);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class SimulatedLoadTests
     {
         using var store = new SimulatedStore { Clients = { _user, _import } };
         store.RunUntil(() => store.Reported.Load.LimitsClients);
-        store.Clients.AddRange(Enumerable.Range(0, 50).Select(_ => new SimulatedClient(DiskWork.LargeWrites, pages: 100, pause: 0)));
+        store.Clients.AddRange(Enumerable.Range(0, 50).Select(_ => new SimulatedClient(IoWork.LargeWrites, pages: 100, pause: 0)));
         store.Clients.Remove(_import);
 
         var mostUnapplied = 0;

@@ -40,9 +40,9 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
 
     public List<SimulatedClient> Clients { get; } = [];
 
-    public List<DiskMeasured> Reports { get; } = [new(default(DiskLoad))];
+    public List<IoMeasured> Reports { get; } = [new(default(IoLoad))];
 
-    public DiskMeasured Reported => Reports[^1];
+    public IoMeasured Reported => Reports[^1];
 
     /// <summary>False lets the leader ignore the reports.</summary>
     public bool HoldsWrites { get; set; } = true;
@@ -53,7 +53,7 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
 
     public bool HasCopies => Copy is not null;
 
-    /// <inheritdoc cref="DiskBudget.Pace"/>
+    /// <inheritdoc cref="IoBudget.Pace"/>
     public double Pace { get; private set; }
 
     public int UnappliedPages => _unapplied.Sum(write => write.Weight.Pages);
@@ -68,7 +68,7 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
         Checkpointer.Continue(pace);
     }
 
-    public void Report(DiskMeasured measured) => Reports.Add(measured);
+    public void Report(IoMeasured measured) => Reports.Add(measured);
 
     public void Dispose() => Checkpointer.Dispose();
 
@@ -117,13 +117,13 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
         foreach (var client in Clients)
         {
             client.MeasureWait(Now);
-            if (client is { Kind: not DiskWork.Maintenance, Write: null } && client.DueAt <= Now)
+            if (client is { Kind: not IoWork.Maintenance, Write: null } && client.DueAt <= Now)
             {
                 _queue.Add(client.Begin());
             }
         }
 
-        _queue.Admission.Update(_view with { HeldWork = HoldsWrites ? Reported.Load.Overdrawn : DiskWork.None, Applied = _applied }, Now);
+        _queue.Admission.Update(_view with { HeldWork = HoldsWrites ? Reported.Load.Overdrawn : IoWork.None, Applied = _applied }, Now);
         foreach (var write in _queue.TakeBatch(int.MaxValue, Now, timedOut: _ => Assert.Fail("A write has timed out.")))
         {
             _unapplied.Enqueue(write);
@@ -146,7 +146,7 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
 
     private bool TryMaintain()
     {
-        if (!Flow.AdmitsMaintenance || Clients.Find(client => client.Kind == DiskWork.Maintenance && client.DueAt <= Now) is not { } job)
+        if (!Flow.AdmitsMaintenance || Clients.Find(client => client.Kind == IoWork.Maintenance && client.DueAt <= Now) is not { } job)
         {
             return false;
         }

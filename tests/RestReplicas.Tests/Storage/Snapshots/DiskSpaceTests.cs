@@ -64,10 +64,10 @@ public sealed class DiskSpaceTests
         {
             run.Begin(CopySteps.Copying, totalBytes: world.Data.FreeBytes());
             await world.Run(Put("a", new string('x', 9_000_000)));
-            Assert.Equal(DiskWork.LargeWrites, world.Disk.Load.Overdrawn);
+            Assert.Equal(IoWork.LargeWrites, world.Disk.Load.Overdrawn);
         }
 
-        await Eventually.Holds(() => world.Disk.Load.Overdrawn == DiskWork.None, limit: TimeSpan.FromSeconds(30));
+        await Eventually.Holds(() => world.Disk.Load.Overdrawn == IoWork.None, limit: TimeSpan.FromSeconds(30));
     }
 
     [Fact]

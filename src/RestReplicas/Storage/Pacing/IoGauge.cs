@@ -1,7 +1,7 @@
 namespace RestReplicas.Storage.Pacing;
 
 /// <summary>Sums up how the disk keeps up, for operators and for the choice of the leader. The class reads no clock and no file.</summary>
-internal sealed class DiskGauge
+internal sealed class IoGauge
 {
     /// <summary>
     /// The waiting time after which the disk counts as the limit. The disk stays the limit until nothing has waited for a minute.
@@ -28,13 +28,13 @@ internal sealed class DiskGauge
     private double _limitedSeconds;
     private double _lastPace;
 
-    /// <inheritdoc cref="DiskLoad.Pace"/>
+    /// <inheritdoc cref="IoLoad.Pace"/>
     public int Pace { get; private set; }
 
-    /// <inheritdoc cref="DiskMeasured.IsLimit"/>
+    /// <inheritdoc cref="IoMeasured.IsLimit"/>
     public bool IsLimit { get; private set; }
 
-    /// <inheritdoc cref="DiskMeasured.IsStalled"/>
+    /// <inheritdoc cref="IoMeasured.IsStalled"/>
     public bool IsStalled { get; private set; }
 
     /// <summary>The time for which clients' writes have had no budget. Can be read from any thread.</summary>
@@ -46,15 +46,15 @@ internal sealed class DiskGauge
     /// <summary>Whether a value changes with time alone.</summary>
     public bool IsFading => Pace > 0 || IsLimit;
 
-    /// <inheritdoc cref="DiskBudget.Advance"/>
-    public void Advance(TimeSpan elapsed, CheckpointOutlook? checkpoint, DiskWork overdrawn)
+    /// <inheritdoc cref="IoBudget.Advance"/>
+    public void Advance(TimeSpan elapsed, CheckpointOutlook? checkpoint, IoWork overdrawn)
     {
         RecordLimit(elapsed.TotalSeconds);
         RecordPace(elapsed, checkpoint);
         var isSilent = checkpoint is { IsCopying: true } && checkpoint.Value.Done == _checkpoint?.Done;
         _silence = isSilent ? _silence + elapsed : TimeSpan.Zero;
-        IsStalled = _silence > MaxSilence && (IsStalled || overdrawn.HasFlag(DiskWork.SmallWrites));
-        _werePaused = (overdrawn & DiskWork.ClientWrites) != DiskWork.None;
+        IsStalled = _silence > MaxSilence && (IsStalled || overdrawn.HasFlag(IoWork.SmallWrites));
+        _werePaused = (overdrawn & IoWork.ClientWrites) != IoWork.None;
         _checkpoint = checkpoint;
     }
 

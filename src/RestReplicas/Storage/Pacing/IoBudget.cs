@@ -8,7 +8,7 @@ namespace RestReplicas.Storage.Pacing;
 /// own debt, so none waits for another's. While a copy keeps the WAL from restarting, work also pays for its part of the free disk space.
 /// At other times, all work is free. The class reads no clock and no file.
 /// </summary>
-internal sealed class DiskBudget
+internal sealed class IoBudget
 {
     /// <summary>The part of the pace that is admitted. A round takes at most this part of the time of the round before.</summary>
     private const double Share = 0.5;
@@ -33,7 +33,7 @@ internal sealed class DiskBudget
     /// <summary>The rate at which the WAL may always grow during a copy. If the disk fills, the copy ends and writes continue.</summary>
     private const double MinWalBytesPerSecond = 256 << 10;
 
-    /// <summary>The kinds that have debts share the budget in these proportions. They are in the order of <see cref="DiskWork"/>.</summary>
+    /// <summary>The kinds that have debts share the budget in these proportions. They are in the order of <see cref="IoWork"/>.</summary>
     private static readonly int[] Weights = [12, 4, 1, 1];
 
     private readonly double[] _debts = new double[Weights.Length];
@@ -48,19 +48,19 @@ internal sealed class DiskBudget
     public double Pace => Math.Max(MinPace, _measuredOperations / _measuredSeconds);
 
     /// <summary>The kinds of work that must wait.</summary>
-    public DiskWork Overdrawn
+    public IoWork Overdrawn
     {
         get
         {
             if (_checkpoint is { IsWalFull: true })
             {
-                return DiskWork.Writes | DiskWork.Maintenance;
+                return IoWork.Writes | IoWork.Maintenance;
             }
 
-            var overdrawn = _checkpoint is { EndangersQuery: true } ? DiskWork.BackgroundWrites | DiskWork.Maintenance : DiskWork.None;
+            var overdrawn = _checkpoint is { EndangersQuery: true } ? IoWork.BackgroundWrites | IoWork.Maintenance : IoWork.None;
             for (var kind = 0; kind < _debts.Length; kind++)
             {
-                overdrawn |= _debts[kind] > AllowanceSeconds * Rate ? (DiskWork)(1 << kind) : DiskWork.None;
+                overdrawn |= _debts[kind] > AllowanceSeconds * Rate ? (IoWork)(1 << kind) : IoWork.None;
             }
 
             return overdrawn;
@@ -72,7 +72,7 @@ internal sealed class DiskBudget
     /// </summary>
     public bool DelaysFollower =>
         _checkpoint is { IsWalFull: true }
-        || (LimitsClients && _debts.Sum() - DebtOf(DiskWork.Maintenance) > FollowerAllowanceSeconds * Rate);
+        || (LimitsClients && _debts.Sum() - DebtOf(IoWork.Maintenance) > FollowerAllowanceSeconds * Rate);
 
     /// <summary>Whether clients' writes are charged now.</summary>
     public bool LimitsClients => _checkpoint is { IsCopying: true } || _copy is not null;
@@ -104,20 +104,20 @@ internal sealed class DiskBudget
 
     /// <summary>Charges the operations, or more if the WAL would be full too early at the speed that they allow.</summary>
     /// <param name="kind">A single kind.</param>
-    public void Charge(DiskWork kind, DiskCost cost)
+    public void Charge(IoWork kind, IoCost cost)
     {
         var besideCheckpoint = _checkpoint is { } checkpoint ? PriceBeside(checkpoint, kind, cost) : 0;
         var besideCopy = _copy is { } copy ? PriceBeside(copy, cost) : 0;
         DebtOf(kind) += Math.Max(besideCheckpoint, besideCopy);
     }
 
-    private double PriceBeside(CopyOutlook copy, DiskCost cost)
+    private double PriceBeside(CopyOutlook copy, IoCost cost)
     {
         var bytesPerSecond = Share * copy.WalRoom / (copy.TimeLeft.TotalSeconds + MarginSeconds);
         return cost.WalBytes / Math.Max(bytesPerSecond, MinWalBytesPerSecond) * Rate;
     }
 
-    private double PriceBeside(CheckpointOutlook checkpoint, DiskWork kind, DiskCost cost)
+    private double PriceBeside(CheckpointOutlook checkpoint, IoWork kind, IoCost cost)
     {
         var partOfRoom = (double)cost.WalBytes / Math.Max(checkpoint.WalRoom, cost.WalBytes + 1);
         var priceOfRoom = partOfRoom * SecondsToLast(kind, checkpoint) * Rate;
@@ -128,14 +128,14 @@ internal sealed class DiskBudget
     /// The time over which work spreads the WAL's room. A query ends when the WAL is full. Only clients' writes may cause that, so other
     /// work also leaves room for the time that the query has left.
     /// </summary>
-    private double SecondsToLast(DiskWork kind, CheckpointOutlook checkpoint)
+    private double SecondsToLast(IoWork kind, CheckpointOutlook checkpoint)
     {
         var copying = checkpoint.IsCopying ? (checkpoint.Left / Pace) + MarginSeconds : 0;
-        var reading = kind is DiskWork.SmallWrites or DiskWork.LargeWrites ? 0 : checkpoint.QueryTime.TotalSeconds;
+        var reading = kind is IoWork.SmallWrites or IoWork.LargeWrites ? 0 : checkpoint.QueryTime.TotalSeconds;
         return (copying + reading) / (1 - Share);
     }
 
-    private ref double DebtOf(DiskWork kind) => ref _debts[BitOperations.Log2((uint)kind)];
+    private ref double DebtOf(IoWork kind) => ref _debts[BitOperations.Log2((uint)kind)];
 
     private void Measure(double operations, double seconds)
     {

@@ -2,7 +2,7 @@ namespace RestReplicas.Protocol;
 
 /// <summary>The kinds of work that share a disk's budget (PROTOCOL.md, Slow disks). The numbers are sent to other nodes.</summary>
 [Flags]
-public enum DiskWork
+public enum IoWork
 {
     None = 0,
     SmallWrites = 1,
@@ -21,13 +21,13 @@ public enum DiskWork
 /// <param name="Overdrawn">The kinds of writes that have used up their budget.</param>
 /// <param name="IsBehind">So many entries wait to be applied that the node should get no more, unless a majority needs it.</param>
 /// <param name="Pace">The operations a second of a checkpoint that runs now, or has just ended; 0 if there is none.</param>
-public readonly record struct DiskLoad(DiskWork Overdrawn, bool IsBehind, int Pace)
+public readonly record struct IoLoad(IoWork Overdrawn, bool IsBehind, int Pace)
 {
-    public bool LimitsClients => (Overdrawn & DiskWork.ClientWrites) != DiskWork.None;
+    public bool LimitsClients => (Overdrawn & IoWork.ClientWrites) != IoWork.None;
 }
 
 /// <summary>The store's latest measurement of its disk. It is repeated every second while anything is overdrawn.</summary>
-public sealed record DiskMeasured(DiskLoad Load) : Input
+public sealed record IoMeasured(IoLoad Load) : Input
 {
     /// <summary>Whether a checkpoint runs, or large entries are applied, so that saves take longer than on an idle disk.</summary>
     public bool IsBusy { get; init; }

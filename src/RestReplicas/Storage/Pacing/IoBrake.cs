@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Pacing;
 /// each tenth of a second or so. Without pauses, the checkpoint or copy uses a grant immediately, and every save waits for the next grant.
 /// With pauses, it still gets as many operations.
 /// </summary>
-internal sealed class DiskBrake
+internal sealed class IoBrake
 {
     /// <summary>The size of the largest sync that counts as small. A larger sync may be slow because of its own size.</summary>
     private const long MaxSmallBytes = 512 << 10;
