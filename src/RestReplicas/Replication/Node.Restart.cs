@@ -24,7 +24,7 @@ public sealed partial class Node
             return;
         }
 
-        if (DiskErrors.IsCausedByFullDisk(cause))
+        if (StorageErrors.IsCausedByFullDisk(cause))
         {
             OnSaveFoundNoSpace(cause);
         }
@@ -35,7 +35,7 @@ public sealed partial class Node
 
         _status.LastError = $"A save failed: {cause.Message}";
         StopReplica("a save failed");
-        Reopen(DiskErrors.IsFailure(cause) ? Rebuild : null, saveFailed: true);
+        Reopen(StorageErrors.IsFailure(cause) ? Rebuild : null, saveFailed: true);
     }
 
     private void OnSaveFoundNoSpace(Exception cause)
@@ -106,7 +106,7 @@ public sealed partial class Node
         if (cause.Message != _restartFailure)
         {
             _restartFailure = cause.Message;
-            _log.RestartFailed(cause.Message, DiskErrors.IsCausedByFullDisk(cause) ? null : cause);
+            _log.RestartFailed(cause.Message, StorageErrors.IsCausedByFullDisk(cause) ? null : cause);
         }
 
         _status.LastError = cause.Message;

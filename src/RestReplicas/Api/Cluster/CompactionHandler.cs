@@ -58,7 +58,7 @@ public sealed class CompactionHandler(
         catch (Exception e) when (e is SqliteException or IOException or InvalidDataException or UnauthorizedAccessException)
         {
             var detail = $"{name} could not copy its database, and goes on with the old one: {e.Message.TrimEnd('.')}.";
-            var problem = DiskErrors.IsRefusedCopy(e) ? Problems.StorageFull() : Problems.DamagedState();
+            var problem = StorageErrors.IsRefusedCopy(e) ? Problems.StorageFull() : Problems.DamagedState();
             return problem with { Detail = detail };
         }
         catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)

@@ -139,7 +139,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 return new BackupCopy.Damaged();
             }
 
-            if (!DiskErrors.IsRefusedCopy(cause))
+            if (!StorageErrors.IsRefusedCopy(cause))
             {
                 throw;
             }

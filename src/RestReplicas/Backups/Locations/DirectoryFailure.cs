@@ -40,7 +40,7 @@ internal static class DirectoryFailure
     private static bool IsFull(IOException e) => e.HResult switch
     {
         NoSpace or DiskFullOnWindows or QuotaExceededOnWindows => true,
-        DiskErrors.QuotaExceeded => OperatingSystem.IsLinux(),
+        StorageErrors.QuotaExceeded => OperatingSystem.IsLinux(),
         QuotaExceededOnMac => OperatingSystem.IsMacOS(),
         _ => false,
     };

@@ -122,7 +122,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
         }
 
         var failed = Allocate(_file, KeepSize, start, end - start) != 0;
-        var isFull = failed && Marshal.GetLastPInvokeError() is (DiskErrors.NoSpace or DiskErrors.QuotaExceeded);
+        var isFull = failed && Marshal.GetLastPInvokeError() is (StorageErrors.NoSpace or StorageErrors.QuotaExceeded);
         return !isFull;
     }
 

@@ -146,7 +146,7 @@ internal sealed class WalCheckpointer(
                 wal.PeakLength = truncates ? 0 : wal.PeakLength;
             }
         }
-        catch (SqliteException e) when (DiskErrors.IsFull(e))
+        catch (SqliteException e) when (StorageErrors.IsFull(e))
         {
             // No data is lost, because commits stay in the WAL. The next checkpoint tries again.
             onDiskFull();

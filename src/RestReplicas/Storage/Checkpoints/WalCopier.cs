@@ -52,7 +52,7 @@ internal sealed class WalCopier : IWalCopier
             return result == SQLITE_OK;
         }
 
-        throw DiskErrors.CheckpointFailure(connection.Handle!, result);
+        throw StorageErrors.CheckpointFailure(connection.Handle!, result);
     }
 
     /// <summary>Copies the whole WAL to the database file, so that the file is complete without it.</summary>

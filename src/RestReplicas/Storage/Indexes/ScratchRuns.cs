@@ -22,7 +22,7 @@ internal sealed class ScratchRuns(string path) : IDisposable
             _file.Flush(flushToDisk: true);
             return stored.Select(Read);
         }
-        catch (IOException e) when (DiskErrors.IsFull(e))
+        catch (IOException e) when (StorageErrors.IsFull(e))
         {
             throw new SqliteException($"There is not enough disk space for '{path}'.", SQLITE_FULL);
         }

@@ -117,7 +117,7 @@ internal static class ClusterRecovery
 
             new DatabaseCopy(connection, copy).WriteAll();
         }
-        catch (SqliteException e) when (DiskErrors.IsRefusedCopy(e))
+        catch (SqliteException e) when (StorageErrors.IsRefusedCopy(e))
         {
             File.Delete(copy); // the larger file works as well
             return;

@@ -68,7 +68,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
         Advanced?.Invoke();
         if (_step.Writes && Owner?.FreeBytes < Reserve)
         {
-            throw new IOException("the disk has filled up to Storage:Reserve meanwhile", DiskErrors.NoSpace);
+            throw new IOException("the disk has filled up to Storage:Reserve meanwhile", StorageErrors.NoSpace);
         }
 
         if (bytes - _pausedAtBytes >= WriteBack.PartBytes)

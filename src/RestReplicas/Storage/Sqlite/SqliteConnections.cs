@@ -103,7 +103,7 @@ internal static class SqliteConnections
         var result = raw.sqlite3_exec(database, script);
         if (result != raw.SQLITE_OK)
         {
-            throw ReadFailureException.Convert(DiskErrors.Failure(database, result), database);
+            throw ReadFailureException.Convert(StorageErrors.Failure(database, result), database);
         }
     }
 

@@ -135,5 +135,5 @@ internal sealed class SqliteStatement : IDisposable
         }
     }
 
-    private SqliteException Failure(int result) => ReadFailureException.Convert(DiskErrors.Failure(_database, result), _database);
+    private SqliteException Failure(int result) => ReadFailureException.Convert(StorageErrors.Failure(_database, result), _database);
 }

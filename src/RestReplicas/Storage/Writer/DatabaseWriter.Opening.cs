@@ -66,7 +66,7 @@ public sealed partial class DatabaseWriter
         {
             WriteAndCheckpoint();
         }
-        catch (SqliteException e) when (DiskErrors.IsFull(e))
+        catch (SqliteException e) when (StorageErrors.IsFull(e))
         {
             // The file has preallocated space for the content of the WAL, so a checkpoint works on a full disk, and frees space.
             disk.ReleaseReserve();

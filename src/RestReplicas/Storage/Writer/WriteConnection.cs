@@ -159,7 +159,7 @@ internal sealed class WriteConnection : IDisposable
 
     private static TransactionResult Classify(Exception cause)
     {
-        if (cause is SqliteException failure && DiskErrors.IsFull(failure))
+        if (cause is SqliteException failure && StorageErrors.IsFull(failure))
         {
             return new TransactionResult.NoSpace(cause);
         }

@@ -4,7 +4,7 @@ using static SQLitePCL.raw;
 namespace RestReplicas.Storage.Sqlite;
 
 /// <summary>Distinguishes a full disk from a failing one.</summary>
-internal static class DiskErrors
+internal static class StorageErrors
 {
     /// <summary>ENOSPC on Linux.</summary>
     public const int NoSpace = 28;
