@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
@@ -7,16 +6,14 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
-/// Makes a checkpoint wait for the disk after each small part of its pages, and counts its operations. It replaces a method of a
-/// connection's database file, as <see cref="WalWriteBuffer"/> does for the WAL. SQLite copies pages in the order of their numbers.
+/// Makes a checkpoint wait for the disk after each small part of its pages, and counts its operations. SQLite copies pages in the order
+/// of their numbers.
 /// </summary>
-internal sealed unsafe class PacedWrites : IDisposable
+internal sealed unsafe class PacedWrites : FileHook
 {
     /// <summary>The number of operations in a part, for which a sync of the WAL may wait: 10 ms on a cloud's standard disk.</summary>
     private const double PartOperations = 32;
 
-    private readonly NativeFile* _file;
-    private readonly ReplacedMethods* _replaced;
     private readonly SafeFileHandle _handle;
     private readonly IoBrake _brake;
     private double _done;
@@ -24,17 +21,13 @@ internal sealed unsafe class PacedWrites : IDisposable
     private long _partStart;
     private long _end = long.MaxValue;
 
-    /// <param name="connection">The connection, which must be closed after this object.</param>
     /// <param name="handle">Another handle of the connection's database file.</param>
     public PacedWrites(SqliteConnection connection, SafeFileHandle handle, IoBrake brake)
+        : base(NativeFile.DatabaseOf(connection.Handle!))
     {
         _brake = brake;
         _handle = handle;
-        _file = NativeFile.DatabaseOf(connection.Handle!);
-        _replaced = (ReplacedMethods*)NativeMemory.Alloc((nuint)sizeof(ReplacedMethods));
-        *_replaced = new() { Methods = *_file->Methods, Original = _file->Methods, Owner = GCHandle.ToIntPtr(GCHandle.Alloc(this)) };
-        _replaced->Methods.Write = &Write;
-        _file->Methods = &_replaced->Methods;
+        Attach();
     }
 
     /// <summary>The operations so far, as <see cref="IoCost"/> counts them. Can be read from any thread.</summary>
@@ -50,11 +43,10 @@ internal sealed unsafe class PacedWrites : IDisposable
         }
     }
 
-    public void Dispose()
+    protected override int Write(byte* bytes, int length, long offset)
     {
-        _file->Methods = _replaced->Original;
-        GCHandle.FromIntPtr(_replaced->Owner).Free();
-        NativeMemory.Free(_replaced);
+        Add(offset, length);
+        return base.Write(bytes, length, offset);
     }
 
     /// <summary>Adds a write to the current part. Parts consist of whole blocks, so that no block is written twice.</summary>
@@ -82,20 +74,5 @@ internal sealed unsafe class PacedWrites : IDisposable
         _partOperations += operations;
         _end = end;
         Volatile.Write(ref _done, _done + operations);
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Write(NativeFile* file, byte* bytes, int length, long offset)
-    {
-        var replaced = (ReplacedMethods*)file->Methods;
-        ((PacedWrites)GCHandle.FromIntPtr(replaced->Owner).Target!).Add(offset, length);
-        return replaced->Original->Write(file, bytes, length, offset);
-    }
-
-    private struct ReplacedMethods
-    {
-        public NativeMethods Methods;
-        public NativeMethods* Original;
-        public nint Owner;
     }
 }

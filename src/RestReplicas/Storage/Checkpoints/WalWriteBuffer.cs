@@ -7,12 +7,12 @@ namespace RestReplicas.Storage.Checkpoints;
 
 /// <summary>
 /// Combines the writes of a transaction to the WAL. SQLite writes the header and the page of each frame separately: some eighty writes for
-/// thirty documents, which take longer than the sync. This class replaces methods of the writer's WAL file
-/// (https://sqlite.org/c3ref/io_methods.html), and buffers appended data until the frame that commits. Other connections do not read these
-/// frames before the commit. When the writer itself reads from the WAL, the buffer is written first. On Linux it also syncs with fdatasync
-/// instead of fsync, so that journaling file systems need not commit the file's timestamps. <see cref="WalFrames"/> sees every write.
+/// thirty documents, which take longer than the sync. This class buffers appended data until the frame that commits. Other connections do
+/// not read these frames before the commit. When the writer itself reads from the WAL, the buffer is written first. On Linux it also syncs
+/// with fdatasync instead of fsync, so that journaling file systems need not commit the file's timestamps. <see cref="WalFrames"/> sees
+/// every write.
 /// </summary>
-internal sealed unsafe class WalWriteBuffer : IDisposable
+internal sealed unsafe class WalWriteBuffer : FileHook
 {
     /// <summary>
     /// Size in bytes: room for a page of at most 64 KiB, but less than 2^17, because SQLite cuts the length of a write to 17 bits.
@@ -28,55 +28,62 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         ? (delegate* unmanaged[Cdecl]<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fdatasync")
         : null;
 
-    private readonly NativeFile* _file;
-    private readonly NativeMethods* _sqliteMethods;
     private readonly WalFrames _frames;
     private readonly bool _joins;
     private readonly SafeFileHandle _wal;
     private readonly byte* _buffer;
-    private readonly GCHandle _handle;
     private int _length;
     private long _end;
     private bool _isCommitFrame;
     private bool _directorySynced;
 
-    /// <param name="writer">A connection with an open WAL. It must be closed after this object.</param>
+    /// <param name="writer">A connection with an open WAL.</param>
     /// <param name="joins">False to leave all writes and syncs to SQLite.</param>
     public WalWriteBuffer(SqliteConnection writer, WalFrames frames, bool joins)
+        : base(NativeFile.WalOf(writer.Handle!))
     {
-        var file = NativeFile.WalOf(writer.Handle!);
-        if (file is null)
-        {
-            throw new SqliteException("SQLite did not return the file of its WAL.", SQLITE_ERROR);
-        }
-
-        _file = file;
         _frames = frames;
         _joins = joins;
-        _sqliteMethods = file->Methods;
         var database = sqlite3_db_filename(writer.Handle, "main").utf8_to_string();
         _wal = File.OpenHandle(database + "-wal", FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         _buffer = (byte*)NativeMemory.Alloc(Capacity);
-        _handle = GCHandle.Alloc(this);
-        var replaced = (ReplacedMethods*)NativeMemory.Alloc((nuint)sizeof(ReplacedMethods));
-        *replaced = new() { Methods = *_sqliteMethods, Buffer = GCHandle.ToIntPtr(_handle) };
-        replaced->Methods.Read = &Read;
-        replaced->Methods.Write = &Write;
-        replaced->Methods.Truncate = &Truncate;
-        replaced->Methods.Sync = &Sync;
-        file->Methods = &replaced->Methods;
+        Attach();
     }
 
-    public void Dispose()
+    public override void Dispose()
     {
-        NativeMemory.Free(_file->Methods);
-        _file->Methods = _sqliteMethods;
+        base.Dispose();
         NativeMemory.Free(_buffer);
         _wal.Dispose();
-        _handle.Free();
     }
 
-    private int Add(byte* bytes, int length, long offset)
+    protected override int Read(byte* bytes, int length, long offset)
+    {
+        var flushed = Flush();
+        return flushed == SQLITE_OK ? base.Read(bytes, length, offset) : flushed;
+    }
+
+    protected override int Truncate(long length)
+    {
+        var flushed = Flush();
+        return flushed == SQLITE_OK ? base.Truncate(length) : flushed;
+    }
+
+    protected override int Sync(int flags)
+    {
+        var flushed = Flush();
+        if (flushed != SQLITE_OK)
+        {
+            return flushed;
+        }
+
+        var started = Stopwatch.GetTimestamp();
+        var result = SyncFile(flags);
+        _frames.RecordSync(Stopwatch.GetElapsedTime(started));
+        return result;
+    }
+
+    protected override int Write(byte* bytes, int length, long offset)
     {
         var written = new ReadOnlySpan<byte>(bytes, length);
         _frames.RecordWrite(written, offset);
@@ -100,7 +107,7 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         {
             // The WAL restarts, or the transaction overwrites a frame. Write directly, because only a commit frame flushes the buffer, and
             // none may follow.
-            return _sqliteMethods->Write(_file, bytes, length, offset);
+            return base.Write(bytes, length, offset);
         }
 
         Unsafe.CopyBlock(_buffer + _length, bytes, (uint)length);
@@ -112,7 +119,7 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
     {
         var length = _length;
         _length = 0;
-        return length == 0 ? SQLITE_OK : _sqliteMethods->Write(_file, _buffer, length, _end - length);
+        return length == 0 ? SQLITE_OK : base.Write(_buffer, length, _end - length);
     }
 
     private int SyncFile(int flags)
@@ -123,55 +130,8 @@ internal sealed unsafe class WalWriteBuffer : IDisposable
         }
 
         // The first sync is left to SQLite, which also syncs the directory. Otherwise a power failure could lose a new file.
-        var result = _sqliteMethods->Sync(_file, flags);
+        var result = base.Sync(flags);
         _directorySynced = result == SQLITE_OK;
         return result;
-    }
-
-    private static WalWriteBuffer Of(NativeFile* file)
-    {
-        var replaced = (ReplacedMethods*)file->Methods;
-        return (WalWriteBuffer)GCHandle.FromIntPtr(replaced->Buffer).Target!;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Write(NativeFile* file, byte* bytes, int length, long offset) => Of(file).Add(bytes, length, offset);
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Read(NativeFile* file, byte* bytes, int length, long offset)
-    {
-        var buffer = Of(file);
-        var flushed = buffer.Flush();
-        return flushed == SQLITE_OK ? buffer._sqliteMethods->Read(file, bytes, length, offset) : flushed;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Truncate(NativeFile* file, long length)
-    {
-        var buffer = Of(file);
-        var flushed = buffer.Flush();
-        return flushed == SQLITE_OK ? buffer._sqliteMethods->Truncate(file, length) : flushed;
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int Sync(NativeFile* file, int flags)
-    {
-        var buffer = Of(file);
-        var flushed = buffer.Flush();
-        if (flushed != SQLITE_OK)
-        {
-            return flushed;
-        }
-
-        var started = Stopwatch.GetTimestamp();
-        var result = buffer.SyncFile(flags);
-        buffer._frames.RecordSync(Stopwatch.GetElapsedTime(started));
-        return result;
-    }
-
-    private struct ReplacedMethods
-    {
-        public NativeMethods Methods;
-        public nint Buffer;
     }
 }

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
@@ -69,7 +68,7 @@ internal sealed unsafe class FailingFiles : IDisposable
     {
         public NativeMethods Methods;
 
-        /// <summary><see cref="WalWriteBuffer"/> looks for its handle right behind the methods.</summary>
+        /// <summary>A <see cref="FileHook"/> looks for its handle right behind the methods.</summary>
         public nint OfBuffer;
         public NativeMethods* Original;
         public nint Owner;
