@@ -4,6 +4,7 @@ using RestReplicas.CommandLine;
 using RestReplicas.Common;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Backups;
 
@@ -34,6 +35,10 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         {
             throw new UserErrorException($"{ClusterConnection.Explain(node, error)} No file was written.");
         }
+        catch (UnsyncedNameException error)
+        {
+            throw new UserErrorException(error.Message);
+        }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new UserErrorException($"{error.Message.TrimEnd('.')}. No file was written.");
@@ -50,6 +55,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         using var target = named ?? new OutputFile(name);
         using var file = target.Unfinished is null ? new OutputFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())) : target;
         await ProgressBar.Show("Copying", () => _total, () => Interlocked.Read(ref _received), Copy(response, file.Content, stop));
+        file.Sync();
         var position = await ProgressLine.Show("Checking the file", Task.Run(() => BackupFile.Check(file.Unfinished!, stop), stop));
         if (file != target)
         {
@@ -128,8 +134,6 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
             await target.WriteAsync(buffer.AsMemory(0, read), stop);
             Interlocked.Add(ref _received, read);
         }
-
-        await target.FlushAsync(stop);
     }
 
     private static string SuggestedName(HttpResponseMessage response) =>

@@ -14,14 +14,9 @@ internal static class AtomicFile
     /// <param name="setAccess">Changes the new file's permissions before it gets its name.</param>
     public static void Write(string path, byte[] content, Action<string>? setAccess = null)
     {
-        var unfinished = $"{path}.unfinished";
-        using (var file = PrivateFile.Create(unfinished))
-        {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
-
-        setAccess?.Invoke(unfinished);
-        DurableFiles.Commit(unfinished, path);
+        using var file = DurableFile.Create($"{path}.unfinished");
+        file.Write(content);
+        setAccess?.Invoke(file.Name);
+        file.CompleteAs(path);
     }
 }

@@ -44,7 +44,7 @@ internal static class ClusterFolderCreator
             }
 
             Directory.Move(content, root);
-            DurableFiles.SyncParentOf(root);
+            FileCalls.SyncParentOf(root);
         }
 
         Directory.Delete(unfinished, recursive: true);

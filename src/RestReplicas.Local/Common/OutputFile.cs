@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using RestReplicas.Backups.Encryption;
 using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Common;
@@ -43,37 +42,47 @@ internal sealed class OutputFile : IDisposable
 
             RemoveAbandoned(folder, Path.GetFileName(_target) + ".????????.???.partial");
             Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
-            _stream = PrivateFile.Create(Unfinished, FileShare.ReadWrite | FileShare.Delete);
+            _stream = DurableFile.Create(Unfinished);
             _signals = DeleteOnSignals(Unfinished);
         }
     }
 
-    /// <summary>
-    /// The output stream. A file is flushed as it grows, because one sync of gigabytes would stall a node on the same disk.
-    /// </summary>
-    public Stream Content => field ??= Unfinished is null ? _stream : new WriteBackStream((FileStream)_stream);
+    public Stream Content => _stream;
 
     /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>
     public string? Unfinished { get; }
 
+    private static SafeFileHandle StandardOutputHandle => new(1, ownsHandle: false);
+
+    /// <summary>Brings the content to the disk, if the output is on one. Nothing can be written afterwards.</summary>
+    public void Sync()
+    {
+        if (_stream is DurableFile file)
+        {
+            file.SyncAndClose();
+            return;
+        }
+
+        _stream.Flush();
+        if (_stream is FileStream { CanSeek: true } opened)
+        {
+            FileCalls.Sync(opened.SafeFileHandle, _target);
+        }
+        else if (_stream is BufferedStream && !OperatingSystem.IsWindows())
+        {
+            FileCalls.Sync(StandardOutputHandle, StandardOutput);
+        }
+    }
+
     public void Complete()
     {
-        (_stream as FileStream)?.Flush(flushToDisk: true);
-        _stream.Dispose();
-        if (Unfinished is not null)
-        {
-            File.Move(Unfinished, _target, overwrite: true);
-        }
+        Sync();
+        (_stream as DurableFile)?.CompleteAs(_target);
     }
 
     public void Dispose()
     {
         _signals.ForEach(signal => signal.Dispose());
-        if (Unfinished is not null)
-        {
-            File.Delete(Unfinished);
-        }
-
         _stream.Dispose();
     }
 
@@ -82,7 +91,7 @@ internal sealed class OutputFile : IDisposable
         // For a pipe, use a FileStream: .NET's console stream hides that the reader has ended.
         if (!OperatingSystem.IsWindows())
         {
-            var stream = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, BufferSize);
+            var stream = new FileStream(StandardOutputHandle, FileAccess.Write, BufferSize);
             if (!stream.CanSeek)
             {
                 return stream;

@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Export;
 
@@ -33,6 +34,10 @@ internal sealed class ExportRun(
         {
             throw new UserErrorException(
                 $"The documents cannot be stored in a temporary file: {error.Message} Set TMPDIR to a folder with more space.");
+        }
+        catch (UnsyncedNameException error)
+        {
+            throw new UserErrorException(error.Message);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

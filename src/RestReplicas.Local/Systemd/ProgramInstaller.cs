@@ -1,6 +1,7 @@
 using RestReplicas.Configuration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Systemd;
 
@@ -81,6 +82,7 @@ internal sealed class ProgramInstaller
             SystemCommand.Run("chmod", "-R", "u=rwX,go=rX", unfinished);
             SystemCommand.Run("sync", "--file-system", unfinished);
             Directory.Move(unfinished, Target);
+            FileCalls.SyncParentOf(Target);
         }
 
         string[] words = IsSelfContained

@@ -2,12 +2,14 @@ using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Identity;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Backups;
 
@@ -112,18 +114,32 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public async Task<PreparedBackup> CopyState(BackupKey key, CancellationToken cancellation)
     {
+        var run = creator.BeginScheduled(cancellation);
+        run.Advanced = () => CountAsRunning(bytesToStore: 0);
         try
         {
-            var prepared = await Prepare(key, cancellation);
-            return prepared with { Delete = End + prepared.Delete };
+            var prepared = await Prepare(key, run);
+            return prepared with { Delete = () => End(prepared), Cancellation = run.Cancellation };
+        }
+        catch (Exception) when (run.HasYielded)
+        {
+            End(prepared: null);
+            throw new BackupYieldedException();
         }
         catch
         {
-            End();
+            End(prepared: null);
             throw;
         }
 
-        void End() => node.BackupRunsUntil = TimeSpan.Zero;
+        void End(PreparedBackup? prepared)
+        {
+            using (run)
+            {
+                node.BackupRunsUntil = TimeSpan.Zero;
+                prepared?.Dispose();
+            }
+        }
     }
 
     public Task<PreparedLog?> CopyLog(long first, long last, BackupKey key, CancellationToken cancellation) => LowPriorityThread.Run(
@@ -159,23 +175,32 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     private void CountAsRunning(long bytesToStore) =>
         node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + TimeSpan.FromSeconds(bytesToStore / SlowestBytesPerSecond);
 
-    private async Task<PreparedBackup> Prepare(BackupKey key, CancellationToken cancellation)
+    private static string Encrypt(string plain, string secret, CopyRun run)
     {
-        var copy = await creator.Create(files: key.Secret is null ? 1 : 2, advanced: () => CountAsRunning(bytesToStore: 0), cancellation);
-        if (copy is not BackupCopy.Made { File: var plain })
-        {
-            throw new IOException(copy is BackupCopy.Damaged
-                ? "Its state is damaged. It is repaired automatically, and another node makes the backup."
-                : "Its disk has no space for a copy. Free as much space as its documents take, or twice that with a key.");
-        }
+        run.Begin(CopySteps.Encrypting, new FileInfo(plain).Length);
+        return BackupEncryption.Replace(plain, secret, run.Advance, run.Cancellation);
+    }
 
+    private async Task<PreparedBackup> Prepare(BackupKey key, CopyRun run)
+    {
+        var plain = await creator.Create(files: key.Secret is null ? 1 : 2, run) switch
+        {
+            BackupCopy.Made made => made.File,
+            BackupCopy.Damaged =>
+                throw new IOException("Its state is damaged. It is repaired automatically, and another node makes the backup."),
+            BackupCopy.NotWritten(var why) => throw new IOException($"It cannot write a copy to its own disk: {why}."),
+            _ => throw new IOException(
+                "Its disk has no space for a copy. Free as much space as its documents take, or twice that with a key."),
+        };
         try
         {
+            run.Advanced = null;
             CountAsRunning(new FileInfo(plain).Length);
             return await LowPriorityThread.Run("backup", () =>
             {
                 var content = BackupContents.Read(plain);
-                var file = key.Secret is null ? plain : BackupEncryption.Replace(plain, key.Secret, cancellation);
+                var file = key.Secret is null ? plain : Encrypt(plain, key.Secret, run);
+                run.Keep(new FileInfo(file).Length);
                 return new PreparedBackup(file, content, () => File.Delete(file));
             });
         }

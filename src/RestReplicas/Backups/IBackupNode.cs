@@ -74,6 +74,9 @@ internal sealed record KnownEntry(Position Position, DateTime? At);
 /// <summary>A backup on the node's disk, ready to be stored.</summary>
 internal sealed record PreparedBackup(string File, BackupContent Content, Action Delete) : IDisposable
 {
+    /// <summary>Cancelled if the file must be deleted before it is stored, because a snapshot needs its space.</summary>
+    public CancellationToken Cancellation { get; init; }
+
     public void Dispose() => Delete();
 }
 

@@ -1,4 +1,5 @@
 using RestReplicas.Common.Credentials;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.CommandLine;
 
@@ -40,7 +41,7 @@ internal sealed class KeyRevocationRecord
     public void Save()
     {
         var isNew = !File.Exists(FilePath);
-        File.WriteAllText(FilePath, Text);
+        DurableFile.Overwrite(FilePath, Encoding.UTF8.GetBytes(Text));
         if (isNew && !OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(FilePath, File.GetUnixFileMode(FilePath) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);

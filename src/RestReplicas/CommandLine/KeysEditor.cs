@@ -1,3 +1,5 @@
+using RestReplicas.Storage.Files;
+
 namespace RestReplicas.CommandLine;
 
 /// <summary>Changes one keys file. A file that does not exist has no entries.</summary>
@@ -28,7 +30,7 @@ internal class KeysEditor(string file) : IDisposable
     {
         KeyEntries.Validate(Entries, file);
         var hasRevoked = Revoked.IsChanged; // a record that cannot be read stops the command before any change
-        File.WriteAllText(file, KeyEntries.ToText(Entries));
+        DurableFile.Overwrite(file, Encoding.UTF8.GetBytes(KeyEntries.ToText(Entries)));
         if (!hasRevoked)
         {
             return;

@@ -2,7 +2,7 @@ namespace RestReplicas.Common;
 
 /// <summary>How far a node is with a copy of a database.</summary>
 /// <param name="Purpose"><c>snapshot</c>, <c>backup</c> or <c>compaction</c>.</param>
-/// <param name="Step"><c>preparing</c>, <c>copying</c>, <c>receiving</c>, <c>checking</c> or <c>hashing</c>.</param>
+/// <param name="Step"><c>preparing</c>, <c>copying</c>, <c>receiving</c>, <c>checking</c>, <c>hashing</c> or <c>encrypting</c>.</param>
 /// <param name="Bytes">The bytes that this step has processed.</param>
 /// <param name="TotalBytes">An estimate of all bytes of this step; 0 if there is none.</param>
 public sealed record CopyProgress(string Purpose, string Step, long Bytes, long TotalBytes)
@@ -30,4 +30,5 @@ public static class CopySteps
     public const string Receiving = "receiving";
     public const string Checking = "checking";
     public const string Hashing = "hashing";
+    public const string Encrypting = "encrypting";
 }

@@ -8,7 +8,7 @@ public sealed partial class PeerClient
     private const int ChunkBytes = 128 * 1024;
 
     /// <summary>
-    /// Downloads the rest of a snapshot. Bytes that <paramref name="into"/> already has are not requested again, even after a connection
+    /// Appends the rest of a snapshot. Bytes that <paramref name="into"/> already has are not requested again, even after a connection
     /// failure. Throws if several attempts in a row return no data.
     /// </summary>
     /// <param name="received">Called after every chunk with the number of bytes that are present.</param>
@@ -115,7 +115,5 @@ public sealed partial class PeerClient
         {
             throw new InvalidDataException($"{length} bytes from {range.From} of {range.Length} are not what is missing");
         }
-
-        into.Seek(0, SeekOrigin.End);
     }
 }

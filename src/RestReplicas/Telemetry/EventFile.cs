@@ -138,7 +138,7 @@ internal sealed class EventFile
             DataFolders.Create(Path.GetDirectoryName(_path)!);
             if (replaces)
             {
-                DurableFiles.Replace(_path, lines);
+                DurableFile.Replace(_path, lines);
                 _length = lines.Length;
             }
             else

@@ -89,7 +89,7 @@ internal static class NodeMetrics
         Gauge(
             "storage.free",
             "The free space on the data disk for this node's user.",
-            _ => new DriveInfo(directory.Generation).AvailableFreeSpace,
+            _ => directory.Copies.Measure().Bytes,
             "By");
 
         Gauge(

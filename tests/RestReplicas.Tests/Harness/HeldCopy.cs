@@ -11,8 +11,8 @@ internal sealed class HeldCopy : IDisposable
 
     public HeldCopy(DataDirectory directory, string step = CopySteps.Copying)
     {
-        var freeBytes = directory.FreeBytes;
-        directory.FreeBytes = () =>
+        var freeBytes = directory.Copies.FreeBytes;
+        directory.Copies.FreeBytes = () =>
         {
             if (directory.Copies.Progress.Any(copy => copy.Step == step) && _reached.TrySetResult())
             {

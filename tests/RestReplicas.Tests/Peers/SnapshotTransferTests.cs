@@ -162,18 +162,18 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     {
         var other = _directory.IncomingFile(Guid.NewGuid());
         await File.WriteAllTextAsync(other, "?", Cancelled);
-        _directory.FreeBytes = () => File.Exists(other) ? 0 : new StorageOptions().Reserve + _snapshot.Bytes - 1;
+        _directory.Copies.FreeBytes = () => File.Exists(other) ? 0 : new StorageOptions().Reserve + _snapshot.Bytes - 1;
         Assert.Equal(new SnapshotNotFetched(_snapshot.Id), await Fetch());
         Assert.Empty(_line.Asked);
 
-        _directory.FreeBytes = () => File.Exists(other) ? 0 : new StorageOptions().Reserve + _snapshot.Bytes;
+        _directory.Copies.FreeBytes = () => File.Exists(other) ? 0 : new StorageOptions().Reserve + _snapshot.Bytes;
         Assert.Equal(new SnapshotFetched(_snapshot), await Fetch());
     }
 
     [Fact]
     public async Task A_lack_of_disk_space_for_a_snapshot_is_logged_once()
     {
-        _directory.FreeBytes = () => 0;
+        _directory.Copies.FreeBytes = () => 0;
         await Fetch();
         await Fetch();
 

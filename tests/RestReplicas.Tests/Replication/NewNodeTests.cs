@@ -17,7 +17,7 @@ public sealed class NewNodeTests
         var second = await cluster.Follower();
         await Write(first, "before", count: 10);
         await first.Until(status => status.View.Base > 0);
-        second.Data.FreeBytes = () => 0; // so it cannot make a snapshot of its own
+        second.Data.Copies.FreeBytes = () => 0; // so it cannot make a snapshot of its own
 
         using var making = new HeldCopy(first.Data);
         var learner = await cluster.Start("n3", ("Node:PeerUrl", $"http://127.0.0.1:{Ports.Free()}"));
@@ -62,14 +62,14 @@ public sealed class NewNodeTests
         var leader = await cluster.Leader();
         await Write(leader, "d", count: 10);
         await leader.Until(status => status.View.Base > 0);
-        var freeBytes = leader.Data.FreeBytes;
-        leader.Data.FreeBytes = () => 0;
+        var freeBytes = leader.Data.Copies.FreeBytes;
+        leader.Data.Copies.FreeBytes = () => 0;
 
         var learner = await cluster.Start("n2", ("Node:PeerUrl", $"http://127.0.0.1:{Ports.Free()}"));
         var warned = await leader.Until(status => status.Warnings.Any(text => text.Contains("cannot create", StringComparison.Ordinal)));
         Assert.StartsWith("Could not create a snapshot: it needs", warned.LastError, StringComparison.Ordinal);
 
-        leader.Data.FreeBytes = freeBytes;
+        leader.Data.Copies.FreeBytes = freeBytes;
         await learner.CatchesUpWith(leader);
         Assert.DoesNotContain("snapshot", leader.Node.Warnings.Topics);
     }

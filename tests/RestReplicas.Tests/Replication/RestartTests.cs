@@ -40,7 +40,7 @@ public sealed class RestartTests : FolderTest
         await using var node = await WebNode.StartAlone(Folder);
         using var resumed = new ManualResetEventSlim();
         var hangs = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        node.Data.FreeBytes = () =>
+        node.Data.Copies.FreeBytes = () =>
         {
             hangs.TrySetResult();
             resumed.Wait(Limit);

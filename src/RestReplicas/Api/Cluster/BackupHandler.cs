@@ -49,6 +49,8 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
         {
             BackupCopy.Made copy => Answer(copy, context),
             BackupCopy.Damaged => Problems.DamagedState(),
+            BackupCopy.NotWritten(var why) =>
+                Problems.StorageFull() with { Detail = $"This node cannot write a copy: {why}. Ask another node." },
             _ => Problems.StorageFull() with { Detail = "This node's disk has no space for a copy. Ask another node." },
         };
     }

@@ -51,8 +51,8 @@ public sealed class CompactionHandler(
 
         try
         {
-            var bytes = await LowPriorityThread.Run("compaction", EstimateCopy);
-            var refusal = CheckRoom(name, bytes) ?? await Leave(name, bytes, mayPause, context.RequestAborted);
+            var bytes = await LowPriorityThread.Run("compaction", () => EstimateCopy(run));
+            var refusal = ClaimSpace(name, run, bytes) ?? await Leave(name, bytes, mayPause, context.RequestAborted);
             return refusal ?? await Compact(name, run, bytes);
         }
         catch (Exception e) when (e is SqliteException or IOException or InvalidDataException or UnauthorizedAccessException)
@@ -97,18 +97,24 @@ public sealed class CompactionHandler(
         return name == own ? null : Problems.Refused($"This node is {own}. Send the request to the publicUrl of {name} in GET /cluster.");
     }
 
-    private long EstimateCopy()
+    private long EstimateCopy(CopyRun run)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        return CopySize.IfAmple(connection, directory.FreeBytes()) ?? CopySize.Whole(connection);
+        return CopySize.IfAmple(connection, directory.Copies.RoomFor(run)) ?? CopySize.Whole(connection);
     }
 
-    private Problem? CheckRoom(string name, long bytes)
+    private Problem? ClaimSpace(string name, CopyRun run, long bytes)
     {
-        var free = directory.FreeBytes() + WalBytes;
+        // The WAL is emptied first, if the copy needs its space.
+        if (directory.Copies.TryClaim(run, bytes - WalBytes))
+        {
+            return null;
+        }
+
+        var free = directory.Copies.RoomFor(run) + WalBytes;
         var sizes = FormattableString.Invariant($"needs {bytes / 1e6:N1} MB for a copy of its data, and has {free / 1e6:N1}");
         var advice = "Enlarge its disk, or make the copy smaller: delete documents, or lower History:Keep or Storage:LogWindowBytes.";
-        return bytes <= free ? null : Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. Nothing was changed. {advice}" };
+        return Problems.StorageFull() with { Detail = $"{name} {sizes} MB free. Nothing was changed. {advice}" };
     }
 
     /// <summary>

@@ -37,30 +37,24 @@ internal static class BackupEncryption
 
     /// <summary>Replaces a file with an encrypted copy, after checking that the copy can be decrypted.</summary>
     /// <returns>The encrypted file.</returns>
-    public static string Replace(string file, string key, CancellationToken cancellation)
+    public static string Replace(string file, string key, Action<long> advanced, CancellationToken cancellation)
     {
-        var encrypted = file + ".gpg";
-        try
+        using var target = DurableFile.Create(file + ".gpg");
+        target.PartWritten = advanced;
+        using (var source = File.OpenRead(file))
         {
-            using (var source = File.OpenRead(file))
-            using (var target = PrivateFile.Create(encrypted))
-            {
-                Encrypt(source, key, new WriteBackStream(target), cancellation);
-            }
-
-            using (var written = File.OpenRead(encrypted))
-            {
-                Decrypt(written, key, Stream.Null, cancellation);
-            }
-
-            File.Delete(file);
-            return encrypted;
+            Encrypt(source, key, target, cancellation);
         }
-        catch
+
+        target.SyncAndClose();
+        using (var written = File.OpenRead(target.Name))
         {
-            File.Delete(encrypted);
-            throw;
+            Decrypt(written, key, Stream.Null, cancellation);
         }
+
+        File.Delete(file);
+        target.Complete();
+        return target.Name;
     }
 
     public static void Encrypt(Stream source, string key, Stream target, CancellationToken cancellation)

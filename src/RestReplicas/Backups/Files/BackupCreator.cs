@@ -21,6 +21,9 @@ public abstract record BackupCopy
     public sealed record Damaged : BackupCopy;
 
     public sealed record DiskFull : BackupCopy;
+
+    /// <summary>The copy had its space, but the disk has failed or filled up.</summary>
+    public sealed record NotWritten(string Why) : BackupCopy;
 }
 
 /// <summary>
@@ -34,20 +37,27 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     private readonly SemaphoreSlim _making = new(1);
 
     /// <param name="files">The disk must have room for this many files of the copy's size.</param>
-    public Task<BackupCopy> Create(int files, CancellationToken cancellation) => Create(files, advanced: null, cancellation);
+    public async Task<BackupCopy> Create(int files, CancellationToken cancellation)
+    {
+        using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
+        return await Create(files, run);
+    }
 
-    /// <param name="advanced">See <see cref="CopyRun.Advanced"/>.</param>
-    public async Task<BackupCopy> Create(int files, Action? advanced, CancellationToken cancellation)
+    /// <inheritdoc cref="RunningCopies.BeginScheduled"/>
+    internal CopyRun BeginScheduled(CancellationToken cancellation) => directory.Copies.BeginScheduled(storage.Reserve, cancellation);
+
+    /// <param name="run">The run, which holds the space of all files until the caller disposes it.</param>
+    internal async Task<BackupCopy> Create(int files, CopyRun run)
     {
         if (node.Status.Damage is not null)
         {
             return new BackupCopy.Damaged();
         }
 
-        await _making.WaitAsync(cancellation);
+        await _making.WaitAsync(run.Cancellation);
         try
         {
-            return await LowPriorityThread.Run("backup", () => Copy(files, advanced, cancellation));
+            return await LowPriorityThread.Run("backup", () => Copy(files, run));
         }
         finally
         {
@@ -60,7 +70,9 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
     /// <exception cref="InvalidDataException">The backup cannot be restored.</exception>
     internal async Task<BackupContent> Check(IBackupStore store, BackupName name, string? key, CancellationToken cancellation)
     {
-        if (await LowPriorityThread.Run("backup", () => SizeIfRoomFor(files: 1)) is null)
+        using var run = BeginScheduled(cancellation);
+        var cancelled = run.Cancellation;
+        if (await LowPriorityThread.Run("backup", () => ClaimSpace(files: 1, run)) is not { } bytes)
         {
             throw new IOException("Its disk has no space for the check. Free as much space as the backup takes.");
         }
@@ -68,18 +80,21 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         var file = Path.Combine(directory.Snapshots, $"check-{Guid.NewGuid():N}.db");
         try
         {
-            await using var source = await store.Open(name, cancellation);
+            await using var source = await store.Open(name, cancelled);
             return await LowPriorityThread.Run("backup", () =>
             {
-                using (var target = PrivateFile.Create(file))
-                {
-                    BackupEncryption.Decrypt(source, key, new WriteBackStream(target), cancellation);
-                }
-
-                using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
+                run.Begin(CopySteps.Receiving, bytes);
+                using var target = DurableFile.Create(file);
+                target.PartWritten = run.Advance;
+                BackupEncryption.Decrypt(source, key, target, cancelled);
+                target.SyncAndClose();
                 SnapshotFile.Check(file, run: run);
                 return BackupContents.Read(file);
-            }).WaitAsync(cancellation); // the backup may be on a network disk that never responds
+            }).WaitAsync(cancelled); // the backup may be on a network disk that never responds
+        }
+        catch (Exception) when (run.HasYielded)
+        {
+            throw new BackupYieldedException();
         }
         finally
         {
@@ -89,13 +104,13 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
 
     public void Dispose() => _making.Dispose();
 
-    /// <summary>Returns the size of a copy; null if the disk has no room for so many files of that size.</summary>
-    private long? SizeIfRoomFor(int files)
+    /// <summary>Claims space for so many copies. Returns the size of one; null if the disk has no room.</summary>
+    private long? ClaimSpace(int files, CopyRun run)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        var room = (directory.Copies.UnclaimedBytes - storage.Reserve) / files;
+        var room = directory.Copies.RoomFor(run) / files;
         var bytes = CopySize.IfAmple(connection, room) ?? CopySize.OfBackup(connection);
-        return bytes <= room ? bytes : null;
+        return directory.Copies.TryClaim(run, files * bytes) ? bytes : null;
     }
 
     /// <summary>Returns false, and leaves no file, if a damaged log entry may have cost the copy an idempotency key.</summary>
@@ -111,21 +126,19 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
         return false;
     }
 
-    private BackupCopy Copy(int files, Action? advanced, CancellationToken cancellation)
+    private BackupCopy Copy(int files, CopyRun run)
     {
         var file = Path.Combine(directory.Snapshots, $"backup-{Guid.NewGuid():N}.db");
         try
         {
-            using var run = directory.Copies.Begin(CopyPurposes.Backup, storage.Reserve, cancellation);
-            run.Advanced = advanced;
-            if (SizeIfRoomFor(files) is not { } bytes)
+            if (ClaimSpace(files, run) is not { } bytes)
             {
                 return new BackupCopy.DiskFull();
             }
 
             // Save the idempotency keys first. The copy then needs hardly any of the log, which may be long, or have a damaged entry whose
             // key is still in memory.
-            node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, cancellation);
+            node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, run.Cancellation);
             var hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
             return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied) : new BackupCopy.Damaged();
         }
@@ -144,7 +157,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 throw;
             }
 
-            return new BackupCopy.DiskFull();
+            return new BackupCopy.NotWritten(cause.Message.TrimEnd('.'));
         }
     }
 }

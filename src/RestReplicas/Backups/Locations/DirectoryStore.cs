@@ -158,12 +158,14 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     {
         var unfinished = $"{PathOf(name)}.{Guid.NewGuid():N}{Unfinished}"; // another node may write the same file
         Directory.CreateDirectory(PathOf(DirectoryTree.ParentOf(name)));
-        Store(unfinished, PathOf(name), target => target.Write(content), () => { });
+        using var file = DurableFile.Create(unfinished);
+        file.Write(content);
+        file.CompleteAs(PathOf(name));
 
         // Also syncs folders that existed: the node that created them may have ended before it synced them.
         for (var folder = DirectoryTree.ParentOf(name); folder.Length > 0; folder = DirectoryTree.ParentOf(folder))
         {
-            DurableFiles.SyncParentOf(Path.GetFullPath(PathOf(folder)));
+            FileCalls.SyncParentOf(PathOf(folder));
         }
 
         return true;
@@ -173,7 +175,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     {
         _tree.CheckDirectory();
         using var source = File.OpenRead(file);
-        var free = DirectoryFailure.Explain(directory, "read", () => new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace);
+        var free = DirectoryFailure.Explain(directory, "read", () => FreeSpace.BytesAt(directory));
         if (source.Length > free)
         {
             throw new LocationFullException(
@@ -181,39 +183,29 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 + "Free some, or lower Backups:Keep and restart a node.");
         }
 
-        var unfinished = finished + Unfinished;
-        return DirectoryFailure.Explain(directory, "written", () => Store(unfinished, finished, CopyTo, Compare));
-
-        void CopyTo(FileStream target) => BackupEncryption.Copy(source, new WriteBackStream(target), cancellation);
-
-        void Compare()
-        {
-            using var run = new CopyRun(cancellation);
-            if (SnapshotFile.Checksum(unfinished, run) != SnapshotFile.Checksum(file, run))
-            {
-                throw new IOException($"'{unfinished}' differs from what was written.");
-            }
-        }
+        return DirectoryFailure.Explain(directory, "written", () => Store(source, finished, cancellation));
     }
 
-    private static bool Store(string unfinished, string finished, Action<FileStream> write, Action check)
+    private static bool Store(FileStream source, string finished, CancellationToken cancellation)
     {
+        using var target = DurableFile.Create(finished + Unfinished);
+        BackupEncryption.Copy(source, target, cancellation);
+        target.SyncAndClose();
+        using var run = new CopyRun(cancellation);
+        if (SnapshotFile.Checksum(target.Name, run) != SnapshotFile.Checksum(source.Name, run))
+        {
+            throw new IOException($"'{target.Name}' differs from what was written.");
+        }
+
         try
         {
-            using (var target = PrivateFile.Create(unfinished, FileShare.None))
-            {
-                write(target);
-                target.Flush(flushToDisk: true);
-            }
-
-            check();
-            DurableFiles.Commit(unfinished, finished);
+            target.CompleteAs(finished);
             return true;
         }
-        catch
+        catch (UnsyncedNameException e)
         {
-            File.Delete(unfinished);
-            throw;
+            File.Delete(finished); // a listed backup counts as made
+            throw new FileWriteException("The directory could not be synced.", e.HResult);
         }
     }
 }

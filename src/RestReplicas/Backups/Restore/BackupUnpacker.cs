@@ -54,8 +54,10 @@ internal sealed class BackupUnpacker(IBackupStore store, RestoreArguments argume
         async Task<bool> Decrypt(Stream source, string? key)
         {
             Array.ForEach(Directory.GetFiles(scratch), System.IO.File.Delete);
-            await using var target = PrivateFile.Create(File);
-            return await ProgressLine.Show($"Reading {name}", Task.Run(Copy, cancellation), () => target.Position);
+            using var target = DurableFile.Create(File);
+            await ProgressLine.Show($"Reading {name}", Task.Run(Copy, cancellation), () => target.Position);
+            target.Complete();
+            return true;
 
             bool Copy()
             {

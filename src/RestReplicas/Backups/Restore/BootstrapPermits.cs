@@ -1,3 +1,5 @@
+using RestReplicas.Storage.Files;
+
 namespace RestReplicas.Backups.Restore;
 
 /// <summary>
@@ -19,7 +21,8 @@ internal sealed class BootstrapPermits(string dataDirectory)
         && DateTimeOffset.TryParse(File.ReadAllText(FirstStart), CultureInfo.InvariantCulture, out var expiry)
         && DateTimeOffset.UtcNow < expiry;
 
-    public void GrantFirstStart() => File.WriteAllText(FirstStart, $"{DateTimeOffset.UtcNow + FirstStartLifetime:O}\n");
+    public void GrantFirstStart() =>
+        DurableFile.Replace(FirstStart, Encoding.UTF8.GetBytes($"{DateTimeOffset.UtcNow + FirstStartLifetime:O}\n"));
 
     public void Revoke()
     {

@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 
@@ -196,6 +197,19 @@ internal sealed partial class BackupSchedule(
     private async Task<BackupName> Make(IBackupStore store, DateTime begun, BackupKey key, CancellationToken stop)
     {
         using var copy = await node.CopyState(key, stop);
+        using var storing = CancellationTokenSource.CreateLinkedTokenSource(stop, copy.Cancellation);
+        try
+        {
+            return await Store(store, copy, begun, key, storing.Token);
+        }
+        catch (Exception) when (storing.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            throw new BackupYieldedException();
+        }
+    }
+
+    private async Task<BackupName> Store(IBackupStore store, PreparedBackup copy, DateTime begun, BackupKey key, CancellationToken stop)
+    {
         var content = copy.Content;
         var name = new BackupName(location.Name, begun, content.Position, key.Secret is not null);
         while (location.Backups.Listing.Backups.Any(backup => backup.Name == name))

@@ -41,7 +41,7 @@ internal sealed class AddressFile(string directory, NodeOptions node, ClusterOpt
         if (!Read(cluster, disk).SequenceEqual(addresses))
         {
             var list = AddressList.Format(addresses);
-            DurableFiles.Replace(_path, Encoding.UTF8.GetBytes($"{StampOf(cluster, disk, list)}\n{list}"));
+            DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{StampOf(cluster, disk, list)}\n{list}"));
         }
     }
 

@@ -1,7 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.Sqlite;
 
@@ -112,7 +111,6 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
         using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
         Copy(file, run);
         SnapshotFile.Strip(file);
-        DurableFiles.SyncFile(file);
         var checksum = SnapshotFile.Checksum(file, run);
         var content = SnapshotFile.Check(file, run: run);
         return new Snapshot(id, content.Applied, new FileInfo(file).Length, checksum, content.Digest);
@@ -121,15 +119,15 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     private void Copy(string file, CopyRun run)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        var room = directory.Copies.UnclaimedBytes - options.Reserve;
-        if (HasRoomForHistory(connection, room))
+        var room = directory.Copies.RoomFor(run);
+        if (HasRoomForHistory(connection, room) && directory.Copies.TryClaim(run, DatabaseSize.Of(connection).Used))
         {
             new DatabaseCopy(connection, file, run).WriteAll();
             return;
         }
 
         var bytes = CopySize.WithoutHistory(connection);
-        if (bytes > room)
+        if (!directory.Copies.TryClaim(run, bytes))
         {
             throw new IOException($"it needs {bytes} bytes, and {Math.Max(0, room)} are free beside Storage:Reserve");
         }

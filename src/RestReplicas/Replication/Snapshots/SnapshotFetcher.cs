@@ -94,12 +94,12 @@ public sealed class SnapshotFetcher(
         {
             var started = time.GetTimestamp();
             DeleteDownloads(except: file);
-            if (!HasSpaceFor(order, file))
+            using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
+            if (!TryClaimSpace(order, file, run))
             {
                 return false;
             }
 
-            using var run = directory.Copies.Begin(CopyPurposes.Snapshot, options.Reserve, cancellation);
             _lastRun = run;
             await Receive(from, snapshot, file, run, cancellation);
             log.SnapshotReceived(snapshot.At, from, snapshot.Bytes, (long)time.GetElapsedTime(started).TotalMilliseconds);
@@ -130,17 +130,17 @@ public sealed class SnapshotFetcher(
     }
 
     /// <summary>
-    /// Whether the rest of the snapshot fits on the disk. Logs a lack of space only when it begins, because the snapshot is offered again
+    /// Claims the space for the rest of the snapshot. Logs a lack of space only when it begins, because the snapshot is offered again
     /// every few seconds.
     /// </summary>
-    private bool HasSpaceFor(FetchSnapshot order, string file)
+    private bool TryClaimSpace(FetchSnapshot order, string file, CopyRun run)
     {
         var missing = order.Snapshot.Bytes - (File.Exists(file) ? new FileInfo(file).Length : 0);
-        var free = directory.FreeBytes();
-        var hasSpace = free >= missing + options.Reserve;
+        var hasSpace = directory.Copies.TryClaim(run, missing);
         if (!hasSpace && !_lacksSpace)
         {
-            var why = $"{missing} bytes are missing, but only {free} are free, of which {options.Reserve} are reserved";
+            var (free, claimed) = directory.Copies.Measure();
+            var why = $"{missing} bytes are missing, but only {free} are free, of which {options.Reserve + claimed} are reserved";
             ReportFailure(order, why);
         }
 
@@ -150,30 +150,28 @@ public sealed class SnapshotFetcher(
 
     private async Task Receive(NodeName from, Snapshot snapshot, string file, CopyRun run, CancellationToken cancellation)
     {
-        await using var part = new FileStream(
-            file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.Asynchronous);
+        using var part = DurableFile.Resume(file);
         if (part.Length > snapshot.Bytes)
         {
             part.SetLength(0);
         }
 
         var loggedAt = time.GetTimestamp();
-        var writtenBack = part.Length;
         run.Begin(CopySteps.Receiving, snapshot.Bytes);
         run.Advance(part.Length);
-        await peers.FetchSnapshot(from, snapshot, part, OnReceived, cancellation);
-        part.Flush(flushToDisk: true);
-        DurableFiles.SyncDirectory(directory.Incoming);
+        part.PartWritten = run.Advance;
+        try
+        {
+            await peers.FetchSnapshot(from, snapshot, part, OnReceived, cancellation);
+        }
+        finally
+        {
+            // A download continues after a failure of the network, but only from bytes that have reached the disk.
+            part.Complete();
+        }
 
         void OnReceived(long present)
         {
-            if (present - writtenBack >= WriteBack.PartBytes)
-            {
-                WriteBack.Range(part.SafeFileHandle, writtenBack, present);
-                writtenBack = present;
-                run.Advance(present);
-            }
-
             if (time.GetElapsedTime(loggedAt) >= LogInterval)
             {
                 loggedAt = time.GetTimestamp();

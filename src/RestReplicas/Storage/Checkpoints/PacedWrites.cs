@@ -15,6 +15,7 @@ internal sealed unsafe class PacedWrites : FileHook
     private const double PartOperations = 32;
 
     private readonly SafeFileHandle _handle;
+    private readonly string _path;
     private readonly IoBrake _brake;
     private double _done;
     private double _partOperations;
@@ -27,19 +28,20 @@ internal sealed unsafe class PacedWrites : FileHook
     {
         _brake = brake;
         _handle = handle;
+        _path = connection.DataSource;
         Attach();
     }
 
     /// <summary>The operations so far, as <see cref="IoCost"/> counts them. Can be read from any thread.</summary>
     public double Operations => Volatile.Read(ref _done);
 
-    /// <summary>Waits for the pages that have not been sent to the disk yet.</summary>
+    /// <summary>Waits for the pages that have not been sent to the disk yet. Throws <see cref="FileWriteException"/>.</summary>
     public void EndPart()
     {
         if (_partOperations > 0)
         {
-            WriteBack.Range(_handle, _partStart, _end);
             _partOperations = 0;
+            FileCalls.WriteBack(_handle, _path, _partStart, _end);
         }
     }
 

@@ -123,5 +123,10 @@ internal sealed class WalCopier : IWalCopier
         {
             return new(Copied: -1, e);
         }
+        catch (IOException e)
+        {
+            // The kernel may have dropped pages, so even a lack of space counts as a failed sync.
+            return new(Copied: -1, new SqliteException(e.Message, SQLITE_IOERR, SQLITE_IOERR_FSYNC));
+        }
     }
 }

@@ -27,7 +27,7 @@ public sealed partial class DataDirectory
     private static string? ReadCurrent(string path)
     {
         var pointer = Path.Combine(path, Current);
-        if (!DurableFiles.Exists(pointer))
+        if (!FileStatus.Exists(pointer))
         {
             return null;
         }
@@ -40,7 +40,7 @@ public sealed partial class DataDirectory
             throw new DamagedDiskException($"The data directory '{path}' is damaged: its file 'current' does not name a generation.");
         }
 
-        if (!DurableFiles.Exists(Path.Combine(path, name, DatabaseName)))
+        if (!FileStatus.Exists(Path.Combine(path, name, DatabaseName)))
         {
             throw new DamagedDiskException(
                 $"The data directory '{path}' is damaged: '{name}/{DatabaseName}' is missing, although 'current' names it.");
@@ -54,7 +54,7 @@ public sealed partial class DataDirectory
     {
         foreach (var generation in Directory.EnumerateDirectories(path, "gen-*"))
         {
-            if (!DurableFiles.Exists(Path.Combine(generation, Unfinished)))
+            if (!FileStatus.Exists(Path.Combine(generation, Unfinished)))
             {
                 throw new DamagedDiskException(
                     $"The data directory '{path}' is damaged: it holds '{Path.GetFileName(generation)}', "
@@ -71,9 +71,9 @@ public sealed partial class DataDirectory
         var pointer = CreateGeneration(path, first, created =>
         {
             DatabaseFormat.Create(Path.Combine(created, DatabaseName), clusterName, replacement);
-            DurableFiles.SyncParentOf(path);
+            FileCalls.SyncParentOf(path);
         });
-        DurableFiles.Commit(pointer, Path.Combine(path, Current));
+        DurableFile.Rename(pointer, Path.Combine(path, Current));
         return first;
     }
 
@@ -93,16 +93,18 @@ public sealed partial class DataDirectory
         }
 
         DataFolders.Create(nameless);
-        DurableFiles.Replace(Path.Combine(nameless, Unfinished), []);
+        DurableFile.Replace(Path.Combine(nameless, Unfinished), []);
         Directory.Move(nameless, created);
-        DurableFiles.SyncDirectory(path);
+        FileCalls.SyncDirectory(path);
         try
         {
             fill(created);
-            DurableFiles.SyncDirectory(created);
-            var pointer = DurableFiles.Prepare(Path.Combine(path, Current), Encoding.UTF8.GetBytes(name + "\n"));
-            DurableFiles.SyncDirectory(path);
-            return pointer;
+            FileCalls.SyncDirectory(created);
+            using var pointer = DurableFile.CreateBeside(Path.Combine(path, Current));
+            pointer.Write(Encoding.UTF8.GetBytes(name + "\n"));
+            pointer.Complete();
+            FileCalls.SyncDirectory(path);
+            return pointer.Name;
         }
         catch
         {
@@ -128,7 +130,7 @@ public sealed partial class DataDirectory
         {
             lock (_switching)
             {
-                DurableFiles.Commit(pointer, Path.Combine(Root, Current));
+                DurableFile.Rename(pointer, Path.Combine(Root, Current));
                 _database = Path.Combine(Root, name, DatabaseName);
             }
         }

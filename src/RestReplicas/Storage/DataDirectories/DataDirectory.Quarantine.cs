@@ -53,7 +53,7 @@ public sealed partial class DataDirectory
             var owner = Path.Combine(Root, OwnerFile);
             if (!IsOf(cluster, Root))
             {
-                DurableFiles.Replace(owner, Encoding.UTF8.GetBytes($"{cluster}"));
+                DurableFile.Replace(owner, Encoding.UTF8.GetBytes($"{cluster}"));
             }
 
             // Oldest first, because the names contain the time.
@@ -106,14 +106,14 @@ public sealed partial class DataDirectory
         var time = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss.fff'Z'", CultureInfo.InvariantCulture);
         var quarantine = Path.Combine(path, QuarantinePrefix + time);
         DataFolders.Create(quarantine);
-        File.WriteAllText(Path.Combine(quarantine, "why"), reason + "\n");
+        DurableFile.Replace(Path.Combine(quarantine, "why"), Encoding.UTF8.GetBytes(reason + "\n"));
         var pointer = Path.Combine(path, Current);
         if (File.Exists(pointer))
         {
-            File.Copy(pointer, Path.Combine(quarantine, Current));
+            DurableFile.Replace(Path.Combine(quarantine, Current), File.ReadAllBytes(pointer));
         }
 
-        DurableFiles.Replace(pointer, Encoding.UTF8.GetBytes(QuarantinePrefix + "\n"));
+        DurableFile.Replace(pointer, Encoding.UTF8.GetBytes(QuarantinePrefix + "\n"));
         foreach (var generation in Directory.EnumerateDirectories(path, "gen-*").ToList())
         {
             Directory.Move(generation, Path.Combine(quarantine, Path.GetFileName(generation)));
@@ -124,8 +124,8 @@ public sealed partial class DataDirectory
             File.Move(Path.Combine(path, OwnerFile), Path.Combine(quarantine, OwnerFile));
         }
 
-        DurableFiles.SyncDirectory(quarantine);
-        DurableFiles.SyncDirectory(path);
+        FileCalls.SyncDirectory(quarantine);
+        FileCalls.SyncDirectory(path);
         var created = CreateFirstGeneration(path, clusterName, replacement: true);
         return (created, $"{reason} The old data is in '{quarantine}'. This node continues with a new disk.");
     }

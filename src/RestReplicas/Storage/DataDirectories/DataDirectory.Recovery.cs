@@ -130,7 +130,7 @@ public sealed partial class DataDirectory
             {
                 _state = File.Exists(Mark) ? State.BegunAgain : State.Begun;
                 _ownsGeneration = InterruptedGeneration(Root) == Generation;
-                DurableFiles.Replace(Mark, Encoding.UTF8.GetBytes(Generation + "\n"));
+                DurableFile.Replace(Mark, Encoding.UTF8.GetBytes(Generation + "\n"));
                 RemoveUnfinishedData();
             }
 
@@ -159,7 +159,7 @@ public sealed partial class DataDirectory
             var pointer = CreateGeneration(Root, Generation, created =>
             {
                 recovered = ClusterRecovery.Recover(source, Path.Combine(created, DatabaseName), options, log);
-                DurableFiles.SyncParentOf(Root);
+                FileCalls.SyncParentOf(Root);
             });
             lock (_ending)
             {
@@ -174,9 +174,9 @@ public sealed partial class DataDirectory
                 DataDirectoryOwner.GiveAll(Root);
 
                 // The mark itself becomes the pointer, so that one rename ends the recovery.
-                DurableFiles.Commit(pointer, Mark);
+                DurableFile.Rename(pointer, Mark);
                 _state = State.Committing;
-                DurableFiles.Commit(Mark, Path.Combine(Root, Current));
+                DurableFile.Rename(Mark, Path.Combine(Root, Current));
                 _state = State.Finished;
             }
 

@@ -47,7 +47,7 @@ public sealed partial class DataDirectory
         Replace(generation =>
         {
             var database = Path.Combine(generation, DatabaseName);
-            File.Move(fetched, database);
+            DurableFile.Rename(fetched, database);
             Passed?.Invoke("moved");
             SnapshotInstaller.Complete(database, Database, content, hard, keepsLog);
             using var connection = SqliteConnections.OpenReader(database);
@@ -59,7 +59,7 @@ public sealed partial class DataDirectory
     /// <summary>Empties the WAL, unless a copy of about this size easily fits beside it. On a slow disk, that takes a while.</summary>
     internal void MakeRoomFor(long copyBytes)
     {
-        if (FreeBytes() / 2 < copyBytes)
+        if (Copies.Measure().Bytes / 2 < copyBytes)
         {
             Readers.EndLongQueries();
             using var connection = SqliteConnections.OpenWriter(Database, create: false);
@@ -84,7 +84,7 @@ public sealed partial class DataDirectory
         var reason = SnapshotInstaller.CheckRebuilt(database, _clusterName, run) ?? Damage;
         if (reason is not null)
         {
-            DurableFiles.Replace(Path.Combine(generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
+            DurableFile.Replace(Path.Combine(generation, DamagedMark), Encoding.UTF8.GetBytes(reason));
         }
     });
 

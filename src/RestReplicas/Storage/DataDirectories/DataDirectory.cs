@@ -48,8 +48,7 @@ public sealed partial class DataDirectory : IDisposable
         RolledBack = Path.Combine(path, "rolled-back");
         Snapshots = Path.Combine(path, SnapshotsName);
         Incoming = Path.Combine(path, "incoming");
-        FreeBytes = () => new DriveInfo(path).AvailableFreeSpace;
-        Copies = new(() => FreeBytes());
+        Copies = new(path);
     }
 
     public string Root { get; }
@@ -82,9 +81,6 @@ public sealed partial class DataDirectory : IDisposable
 
     internal RunningCopies Copies { get; }
 
-    /// <summary>Free bytes on this disk. Tests replace it.</summary>
-    internal Func<long> FreeBytes { get; set; }
-
     private string DamagedMarkFile => Path.Combine(Generation, DamagedMark);
 
     /// <summary>
@@ -109,7 +105,7 @@ public sealed partial class DataDirectory : IDisposable
                 DataFolders.Create(part);
             }
 
-            DurableFiles.SyncDirectory(path);
+            FileCalls.SyncDirectory(path);
             foreach (var file in Directory.EnumerateFiles(directory.Snapshots))
             {
                 File.Delete(file);
@@ -131,7 +127,7 @@ public sealed partial class DataDirectory : IDisposable
     }
 
     /// <summary>Marks the state as damaged. The mark is durable when this returns.</summary>
-    public void MarkDamaged(string reason) => DurableFiles.Replace(DamagedMarkFile, Encoding.UTF8.GetBytes(reason));
+    public void MarkDamaged(string reason) => DurableFile.Replace(DamagedMarkFile, Encoding.UTF8.GetBytes(reason));
 
     public void Dispose() => _lock.Dispose();
 

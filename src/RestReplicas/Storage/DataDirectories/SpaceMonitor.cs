@@ -1,5 +1,6 @@
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Snapshots;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -30,7 +31,7 @@ internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptio
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _checking = new();
-    private readonly Func<long> _freeBytes = directory.FreeBytes;
+    private readonly Func<FreeSpace> _measure = directory.Copies.CreateGauge();
     private readonly SpaceReserve _reserve = new(directory.Root, options.Reserve, log);
     private readonly HistoryRoom _historyRoom = new(options);
 
@@ -92,7 +93,7 @@ internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptio
     {
         try
         {
-            return _freeBytes() - directory.Copies.BytesToWrite - (2 * options.Reserve);
+            return _measure().Unclaimed - (2 * options.Reserve);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -149,7 +150,8 @@ internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptio
 
     private void Measure(DatabaseSize database, long history)
     {
-        var freeOnDisk = _freeBytes();
+        var space = _measure();
+        var freeOnDisk = space.Bytes;
         Volatile.Write(ref _measuredFreeBytes, freeOnDisk);
         var belowLimit = options.MaxDatabaseBytes == 0 ? long.MaxValue : options.MaxDatabaseBytes - database.Used;
 
@@ -166,7 +168,7 @@ internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptio
         }
 
         MeasureRoomForCopies(freeOnDisk, copyBytes: database.Used - history);
-        var spare = Math.Min(freeOnDisk - directory.Copies.BytesToWrite + database.Unused, belowLimit) - (2 * options.Reserve);
+        var spare = Math.Min(space.Unclaimed + database.Unused, belowLimit) - (2 * options.Reserve);
         var historyRoom = _historyRoom.Measure(database, history, freeOnDisk);
         _measured!(new SpaceReading(level, hasLowChanged, historyRoom, new LogSpace(database.Used, spare)));
     }

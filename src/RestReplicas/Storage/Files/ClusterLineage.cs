@@ -64,7 +64,7 @@ public sealed record ClusterLineage(ClusterId Cluster)
     public void Write(string root)
     {
         var wire = new Wire(Cluster.Value, [.. RestoredFrom.Select(id => id.Value)], RestoredAt, ReplacedBy?.Value, Origin);
-        DurableFiles.Replace(Path.Combine(root, FileName), JsonSerializer.SerializeToUtf8Bytes(wire));
+        DurableFile.Replace(Path.Combine(root, FileName), JsonSerializer.SerializeToUtf8Bytes(wire));
     }
 
     private sealed record Wire(Guid Cluster, Guid[] RestoredFrom, long RestoredAt, Guid? ReplacedBy, string? Origin);

@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Files;
 public readonly struct FileStatus
 {
     private const int CurrentFolder = -100; // AT_FDCWD
-    private const uint Fields = 0x19; // STATX_TYPE | STATX_UID | STATX_GID
+    private const uint Fields = 0x119; // STATX_TYPE | STATX_UID | STATX_GID | STATX_INO
     private const int KindBits = 0xf000; // S_IFMT
     private const int PlainFile = 0x8000; // S_IFREG
 
@@ -15,12 +15,29 @@ public readonly struct FileStatus
     [FieldOffset(24)]
     internal readonly uint Group;
 
+    [FieldOffset(32)]
+    internal readonly ulong Inode;
+
     [FieldOffset(28)]
     private readonly ushort _mode;
 
     /// <summary>False for directories, pipes, devices and sockets. On systems other than Linux, false only for paths in /dev/.</summary>
     public static bool IsPlainFile(string path) =>
         OperatingSystem.IsLinux() ? (Of(path)._mode & KindBits) == PlainFile : !path.StartsWith("/dev/", StringComparison.Ordinal);
+
+    /// <summary>Returns whether the file exists. Unlike <see cref="File.Exists"/>, throws if the disk cannot be read.</summary>
+    internal static bool Exists(string file)
+    {
+        try
+        {
+            _ = File.GetAttributes(file);
+            return true;
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Reads the properties of a file, following links.</summary>
     internal static FileStatus Of(string path)

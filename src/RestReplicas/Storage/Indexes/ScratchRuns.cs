@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
@@ -19,7 +20,7 @@ internal sealed class ScratchRuns(string path) : IDisposable
         {
             _file ??= Create();
             var stored = chunks.ConvertAll(Append);
-            _file.Flush(flushToDisk: true);
+            FileCalls.Sync(_file.SafeFileHandle, path);
             return stored.Select(Read);
         }
         catch (IOException e) when (StorageErrors.IsFull(e))

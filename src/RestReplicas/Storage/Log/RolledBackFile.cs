@@ -20,7 +20,7 @@ internal static class RolledBackFile
     /// </summary>
     public static long Write(string directory, IEnumerable<Entry> removed)
     {
-        FileStream? stream = null;
+        DurableFile? stream = null;
         var file = "";
         long commands = 0;
         try
@@ -30,23 +30,18 @@ internal static class RolledBackFile
                 if (stream is null)
                 {
                     file = Path.Combine(directory, $"{entry.Position}.jsonl");
-                    stream = new(file + ".new", FileMode.Create, FileAccess.Write, FileShare.None);
+                    stream = DurableFile.CreateBeside(file);
                 }
 
                 stream.Write(Line(entry));
                 commands++;
             }
 
-            stream?.Flush(flushToDisk: true);
+            stream?.CompleteAs(file);
         }
         finally
         {
             stream?.Dispose();
-        }
-
-        if (commands > 0)
-        {
-            DurableFiles.Commit(file + ".new", file);
         }
 
         return commands;

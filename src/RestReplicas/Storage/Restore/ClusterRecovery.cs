@@ -1,4 +1,5 @@
 using Dapper;
+using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
 using RestReplicas.Storage.Log;
@@ -117,13 +118,12 @@ internal static class ClusterRecovery
 
             new DatabaseCopy(connection, copy).WriteAll();
         }
-        catch (SqliteException e) when (StorageErrors.IsRefusedCopy(e))
+        catch (Exception e) when (StorageErrors.IsRefusedCopy(e))
         {
-            File.Delete(copy); // the larger file works as well
-            return;
+            return; // the larger file works as well
         }
 
-        File.Move(copy, database, overwrite: true);
+        DurableFile.Rename(copy, database);
         SnapshotInstaller.Finish(database, _ => { });
     }
 

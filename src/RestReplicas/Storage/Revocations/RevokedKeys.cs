@@ -75,7 +75,7 @@ public sealed class RevokedKeys
         var all = _all;
         if (all.Count > _saved)
         {
-            DurableFiles.Replace(Path.Combine(_root, FileName), Encoding.ASCII.GetBytes(RevocationList.ToText(all)));
+            DurableFile.Replace(Path.Combine(_root, FileName), Encoding.ASCII.GetBytes(RevocationList.ToText(all)));
             _saved = all.Count;
         }
     }
@@ -86,7 +86,7 @@ public sealed class RevokedKeys
         if (!_mayBeIncomplete)
         {
             _mayBeIncomplete = true;
-            DurableFiles.Replace(MarkFile, []);
+            DurableFile.Replace(MarkFile, []);
         }
     }
 

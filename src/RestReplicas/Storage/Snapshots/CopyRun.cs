@@ -19,6 +19,9 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     private static readonly TimeSpan AssumedPartTime = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MeasureInterval = TimeSpan.FromMilliseconds(1);
 
+    private readonly CancellationTokenSource _cancel = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _ending = new();
     private volatile StepState _step = new(CopySteps.Preparing, TotalBytes: 0, StartedAt: 0);
     private long _pausedAtBytes;
 
@@ -29,6 +32,19 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
 
     /// <summary>The disk space that must stay free.</summary>
     public long Reserve { get; init; }
+
+    /// <summary>Whether the copy belongs to the schedule of backups, which tries again by itself.</summary>
+    public bool IsScheduled { get; init; }
+
+    /// <summary>Whether the copy was cancelled because a snapshot needs its space.</summary>
+    public bool HasYielded { get; private set; }
+
+    /// <summary>False once the copy is complete, and only occupies space.</summary>
+    public bool IsWorking { get; private set; } = true;
+
+    public CancellationToken Cancellation => _cancel.Token;
+
+    public Task Ended => _ended.Task;
 
     /// <summary>Called whenever the copy shows that it does not hang.</summary>
     public Action? Advanced { get; set; }
@@ -45,16 +61,42 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     }
 
     /// <summary>The disk space that the copy will still take.</summary>
-    public long BytesToWrite => _step is { Writes: true } step ? step.BytesLeft : 0;
+    public long BytesToWrite => _step.BytesToWrite;
+
+    /// <summary>The disk space that the copy has taken, or will take.</summary>
+    public long OccupiedBytes => _step.OccupiedBytes;
 
     /// <summary>The time for which the copy will keep the WAL from restarting; null if it does not.</summary>
     public TimeSpan? HoldsWalFor => _step is { Name: CopySteps.Copying } step
-        ? (Stopwatch.GetElapsedTime(step.StartedAt) + AssumedPartTime) * ((double)step.BytesLeft / (step.Bytes + WriteBack.PartBytes))
+        ? (Stopwatch.GetElapsedTime(step.StartedAt) + AssumedPartTime) * ((double)step.BytesLeft / (step.Bytes + DurableFile.PartBytes))
         : null;
+
+    /// <summary>Records the space that <see cref="RunningCopies.TryClaim"/> has granted for the next steps.</summary>
+    public void RecordClaim(long bytes) => _step = _step with { Claimed = Math.Max(0, bytes) };
+
+    /// <summary>Ends the work. The copy's file stays on the disk until the run is disposed.</summary>
+    public void Keep(long fileBytes)
+    {
+        _step = new(CopySteps.Checking, TotalBytes: 0, StartedAt: 0) { WrittenBefore = fileBytes };
+        IsWorking = false;
+    }
+
+    public void Yield()
+    {
+        lock (_ending)
+        {
+            if (!Ended.IsCompleted)
+            {
+                HasYielded = true;
+                _cancel.Cancel();
+            }
+        }
+    }
 
     public void Begin(string step, long totalBytes)
     {
-        _step = new(step, totalBytes, Stopwatch.GetTimestamp());
+        var next = new StepState(step, totalBytes, Stopwatch.GetTimestamp()) { WrittenBefore = _step.BytesWritten };
+        _step = next with { Claimed = Math.Max(0, _step.Claimed - next.BytesToWrite) };
         _pausedAtBytes = 0;
         Advance(0);
     }
@@ -63,15 +105,15 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
     /// <param name="bytes">All bytes of this step so far.</param>
     public void Advance(long bytes)
     {
-        cancellation.ThrowIfCancellationRequested();
+        Cancellation.ThrowIfCancellationRequested();
         _step = _step with { Bytes = bytes };
         Advanced?.Invoke();
-        if (_step.Writes && Owner?.FreeBytes < Reserve)
+        if (_step.Writes && Owner?.Measure().Bytes < Reserve)
         {
             throw new IOException("the disk has filled up to Storage:Reserve meanwhile", StorageErrors.NoSpace);
         }
 
-        if (bytes - _pausedAtBytes >= WriteBack.PartBytes)
+        if (bytes - _pausedAtBytes >= DurableFile.PartBytes)
         {
             _pausedAtBytes = bytes;
             Brake.Pause();
@@ -118,11 +160,31 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
         }
     }
 
-    public void Dispose() => Owner?.End(this);
+    public void Dispose()
+    {
+        Owner?.End(this);
+        lock (_ending)
+        {
+            _ended.TrySetResult();
+            _cancel.Dispose();
+        }
+    }
 
     private sealed record StepState(string Name, long TotalBytes, long StartedAt, long Bytes = 0)
     {
-        public bool Writes => Name is CopySteps.Copying or CopySteps.Receiving;
+        /// <summary>The space that is claimed for later steps.</summary>
+        public long Claimed { get; init; }
+
+        /// <summary>The space that earlier steps have taken.</summary>
+        public long WrittenBefore { get; init; }
+
+        public bool Writes => Name is CopySteps.Copying or CopySteps.Receiving or CopySteps.Encrypting;
+
+        public long BytesWritten => WrittenBefore + (Writes ? Bytes : 0);
+
+        public long BytesToWrite => Claimed + (Writes ? BytesLeft : 0);
+
+        public long OccupiedBytes => BytesWritten + BytesToWrite;
 
         public long BytesLeft => Math.Max(0, TotalBytes - Bytes);
     }

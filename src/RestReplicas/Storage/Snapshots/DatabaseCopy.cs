@@ -9,7 +9,7 @@ namespace RestReplicas.Storage.Snapshots;
 
 /// <summary>
 /// Copies a single state of a database to a new file, without unused pages, while writes continue. The copy goes to the disk in small
-/// parts, but is not synced.
+/// parts, and is synced. If that fails, no file is left.
 /// </summary>
 internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun run)
 {
@@ -21,11 +21,13 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
     /// <summary>The size of the copy (<see cref="CopySize"/>); null for the size of the source's used pages.</summary>
     public long? ExpectedBytes { get; init; }
 
-    public void WriteAll() => Write(source, () =>
+    public void WriteAll()
     {
+        using var file = DurableFile.Create(into, isPrivate: false);
         using var copy = new SqliteStatement(source, "VACUUM INTO ?1");
-        copy.Bind(1, into).Run();
-    });
+        Write(file, source, () => copy.Bind(1, into).Run());
+        file.Complete();
+    }
 
     /// <summary>
     /// Leaves out the history, which can be larger than the documents. In the copy, each history that the database has counts as cut, so
@@ -40,10 +42,13 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
         }
 
         var histories = source.Query<string>("SELECT collection FROM histories WHERE collection <> ''");
-        using var copy = SqliteConnections.OpenScratch(into);
-        using var transaction = copy.BeginTransaction();
-        copy.Execute("INSERT INTO histories SELECT @name, 0, idx + 1 FROM applied", histories.Select(name => new { name }));
-        transaction.Commit();
+        DurableFile.Edit(into, () =>
+        {
+            using var copy = SqliteConnections.OpenScratch(into);
+            using var transaction = copy.BeginTransaction();
+            copy.Execute("INSERT INTO histories SELECT @name, 0, idx + 1 FROM applied", histories.Select(name => new { name }));
+            transaction.Commit();
+        });
     }
 
     /// <summary>
@@ -69,7 +74,9 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
             ["erased"] = "WHERE FALSE",
         });
         SnapshotFile.Strip(into);
-        return DropLog(into);
+        var hasAllKeys = false;
+        DurableFile.Edit(into, () => hasAllKeys = DropLog(into));
+        return hasAllKeys;
     }
 
     /// <summary>
@@ -110,12 +117,18 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
             return;
         }
 
-        PrivateFile.Create(into).Dispose();
+        using var file = DurableFile.Create(into);
+        CopyTables(file, conditions);
+        file.Complete();
+    }
+
+    private void CopyTables(DurableFile file, Dictionary<string, string> conditions)
+    {
         using var copy = SqliteConnections.OpenScratch(into);
         copy.Execute("ATTACH @DataSource AS old", new { source.DataSource });
         CopyHeader(copy);
         copy.Execute("PRAGMA main.secure_delete = ON"); // rows that move to another page must leave nothing behind
-        Write(copy, () =>
+        Write(file, copy, () =>
         {
             using var transaction = copy.BeginTransaction(deferred: true);
             var schema = copy.Query<(string Name, string Type, string Sql)>(
@@ -145,11 +158,11 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
         copy.Run(pragmas);
     }
 
-    private void Write(SqliteConnection connection, Action statements)
+    private void Write(DurableFile file, SqliteConnection connection, Action statements)
     {
-        using var file = new GrowingFile(into);
         run.Begin(CopySteps.Copying, ExpectedBytes ?? DatabaseSize.Of(source).Used);
-        run.Watch(connection, file.WriteNewPart, statements);
+        run.Watch(connection, file.WriteBackGrowth, statements);
+        run.Advance(file.Length);
         run.Begin(CopySteps.Checking, totalBytes: 0);
     }
 }

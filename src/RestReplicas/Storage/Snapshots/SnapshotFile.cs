@@ -18,7 +18,7 @@ internal static class SnapshotFile
     private const int CheckedChunkBytes = 64 << 10;
 
     /// <summary>Turns a copy into a snapshot: deletes the disk id, term and vote, and the entries that are not applied.</summary>
-    public static void Strip(string file)
+    public static void Strip(string file) => DurableFile.Edit(file, () =>
     {
         // No journal is needed, because the file is deleted if this fails. Deleted data is overwritten.
         using var connection = SqliteConnections.OpenScratch(file);
@@ -31,7 +31,7 @@ internal static class SnapshotFile
             DELETE FROM terms WHERE first > (SELECT idx FROM applied);
             COMMIT;
             """);
-    }
+    });
 
     /// <summary>Throws <see cref="InvalidDataException"/> if the file is damaged, or is not the expected snapshot.</summary>
     public static StoredLog Check(string file, Snapshot? expected = null, CopyRun? run = null) =>
@@ -94,7 +94,7 @@ internal static class SnapshotFile
         using var stream = File.OpenRead(file);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         run.Begin(CopySteps.Hashing, stream.Length);
-        var chunk = new byte[WriteBack.PartBytes];
+        var chunk = new byte[DurableFile.PartBytes];
         var read = stream.Read(chunk);
         while (read > 0)
         {

@@ -80,17 +80,13 @@ internal static partial class SnapshotInstaller
     /// <summary>
     /// Changes a database, and checks that a node can start from it. The file is then synced, and complete without its WAL.
     /// </summary>
-    public static void Finish(string database, Action<SqliteConnection> change)
+    public static void Finish(string database, Action<SqliteConnection> change) => DurableFile.Edit(database, () =>
     {
-        using (var connection = SqliteConnections.OpenWriter(database, create: false))
-        {
-            change(connection);
-            StoreLoader.Read(connection);
-            WalCopier.CheckpointFully(connection);
-        }
-
-        DurableFiles.SyncFile(database);
-    }
+        using var connection = SqliteConnections.OpenWriter(database, create: false);
+        change(connection);
+        StoreLoader.Read(connection);
+        WalCopier.CheckpointFully(connection);
+    });
 
     private static void CheckCluster(SqliteConnection connection, StoredLog content)
     {

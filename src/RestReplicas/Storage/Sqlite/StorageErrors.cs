@@ -1,3 +1,4 @@
+using RestReplicas.Storage.Files;
 using SQLitePCL;
 using static SQLitePCL.raw;
 
@@ -41,7 +42,9 @@ internal static class StorageErrors
     /// On a full XFS, even creating the empty file fails.
     /// </summary>
     public static bool IsRefusedCopy(Exception e) =>
-        e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR } or IOException { HResult: NoSpace or QuotaExceeded };
+        e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR }
+            or IOException { HResult: NoSpace or QuotaExceeded }
+            or FileWriteException;
 
     /// <summary>Creates the exception for the last failure of a connection that was using its WAL.</summary>
     public static unsafe SqliteException Failure(sqlite3 connection, int result) =>

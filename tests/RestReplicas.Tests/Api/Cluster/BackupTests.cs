@@ -10,15 +10,15 @@ public sealed class BackupTests : FolderTest
     {
         await using var node = await WebNode.StartAlone(Folder);
         using var leaving = new CancellationTokenSource();
-        var free = node.Data.FreeBytes;
-        node.Data.FreeBytes = () => // asked before the copy begins
+        var free = node.Data.Copies.FreeBytes;
+        node.Data.Copies.FreeBytes = () => // asked before the copy begins
         {
             leaving.Cancel();
             return free();
         };
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => node.Services.GetRequiredService<BackupHandler>().Answer(new DefaultHttpContext { RequestAborted = leaving.Token }));
-        node.Data.FreeBytes = free;
+        node.Data.Copies.FreeBytes = free;
 
         (await node.Get("/cluster/backup")).Is(200);
     }
@@ -28,7 +28,7 @@ public sealed class BackupTests : FolderTest
     {
         await using var node = await WebNode.StartAlone(Folder, ("Logging:LogLevel:RestReplicas", "Warning"), ("Logging:Console:LogLevel:Default", "None"));
         var log = node.CaptureLog();
-        node.Data.FreeBytes = () => 0;
+        node.Data.Copies.FreeBytes = () => 0;
 
         var refused = (await node.Get("/cluster/backup")).IsProblem(507, "storage-full");
 

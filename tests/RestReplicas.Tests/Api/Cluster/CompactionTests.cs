@@ -42,12 +42,12 @@ public sealed class CompactionTests : FolderTest
 
         (await Compact(node)).Is(409).AssertDetailContains("pause for about 2 seconds");
         (await node.Send("POST", "/cluster/compact/n2?pause=true")).Is(409).AssertDetailContains("This node is n1");
-        node.Data.FreeBytes = () => 1000 - WalBytes();
+        node.Data.Copies.FreeBytes = () => 1000 - WalBytes();
         (await Compact(node, "?pause=true")).IsProblem(507, "storage-full").AssertDetailContains("Nothing was changed");
         Assert.EndsWith("gen-1", node.Data.Generation, StringComparison.Ordinal);
 
         var disk = WalBytes() + 100_000;
-        node.Data.FreeBytes = () => node.Data.Generation.EndsWith('1') ? disk - WalBytes() : 1L << 40;
+        node.Data.Copies.FreeBytes = () => node.Data.Generation.EndsWith('1') ? disk - WalBytes() : 1L << 40;
         (await Compact(node, "?pause=true")).Is(200);
         await node.Until(status => status.Leads);
         Assert.Equal("""{"n":1}""", (await node.Get($"/v1/things/a?.at={deletedAt}")).Is(200).Text);

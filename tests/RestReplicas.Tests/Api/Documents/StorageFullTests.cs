@@ -58,7 +58,7 @@ public class StorageFullTests
 
         await using var node = await WebNode.StartAlone(disk.Path, ("Storage:Reserve", "0"));
         (await node.Put("/v1/books/a", $$"""{"x":"{{new string('x', 1_000_000)}}"}""")).Is(201);
-        node.Data.FreeBytes = () => long.MaxValue;
+        node.Data.Copies.FreeBytes = () => long.MaxValue;
         disk.Fill();
 
         (await node.Get("/cluster/backup")).IsProblem(507, "storage-full").AssertDetailContains("another node");

@@ -186,7 +186,7 @@ public class QueryProperties
         void OpenWith(long room)
         {
             world.Storage.Dispose();
-            world.Data.FreeBytes = () => room;
+            world.Data.Copies.FreeBytes = () => room;
             world.OpenStore();
         }
     }

@@ -116,7 +116,7 @@ public sealed class BackupScheduleTests : BackupTest
         await Warns(first, $"no directory '{Path.Combine(Folder, "later")}'");
         Assert.Equal(JsonValueKind.Null, (await Backup(first)).GetProperty("at").ValueKind);
 
-        first.Data.FreeBytes = () => 0;
+        first.Data.Copies.FreeBytes = () => 0;
         Directory.CreateDirectory(Path.Combine(Folder, "later"));
 
         await Warns(first, "no space");

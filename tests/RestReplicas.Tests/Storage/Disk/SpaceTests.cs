@@ -128,7 +128,7 @@ public sealed class SpaceTests
         using var world = new StoreWorld(
             new() { Reserve = 4 << 20, JoinWalWrites = joins }, root: Directory.CreateDirectory(Path.Combine(disk.Path, "store")).FullName);
         world.Storage.Dispose();
-        world.Data.FreeBytes = () => long.MaxValue;
+        world.Data.Copies.FreeBytes = () => long.MaxValue;
         world.OpenStore();
         disk.Fill();
         await world.SaveAndApply([.. Enumerable.Range(1, 10).Select(i => CommandEntry(1, i, Put($"d{i}", new string('x', 50_000))))]);

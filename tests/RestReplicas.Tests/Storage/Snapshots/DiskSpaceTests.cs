@@ -51,7 +51,7 @@ public sealed class DiskSpaceTests
         await world.Run(Put("a", Large));
         using var snapshots = world.NewSnapshotCreator();
         var room = (await CreateSnapshot(snapshots))!.Bytes * 3 / 2;
-        world.Data.FreeBytes = () => room - new DirectoryInfo(world.Data.Snapshots).EnumerateFiles().Sum(file => file.Length);
+        world.Data.Copies.FreeBytes = () => room - new DirectoryInfo(world.Data.Snapshots).EnumerateFiles().Sum(file => file.Length);
 
         Assert.NotNull(await CreateSnapshot(snapshots));
     }
@@ -62,7 +62,7 @@ public sealed class DiskSpaceTests
         using var world = new StoreWorld(isChecked: false);
         using (var run = world.Data.Copies.Begin(CopyPurposes.Backup, reserve: 0, Cancelled))
         {
-            run.Begin(CopySteps.Copying, totalBytes: world.Data.FreeBytes());
+            run.Begin(CopySteps.Copying, totalBytes: world.Data.Copies.FreeBytes());
             await world.Run(Put("a", new string('x', 9_000_000)));
             Assert.Equal(IoWork.LargeWrites, world.Disk.Load.Overdrawn);
         }
@@ -77,7 +77,7 @@ public sealed class DiskSpaceTests
         await world.RunAll([.. Enumerable.Range(0, 10).Select(i => Put($"d{i}", Large))]); // 10 MB with the log
         world.Storage.Dispose();
         var free = 15 * MiB;
-        world.Data.FreeBytes = () => Volatile.Read(ref free);
+        world.Data.Copies.FreeBytes = () => Volatile.Read(ref free);
         world.OpenStore();
 
         await Eventually.Holds(() => world.Store.IsRoomForCopiesScarce);
@@ -95,7 +95,7 @@ public sealed class DiskSpaceTests
         await world.RunAll([.. Enumerable.Range(0, 10).Select(i => Put($"d{i}", Large))]);
         world.Storage.Dispose();
         var free = 1000 * MiB;
-        world.Data.FreeBytes = () => Volatile.Read(ref free);
+        world.Data.Copies.FreeBytes = () => Volatile.Read(ref free);
         world.OpenStore();
         await Eventually.Holds(() => world.Bounds is [.., { Spare: 0, Idle: 7 }]);
 

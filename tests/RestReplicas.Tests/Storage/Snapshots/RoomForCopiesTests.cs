@@ -49,7 +49,7 @@ public sealed class RoomForCopiesTests : FolderTest
         await using var node = await StartWithHistory(keep);
         await Eventually.Holds(() => keep != "00:00:00" || SizeOf(node.Data.Database).Unused > 6 << 20);
         var creator = node.Services.GetRequiredService<BackupCreator>();
-        node.Data.FreeBytes = () => Reserve + RoomForOne;
+        node.Data.Copies.FreeBytes = () => Reserve + RoomForOne;
 
         Assert.InRange((await node.Get("/cluster/backup")).Is(200).Bytes.Length, RoomForOne / 2, RoomForOne);
         Assert.IsType<BackupCopy.DiskFull>(await creator.Create(files: 2, Cancelled));
@@ -60,7 +60,7 @@ public sealed class RoomForCopiesTests : FolderTest
         await store.Add(name, made.File, Cancelled);
         Assert.Equal(made.At, (await creator.Check(store, name, key: null, Cancelled)).Position);
 
-        node.Data.FreeBytes = () => Reserve + (RoomForOne / 2);
+        node.Data.Copies.FreeBytes = () => Reserve + (RoomForOne / 2);
         (await node.Get("/cluster/backup")).IsProblem(507, "storage-full");
         await Assert.ThrowsAsync<IOException>(() => creator.Check(store, name, key: null, Cancelled));
     }
@@ -74,7 +74,7 @@ public sealed class RoomForCopiesTests : FolderTest
             await node.Write("a", $$"""{"text":"{{new string('x', 100_000)}}"}""");
         }
 
-        node.Data.FreeBytes = () => Reserve + RoomForOne;
+        node.Data.Copies.FreeBytes = () => Reserve + RoomForOne;
 
         Assert.InRange((await node.Get("/cluster/backup")).Is(200).Bytes.Length, 100_000, 500_000);
     }
@@ -91,7 +91,7 @@ public sealed class RoomForCopiesTests : FolderTest
         Assert.InRange(await SnapshotBytes(room: used), RoomForOne / 2, RoomForOne);
         Assert.Equal(0, await SnapshotBytes(room: RoomForOne / 2));
 
-        world.Data.FreeBytes = () => Reserve + RoomForOne;
+        world.Data.Copies.FreeBytes = () => Reserve + RoomForOne;
         using var receiver = new StoreWorld();
         receiver.Install(await world.SendSnapshot(receiver), new(new(1), null));
         Assert.Equal(world.Body("d7"), receiver.Body("d7"));
@@ -101,7 +101,7 @@ public sealed class RoomForCopiesTests : FolderTest
 
         async Task<long> SnapshotBytes(long room)
         {
-            world.Data.FreeBytes = () => Reserve + room;
+            world.Data.Copies.FreeBytes = () => Reserve + room;
             return (await CreateSnapshot(snapshots))?.Bytes ?? 0;
         }
     }
@@ -113,7 +113,7 @@ public sealed class RoomForCopiesTests : FolderTest
         var world = Own(await AtLevel(ClusterLevel.Newest, new() { Reserve = Reserve }));
         await Rewrite(world, rounds: 1, documents: 2_000, bytes: 400);
         world.Storage.Dispose();
-        world.Data.FreeBytes = () => Disk - FileBytes();
+        world.Data.Copies.FreeBytes = () => Disk - FileBytes();
         world.OpenStore();
 
         await Rewrite(world, rounds: 15, documents: 2_000, bytes: 400);

@@ -85,15 +85,15 @@ public sealed class SnapshotTests : StoreTest
         using var files = World.NewSnapshotCreator();
         Assert.NotNull(await CreateSnapshot(files));
 
-        var free = World.Data.FreeBytes;
-        World.Data.FreeBytes = () => 1 << 20;
+        var free = World.Data.Copies.FreeBytes;
+        World.Data.Copies.FreeBytes = () => 1 << 20;
         Assert.Null(await CreateSnapshot(files));
         var looks = 0;
-        World.Data.FreeBytes = () => looks++ == 0 ? long.MaxValue : 0;
+        World.Data.Copies.FreeBytes = () => looks++ < 3 ? long.MaxValue : 0;
         await World.Run(new(null, [.. Enumerable.Range(0, 20_000).Select(i => new Change.Put("things", $"n{i}", null, default))]));
         Assert.Null(await CreateSnapshot(files));
-        Assert.True(looks > 1);
-        World.Data.FreeBytes = free;
+        Assert.True(looks > 3);
+        World.Data.Copies.FreeBytes = free;
         World.Tamper("UPDATE log SET payload = x'00' WHERE idx = 2");
         Assert.Null(await CreateSnapshot(files));
 
