@@ -4,9 +4,7 @@ using RestReplicas.Storage.Constraints;
 namespace RestReplicas.Replication.Pending;
 
 /// <summary>
-/// Takes clients' writes into the log. A write waits while this node's disk saves earlier ones, or while other requests wait for a
-/// processor, and all that have waited share one proposal. It waits for other nodes only if they are near (<see cref="CommitWait"/>),
-/// the window has no room, or the disks have no budget for it.
+/// Takes clients' writes into the log. All writes that have waited (<see cref="WhyWritesWait"/>) share one proposal.
 /// </summary>
 /// <remarks>The loop owns this class, except for <see cref="Inbox"/> and <see cref="AreDue"/>.</remarks>
 internal sealed class Proposer
@@ -31,6 +29,18 @@ internal sealed class Proposer
         Writes = new PendingWrites(options.Name, disk: default, Inbox);
     }
 
+    private enum Wait
+    {
+        None,
+        OwnSave,
+        NearFollowers,
+        NoWrites,
+        ChangeOfLeader,
+        FullWindow,
+        BusyProcessors,
+        IoBudget,
+    }
+
     public WriteInbox Inbox { get; } = new();
 
     public PendingWrites Writes { get; }
@@ -48,10 +58,11 @@ internal sealed class Proposer
     {
         _window.RemoveEnded(view.Term, view.Applied);
         Writes.Admission.Update(view, now);
-        _isSaving = view.Saved < view.Last.Index || (_commitWait.Holds(view, now) && !Writes.HasLeaderAckWrites);
-        if (CanPropose(view, now) && _gate.TryPass(Inbox.PendingCount) && Writes.DequeueBatch(_batchBytes, now) is [_, ..] batch)
+        var wait = WhyWritesWait(view, now, out var batch);
+        _isSaving = wait is Wait.OwnSave or Wait.NearFollowers;
+        if (wait == Wait.None)
         {
-            Propose(batch, view, constraints, now);
+            Propose(batch!, view, constraints, now);
         }
     }
 
@@ -62,15 +73,44 @@ internal sealed class Proposer
         Writes.RefuseQueued();
     }
 
-    /// <summary>
-    /// Whether queued writes can be proposed now. A write with <c>acks=leader</c> ignores the window, because its client does not wait for
-    /// other nodes.
-    /// </summary>
-    private bool CanPropose(ReplicaView view, TimeSpan now) =>
-        Writes.QueuedCount > 0
-        && !_isSaving
-        && view is { Serving: true, HoldsWrites: false }
-        && (_window.HasRoom(now) || Writes.HasLeaderAckWrites);
+    /// <summary>Returns the first reason to wait. Writes with <c>acks=leader</c> never wait for the replies of other nodes.</summary>
+    /// <param name="batch">If there is no reason, the writes that have left the queue, and must be proposed.</param>
+    private Wait WhyWritesWait(ReplicaView view, TimeSpan now, out List<PendingWrite>? batch)
+    {
+        batch = null;
+        if (view.Saved < view.Last.Index)
+        {
+            return Wait.OwnSave;
+        }
+
+        if (_commitWait.Holds(view, now) && !Writes.HasLeaderAckWrites)
+        {
+            return Wait.NearFollowers;
+        }
+
+        if (Writes.QueuedCount == 0)
+        {
+            return Wait.NoWrites;
+        }
+
+        if (!view.Serving || view.HoldsWrites)
+        {
+            return Wait.ChangeOfLeader;
+        }
+
+        if (!_window.HasRoom(now) && !Writes.HasLeaderAckWrites)
+        {
+            return Wait.FullWindow;
+        }
+
+        if (!_gate.TryPass(Inbox.PendingCount))
+        {
+            return Wait.BusyProcessors;
+        }
+
+        batch = Writes.DequeueBatch(_batchBytes, now);
+        return batch is [_, ..] ? Wait.None : Wait.IoBudget;
+    }
 
     private void Propose(List<PendingWrite> batch, ReplicaView view, ConstraintSet constraints, TimeSpan now)
     {
