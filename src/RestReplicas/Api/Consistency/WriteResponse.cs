@@ -3,6 +3,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Pacing;
 
 namespace RestReplicas.Api.Consistency;
 
@@ -75,7 +76,8 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.TooSlow { WasHeld: true }:
                 return Problems.WaitedTooLong(
                     "The timeout expired while the write waited for the nodes' disks, which are the limit now, so nothing was written. "
-                    + "Writes of more than 32 documents or 64 KiB wait longest. For an import, send timeout=60000.");
+                    + $"Writes of more than {WriteWeight.MaxSmallPages} documents or {WriteWeight.LargeBytes / 1024} KiB wait longest. "
+                    + "For an import, send timeout=60000.");
 
             case WriteResult.TooSlow:
                 return Problems.WaitedTooLong(

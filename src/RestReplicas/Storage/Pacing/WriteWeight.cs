@@ -8,10 +8,11 @@ internal readonly record struct WriteWeight(IoWork Kind, int Pages)
     /// <summary>The size from which one entry may take far longer than any time limit, as with thousands of unique values.</summary>
     public const int LargeBytes = 32 * 1024;
 
+    public const int MaxSmallPages = 32;
+
     /// <summary>The weight of an entry without a command.</summary>
     public static readonly WriteWeight Least = new(IoWork.SmallWrites, 1);
 
-    private const int MaxSmallPages = 32;
     private const int PageBytes = 2048;
 
     /// <summary>A step of a unique index is a single change, but handles about this many documents.</summary>
