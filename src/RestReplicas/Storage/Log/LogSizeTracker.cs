@@ -1,3 +1,4 @@
+using Dapper;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Log;
@@ -6,17 +7,17 @@ namespace RestReplicas.Storage.Log;
 /// Tracks the size of the applied log, to decide what can be trimmed. It records a mark (an index and the total size) whenever the size has
 /// grown by a fixed step. Entries that are not applied do not count, because they cannot be trimmed. Only the writer adds and trims.
 /// </summary>
-internal sealed class LogSizeTracker(StorageOptions options, long start)
+internal sealed class LogSizeTracker(StorageOptions options, long start, int pageSize)
 {
     /// <summary>Approximate overhead of an entry and its outcome, in bytes.</summary>
     private const int Overhead = 48;
 
-    private static readonly Comparer<(long Index, long Bytes)> ByBytes =
-        Comparer<(long Index, long Bytes)>.Create((one, other) => one.Bytes.CompareTo(other.Bytes));
+    private static readonly Comparer<Mark> ByBytes = Comparer<Mark>.Create((one, other) => one.Bytes.CompareTo(other.Bytes));
 
     /// <summary>Distance between marks, in bytes: fine enough for the window, with a thousand marks in <c>LogBytes</c>.</summary>
     private readonly long _step = Math.Max(options.LogWindowBytes / 16, options.LogBytes / 1024);
-    private readonly List<(long Index, long Bytes)> _marks = [(start, 0)];
+    private readonly List<Mark> _marks = [new(start, Bytes: 0, PageBytes: 0)];
+    private readonly AppendedPages _pages = new(pageSize);
     private readonly Lock _marking = new();
     private long _bytes;
 
@@ -29,7 +30,8 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
         get
         {
             using var locked = _marking.EnterScope();
-            var limits = LogLimits.For(options, logBytes: _bytes - _marks[0].Bytes, Space);
+            var size = new LogSize(_bytes - _marks[0].Bytes, _pages.Bytes - _marks[0].PageBytes);
+            var limits = LogLimits.For(options, size, Space);
             return new(IndexBefore(limits.Idle), IndexBefore(limits.Full), IndexBefore(limits.Hard))
             {
                 Away = IndexBefore(limits.Away),
@@ -45,7 +47,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     /// </summary>
     public static LogSizeTracker Read(SqliteConnection connection, StorageOptions options, long start, long applied)
     {
-        var sizes = new LogSizeTracker(options, start);
+        var sizes = new LogSizeTracker(options, start, connection.QuerySingle<int>("PRAGMA page_size"));
         using var lengths = new SqliteStatement(connection, """
             SELECT ifnull((SELECT sum(length(payload)) FROM log WHERE idx BETWEEN ?1 AND ?2), 0) + ifnull((
                 SELECT sum(length(outcomes) * (min(last, ?2) - max(first, ?1) + 1) / (last - first + 1)) FROM outcomes
@@ -65,7 +67,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
                 continue;
             }
 
-            sizes.AddApplied(last, bytes);
+            sizes.AddApplied(last, bytes, entries: last - first + 1);
             first = last + 1;
             if (bytes < sizes._step / 16)
             {
@@ -77,7 +79,7 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
     }
 
     /// <summary>Returns true if the bounds may have changed.</summary>
-    public bool Add(long index, long bytes) => AddApplied(index, bytes + Overhead);
+    public bool Add(long index, long bytes) => AddApplied(index, bytes + Overhead, entries: 1);
 
     /// <summary>Removes marks below the new base, except for the last one, which approximates the base.</summary>
     public void Trim(long through)
@@ -90,11 +92,17 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
             _marks.RemoveRange(0, gone);
         }
 
-        _marks[0] = (Math.Max(through, _marks[0].Index), _marks[0].Bytes);
+        _marks[0] = _marks[0] with { Index = Math.Max(through, _marks[0].Index) };
     }
 
-    private bool AddApplied(long index, long bytes)
+    private bool AddApplied(long index, long bytes, long entries)
     {
+        var average = bytes / entries;
+        for (var i = 0L; i < entries; i++)
+        {
+            _pages.Add(average);
+        }
+
         _bytes += bytes;
         if (_bytes - _marks[^1].Bytes < _step)
         {
@@ -102,14 +110,16 @@ internal sealed class LogSizeTracker(StorageOptions options, long start)
         }
 
         using var locked = _marking.EnterScope();
-        _marks.Add((index, _bytes));
+        _marks.Add(new Mark(index, _bytes, _pages.Bytes));
         return true;
     }
 
     /// <summary>The last mark with at least that many bytes after it; otherwise the first mark.</summary>
     private long IndexBefore(long bytes)
     {
-        var found = _marks.BinarySearch((Index: 0, _bytes - bytes), ByBytes);
+        var found = _marks.BinarySearch(new Mark(Index: 0, _bytes - bytes, PageBytes: 0), ByBytes);
         return _marks[found >= 0 ? found : Math.Max(0, ~found - 1)].Index;
     }
+
+    private readonly record struct Mark(long Index, long Bytes, long PageBytes);
 }

@@ -112,9 +112,32 @@ public sealed class DiskSpaceTests
     [InlineData(1024, 7000, -100, 64, 1024, 64)]
     public void The_limits_of_the_log_follow_the_state_and_the_disk(long setting, long state, long spare, long away, long full, long hard)
     {
-        var limits = LogLimits.For(new() { LogBytes = setting * MiB }, logBytes: 0, new LogSpace(state * MiB, spare * MiB));
+        var limits = LogLimits.For(new() { LogBytes = setting * MiB }, log: default, new LogSpace(state * MiB, spare * MiB));
 
         Assert.Equal((away * MiB, full * MiB, hard * MiB), (limits.Away, limits.Full, limits.Hard));
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(700)]
+    [InlineData(1_020)]
+    [InlineData(3_100)]
+    public async Task The_log_for_an_absent_node_takes_about_as_many_pages_as_the_data(int bytes)
+    {
+        const long DataBytes = MiB / 4;
+        var options = new StorageOptions { LogWindowBytes = 1 << 16, LogBytes = 8 * MiB };
+        using var world = new StoreWorld(options, isChecked: false);
+        using var connection = SqliteConnections.OpenReader(world.Data.Database);
+        var empty = DatabaseSize.Of(connection).Used;
+        var entries = (int)(1.5 * DataBytes / (bytes + 50));
+        await world.RunAll([.. Enumerable.Repeat(Put("a", new string('x', bytes)), entries)]);
+        var logBytes = DatabaseSize.Of(connection).Used - empty;
+        var sizes = LogSizeTracker.Read(connection, options, start: 0, applied: entries);
+
+        sizes.Space = new LogSpace(Used: DataBytes + logBytes, Spare: 1000 * MiB);
+
+        var keptBytes = logBytes * (entries - sizes.Bounds.Away) / entries;
+        Assert.InRange(keptBytes, DataBytes / 2, DataBytes * 5 / 4);
     }
 
     private static long WalBytes(StoreWorld world) => new FileInfo($"{world.Data.Database}-wal").Length;
