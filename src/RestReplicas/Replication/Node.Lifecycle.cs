@@ -240,6 +240,11 @@ public sealed partial class Node
             return;
         }
 
+        if (!_draining)
+        {
+            _leaderFinder.Begin(_replica.View);
+        }
+
         _lastView = _replica.View with
         {
             Role = Role.Follower,

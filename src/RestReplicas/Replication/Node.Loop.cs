@@ -197,7 +197,15 @@ public sealed partial class Node
             _peers.CancelBatches();
         }
 
-        var state = new LoopState(view, HasReplica: _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason);
+        if (view.LeaderHeard)
+        {
+            _leaderFinder.End();
+        }
+
+        var state = new LoopState(view, HasReplica: _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason)
+        {
+            FoundLeader = _leaderFinder.Leader,
+        };
         _status.Publish(state, _now.Clock);
         if (before.Leader != view.Leader || !ReferenceEquals(before.Configuration, view.Configuration))
         {

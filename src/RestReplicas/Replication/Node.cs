@@ -38,6 +38,7 @@ public sealed partial class Node : IHostedService, IDisposable
     private readonly NodeIdentity _identity;
     private readonly StatusPublisher _status;
     private readonly EntryRepair _repair;
+    private readonly LeaderFinder _leaderFinder;
 
     public Node(
         NodeOptions node,
@@ -82,6 +83,7 @@ public sealed partial class Node : IHostedService, IDisposable
         var viewWarnings = new ViewWarnings(Warnings, cluster, storage, directory.Root, _replicaOptions.SlowRoundTrip);
         _status = new StatusPublisher(node, cluster, replication, Warnings, viewWarnings, _log);
         _repair = new EntryRepair(peers, _log);
+        _leaderFinder = new LeaderFinder(() => AskPeers(_options.ElectionSilence, CancellationToken.None), Post);
 
         _peers.ErrorReported = ReportError;
         _peers.WarningChanged = Warnings.Set;

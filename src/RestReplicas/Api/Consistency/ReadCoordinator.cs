@@ -101,12 +101,17 @@ public sealed class ReadCoordinator(
     /// Asks the leader, and leaves half of the request's time to the read itself. A node that has just lost its leader still waits,
     /// because a handover is quick.
     /// </summary>
-    private ValueTask<ReadConfirmation> CheckIfCurrent(Deadline deadline)
+    private async ValueTask<ReadConfirmation> CheckIfCurrent(Deadline deadline)
     {
+        var status = node.Status;
         var patience = Math.Min((options.CatchUp - node.TimeWithoutLeader).Ticks, deadline.Remaining.Ticks / 2);
-        return patience > 0 && node.Status.Damage is null
-            ? node.CheckIfCurrent(TimeSpan.FromTicks(patience))
-            : ValueTask.FromResult(ReadConfirmation.None);
+        var confirmation = patience > 0 && status is { Damage: null, FoundLeader: null }
+            ? await node.CheckIfCurrent(TimeSpan.FromTicks(patience))
+            : ReadConfirmation.None;
+
+        // A node that has closed its store is behind the leader that it has found.
+        var isClosed = (status.FoundLeader ?? node.Status.FoundLeader) is not null;
+        return confirmation == ReadConfirmation.None && isClosed ? ReadConfirmation.Behind : confirmation;
     }
 
     private async ValueTask<IResult> Read(
@@ -302,7 +307,7 @@ public sealed class ReadCoordinator(
         _ => TooStale(requirements),
     };
 
-    private Problem NotConfirmed() => node.Status.LeaderUrl() is null
+    private Problem NotConfirmed() => node.Status.LeaderUrl() is null || node.Status.FoundLeader is not null
         ? Problems.NoLeader("No leader was found in time to confirm that this state is current. Retry later.")
         : Problems.NoQuorum("No majority confirmed in time that the leader still leads. Retry later.");
 

@@ -21,7 +21,8 @@ public sealed class LeaderRedirect(WriteOptions options, AccessOptions access)
         }
 
         var isLeaderPlain = status.LeaderElsewhere?.PublicUrl.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true;
-        return IsMember(status.View, status.ConfiguredVoters) && !(request.IsHttps && isLeaderPlain);
+        var view = status.FoundLeader is { } found ? status.View with { Leader = found.Name } : status.View;
+        return IsMember(view, status.ConfiguredVoters) && !(request.IsHttps && isLeaderPlain);
     }
 
     /// <summary>Redirects with 307, which preserves method and body. It is not cached, because leaders change.</summary>

@@ -41,6 +41,9 @@ public sealed record NodeStatus(
     /// <summary>The time when this node noticed that it has no leader; null if it has one.</summary>
     public TimeSpan? LeaderLostAt { get; init; }
 
+    /// <inheritdoc cref="LeaderFinder.Leader"/>
+    public FoundLeader? FoundLeader { get; init; }
+
     /// <summary>The cluster's level; null if this node has applied nothing, and so cannot know it.</summary>
     public int? KnownLevel => Applied.Index == 0 ? null : View.Level;
 
@@ -55,5 +58,5 @@ public sealed record NodeStatus(
 
     /// <summary>The leader's address. Null if this node leads, if no leader is known, or if the leader's heartbeats are overdue.</summary>
     public NodeAddress? LeaderElsewhere =>
-        View is { Role: not Role.Leader, LeaderHeard: true, LeaderOverdue: false } ? View.LeaderAddress : null;
+        View is { Role: not Role.Leader, LeaderHeard: true, LeaderOverdue: false } ? View.LeaderAddress : FoundLeader?.Address;
 }

@@ -54,6 +54,7 @@ internal sealed class StatusPublisher(
             LeaderKnownAt = view.LeaderHeard ? now : _latest?.LeaderKnownAt,
             LeaderLostAt = view.LeaderHeard ? null : _latest?.LeaderLostAt ?? now,
             Yields = state.Yields,
+            FoundLeader = state.FoundLeader,
         };
         _waiters.Complete(_latest);
     }
@@ -103,4 +104,7 @@ internal sealed class StatusPublisher(
 /// <summary>The part of a <see cref="NodeStatus"/> that only the loop knows.</summary>
 /// <param name="HasReplica">False while the node stops, or restarts from its database.</param>
 internal readonly record struct LoopState(
-    ReplicaView View, bool HasReplica, DiskId Disk, Position Applied, StateDigest Digest, bool Draining, string? Yields);
+    ReplicaView View, bool HasReplica, DiskId Disk, Position Applied, StateDigest Digest, bool Draining, string? Yields)
+{
+    public FoundLeader? FoundLeader { get; init; }
+}
