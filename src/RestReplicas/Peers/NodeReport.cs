@@ -77,8 +77,12 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
-    /// <summary>Whether the node has closed its store to compact it, or is about to. It saves nothing meanwhile.</summary>
-    public bool IsCompacting() => Copies?.Any(copy => copy.Purpose == CopyPurposes.Compaction) == true;
+    /// <summary>The database or WAL that was deleted while the node ran; left out if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LostFile { get; init; }
+
+    /// <summary>False if the node has lost a file, has closed its store to compact it, or is about to.</summary>
+    public bool CanSave() => LostFile is null && Copies?.Any(copy => copy.Purpose == CopyPurposes.Compaction) != true;
 
     /// <param name="Name">The name of the backup's file; null if there is none yet, or if the node could not list the backups.</param>
     /// <param name="At">When the backup was started.</param>

@@ -33,6 +33,11 @@ public sealed partial class Node
 
     private async Task<ConfigurationResult> ChangeConfiguration(Input change, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        if (LostFile is not null)
+        {
+            return new ConfigurationResult.Refused("This node's database was deleted. See the warnings in GET /cluster.", IsNoVoter: false);
+        }
+
         var started = await Administer(change, cancellationToken);
         if (started.At is not { } position)
         {

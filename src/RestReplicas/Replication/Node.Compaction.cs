@@ -18,7 +18,7 @@ public sealed partial class Node
 
         void Start()
         {
-            if (_replica is null || _draining)
+            if (_replica is null || _draining || LostFile is not null)
             {
                 done.SetResult(false);
                 return;

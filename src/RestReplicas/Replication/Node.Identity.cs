@@ -11,6 +11,7 @@ public sealed partial class Node
     {
         Backup = BackupToReport(),
         HandedOver = HandedOver,
+        LostFile = LostFile,
         KnownPeers = KnownPeers,
         Folder = DescribeFolder?.Invoke(),
         Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,

@@ -171,7 +171,7 @@ public sealed partial class Node
 
     private void Propose()
     {
-        if (_draining || View.Role != Role.Leader)
+        if (_draining || View.Role != Role.Leader || LostFile is not null)
         {
             _proposer.RefuseQueued();
         }

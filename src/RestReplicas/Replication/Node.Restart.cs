@@ -61,6 +61,11 @@ public sealed partial class Node
     /// <param name="replace">See <see cref="Reopening.Replace"/>.</param>
     private void Reopen(Action? replace, bool saveFailed)
     {
+        if (LostFile is not null)
+        {
+            return;
+        }
+
         var incarnation = _incarnation;
         var pending = Writes.ListProposed();
         _store = null;

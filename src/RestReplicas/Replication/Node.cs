@@ -159,6 +159,11 @@ public sealed partial class Node : IHostedService, IDisposable
         CancellationToken revoked = default)
     {
         var status = Status;
+        if (LostFile is not null)
+        {
+            return (null, status.IsSoleVoter ? new WriteResult.FileLost() : new WriteResult.NotLeader());
+        }
+
         if (WriteRefusals.Find(command, status) is { } refusal)
         {
             return (null, refusal);

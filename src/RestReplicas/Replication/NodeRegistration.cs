@@ -38,6 +38,7 @@ public static class NodeRegistration
         services.AddHostedService<UniqueEntryKeeper>();
         services.AddHostedService<RevocationKeeper>();
         services.AddHostedService<AddressKeeper>();
+        services.AddHostedService<LostFileWatch>();
         return builder;
     }
 }

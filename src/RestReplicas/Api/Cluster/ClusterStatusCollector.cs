@@ -54,7 +54,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var committed = reached.Max(s => s.Commit);
 
         // A voter is up if it responds and has the disk that the configuration names.
-        var up = reached.Where(s => !s.IsCompacting() && voters.Any(v => s.Name == v.Name && s.Disk == v.Disk)).ToList();
+        var up = reached.Where(s => s.CanSave() && voters.Any(v => s.Name == v.Name && s.Disk == v.Disk)).ToList();
         var majority = (voters.Count / 2) + 1;
         var level = reached.Max(s => s.Level);
         var readByAll = answers.Min(a => a.Status?.MaxLevel ?? ClusterLevel.First);

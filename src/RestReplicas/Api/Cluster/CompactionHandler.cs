@@ -81,7 +81,7 @@ public sealed class CompactionHandler(
         bool StandsIn(ClusterNode other) =>
             other is { Voter: true, LagMs: < MaxLagMs, Damage: null, Draining: false }
             && other.Name != name
-            && !other.IsCompacting()
+            && other.CanSave()
             && (other.StorageLow == false || own.StorageLow == true);
     }
 

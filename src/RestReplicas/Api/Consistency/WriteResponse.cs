@@ -124,6 +124,11 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.StorageFull:
                 return Problems.StorageFull();
 
+            case WriteResult.FileLost:
+                return Problems.NoLeader(
+                    "A file of the only voter's database was deleted, so nothing was written. Read the warnings in GET /cluster before "
+                    + "you stop that node.");
+
             case WriteResult.NeedsLevel(var level):
                 return NeedsLevel(level);
 

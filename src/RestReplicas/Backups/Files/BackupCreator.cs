@@ -152,7 +152,7 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
                 return new BackupCopy.Damaged();
             }
 
-            if (!StorageErrors.IsRefusedCopy(cause))
+            if (!StorageErrors.IsRefusedCopy(cause) && cause is not LostFileException)
             {
                 throw;
             }

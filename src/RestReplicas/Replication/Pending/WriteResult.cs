@@ -20,7 +20,7 @@ public abstract record WriteResult
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
     public bool IsRefused =>
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotNow or CannotCreate or OfChange;
+            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotNow or CannotCreate or OfChange or FileLost;
 
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
@@ -82,6 +82,9 @@ public abstract record WriteResult
 
     /// <summary>No majority of the voters answers and has free space. Nothing was written. Deletes are still accepted.</summary>
     public sealed record StorageFull : WriteResult;
+
+    /// <summary>The database of the sole voter was deleted. Nothing was queued.</summary>
+    public sealed record FileLost : WriteResult;
 
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
     public sealed record NeedsLevel(int Level) : WriteResult;

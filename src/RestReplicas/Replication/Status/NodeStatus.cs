@@ -53,6 +53,8 @@ public sealed record NodeStatus(
     /// <summary>Less than <c>Storage:Reserve</c> is free, on the disk or within <c>Storage:MaxDatabaseBytes</c>.</summary>
     public bool StorageLow => View.Low;
 
+    public bool IsSoleVoter => View.Configuration is { Voters.Count: 1 } configuration && configuration.Names(Name, Disk);
+
     /// <summary>This node leads and serves.</summary>
     public bool Leads => View is { Role: Role.Leader, Serving: true };
 

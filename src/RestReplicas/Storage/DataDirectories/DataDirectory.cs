@@ -81,6 +81,8 @@ public sealed partial class DataDirectory : IDisposable
 
     internal RunningCopies Copies { get; }
 
+    internal DatabaseFiles Files { get; } = new();
+
     private string DamagedMarkFile => Path.Combine(Generation, DamagedMark);
 
     /// <summary>
@@ -134,11 +136,12 @@ public sealed partial class DataDirectory : IDisposable
     /// <summary>
     /// Opens the current database; no other one becomes current meanwhile. An open database can still be read after a switch.
     /// </summary>
+    /// <exception cref="LostFileException">A file is gone. SQLite would create an empty WAL, and read wrong pages.</exception>
     internal T OpenOn<T>(Func<string, T> open)
     {
         lock (_switching)
         {
-            return open(Database);
+            return Files.FindLost() is { } lost ? throw new LostFileException(lost) : open(Database);
         }
     }
 

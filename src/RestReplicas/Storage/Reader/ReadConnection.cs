@@ -6,7 +6,7 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Storage.Reader;
 
 /// <summary>A read-only connection with its prepared statements.</summary>
-internal sealed class ReadConnection(string file, PublishedStates states) : IDisposable
+internal sealed class ReadConnection(string file, SqliteConnection connection, PublishedStates states) : IDisposable
 {
     /// <summary>Selects the document, if it exists, and the applied position in one row: one statement reads a single state.</summary>
     private const string DocumentQuery = $"""
@@ -24,7 +24,7 @@ internal sealed class ReadConnection(string file, PublishedStates states) : IDis
 
     public string File { get; } = file;
 
-    public SqliteConnection Connection { get; } = SqliteConnections.OpenReader(file);
+    public SqliteConnection Connection { get; } = connection;
 
     public EntryReader Entries => _entries ??= new(Connection);
 

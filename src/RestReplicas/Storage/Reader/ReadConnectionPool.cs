@@ -9,6 +9,8 @@ namespace RestReplicas.Storage.Reader;
 /// </summary>
 internal sealed class ReadConnectionPool : IDisposable
 {
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrentStack<ReadConnection> _idle = [];
     private readonly DataDirectory _directory;
     private readonly int _maxIdle;
@@ -42,16 +44,34 @@ internal sealed class ReadConnectionPool : IDisposable
     }
 
     /// <summary>Takes a connection from the pool. The caller must <see cref="Return"/> the connection.</summary>
-    public ReadConnection Take()
+    public ReadConnection Take() => TryTake() ?? WaitForIdle();
+
+    /// <summary>Like <see cref="Take"/>, but returns null if the files are lost, and all connections to them are in use.</summary>
+    public ReadConnection? TryTake()
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, _directory.States));
+        try
+        {
+            return TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, SqliteConnections.OpenReader(file), _directory.States));
+        }
+        catch (LostFileException)
+        {
+            return _directory.Files.TakeSpare() is { } spare ? new ReadConnection(_directory.Database, spare, _directory.States) : null;
+        }
     }
 
     /// <param name="isUsable">False if the connection has failed, and so may still be inside a transaction.</param>
     public void Return(ReadConnection connection, bool isUsable)
     {
-        if (isUsable && !_disposed && _idle.Count < _maxIdle && connection.File == _directory.Database)
+        var isIrreplaceable = _directory.Files.Lost is not null;
+        if (isIrreplaceable && !isUsable)
+        {
+            connection.Connection.ResetStatements();
+            connection.TryEnd();
+        }
+
+        var isWanted = isIrreplaceable || (isUsable && _idle.Count < _maxIdle);
+        if (isWanted && !_disposed && connection.File == _directory.Database)
         {
             _idle.Push(connection);
         }
@@ -78,6 +98,13 @@ internal sealed class ReadConnectionPool : IDisposable
     {
         var converted = ReadFailureException.Convert(failure, connection.Connection.Handle);
         return converted == failure ? null : converted as ReadFailureException;
+    }
+
+    private ReadConnection WaitForIdle()
+    {
+        ReadConnection? idle = null;
+        SpinWait.SpinUntil(() => (idle = TakeIdle()) is not null, WaitLimit);
+        return idle ?? throw new LostFileException(_directory.Files.Lost!);
     }
 
     private ReadConnection? TakeIdle()

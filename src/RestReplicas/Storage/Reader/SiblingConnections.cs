@@ -11,9 +11,8 @@ internal sealed class SiblingConnections(ReadConnectionPool pool, ReadConnection
 
     public IReadOnlyList<SqliteConnection> Open(int count)
     {
-        while (_taken.Count < count && _sameState.Count == _taken.Count)
+        while (_taken.Count < count && _sameState.Count == _taken.Count && pool.TryTake() is { } sibling)
         {
-            var sibling = pool.Take();
             _taken.Add(sibling);
             if (sibling.Begin() == applied && sibling.File == own.File)
             {

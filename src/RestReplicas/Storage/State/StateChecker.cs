@@ -34,6 +34,9 @@ internal sealed partial class StateChecker(
     /// <summary>Returns whether other work waits for the disk.</summary>
     public Func<bool> IsDiskLimit { get; init; } = () => false;
 
+    /// <summary>Returns whether a new connection would read the writer's files.</summary>
+    public Func<bool> CanOpen { get; init; } = () => true;
+
     /// <summary>The interval at which a pass records its place, and adapts its speed. A shorter pass is not worth resuming.</summary>
     public TimeSpan BookmarkEvery { get; init; } = TimeSpan.FromMinutes(1);
 
@@ -65,7 +68,7 @@ internal sealed partial class StateChecker(
     {
         try
         {
-            while (!_stopping.IsSet)
+            while (!_stopping.IsSet && CanOpen())
             {
                 if (!CheckAll())
                 {

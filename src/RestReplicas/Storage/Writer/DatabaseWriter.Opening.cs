@@ -28,6 +28,7 @@ public sealed partial class DatabaseWriter
 
             // Only the end of a checkpoint waits for readers. Saves are delayed meanwhile, so limit the wait.
             connection.Run("PRAGMA busy_timeout = 20");
+            setup.Directory.Files.Watch(file);
             return new(setup, connection, disk, wake);
         }
         catch (Exception e)
@@ -35,6 +36,7 @@ public sealed partial class DatabaseWriter
             // The cause is read from the connection, so the connection must still be open.
             var isCausedByFile = e is SqliteException or IOException or InvalidDataException or JsonException;
             var refusal = isCausedByFile ? DamageEvidence.Refusal(file, e, connection?.Handle) : null;
+            setup.Directory.Files.StopWatching();
             connection?.Dispose();
             if (refusal is not null)
             {

@@ -58,6 +58,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _checker = new(directory.Database, options.CheckBytesPerSecond, _damage.Report, Repairs.RebuildIndex, logger)
         {
             IsDiskLimit = () => Flow.Gauge.IsLimit,
+            CanOpen = () => directory.Files.FindLost() is null,
         };
         _state.Indexes.RoomForRuns = disk.MeasureSpareBytes;
         _state.Attach(_checker.Changes);
@@ -133,6 +134,7 @@ public sealed partial class DatabaseWriter : IDisposable
         _readers.Dispose();
         _state.Indexes.Reset();
         _log.Dispose();
+        _directory.Files.StopWatching();
         Connection.Dispose();
     }
 

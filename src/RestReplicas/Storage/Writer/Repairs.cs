@@ -60,6 +60,9 @@ internal sealed partial class Repairs(
     public void ReplaceEntry(Entry entry) => Request("entry", () =>
         entry.Index <= state.LastIndex ? connection.Transact(Work, () => log.Repair(entry)) : TransactionResult.Committed.Instance);
 
+    /// <summary>Saves the commits of a WAL that was deleted. Without them, a restart would go back on votes and replies.</summary>
+    public void RescueWal() => Request("wal", connection.CopyWal);
+
     /// <summary>Finds out whether idempotency keys are lost, before a retry depends on them.</summary>
     public void CheckKeys() => Request("check", () => ChangeState(state.Keys.CheckSaved));
 

@@ -91,6 +91,13 @@ internal sealed class WriteConnection : IDisposable
     /// <inheritdoc cref="WalCheckpointer.Truncate"/>
     public void TruncateWal() => Require(Try(Checkpointer.Truncate));
 
+    /// <summary>Copies as much of the WAL into the database as readers allow, and does not disturb them.</summary>
+    public TransactionResult CopyWal() => Try(() =>
+    {
+        WalCopier.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out _);
+        _preallocation.Reset();
+    });
+
     /// <summary>Makes the connection fail unless work that cannot wait or be left out has committed. Returns the final result.</summary>
     public TransactionResult Require(TransactionResult result) => result switch
     {

@@ -1,0 +1,41 @@
+using RestReplicas.Common;
+using RestReplicas.Storage.DataDirectories;
+
+namespace RestReplicas.Replication;
+
+/// <summary>Takes a node out of its cluster if its database or WAL is deleted (PROTOCOL.md, Disks that fail).</summary>
+internal sealed class LostFileWatch(Node node, DataDirectory directory) : PollingService(TimeSpan.FromSeconds(1))
+{
+    private const string Topic = "files";
+
+    protected internal override async Task Poll(CancellationToken stopping)
+    {
+        // A node that stops does not wait for a disk that hangs.
+        await Task.Run(Check, stopping).WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task Check()
+    {
+        if (directory.Files.FindLost() is not { } file)
+        {
+            return;
+        }
+
+        var status = node.Status;
+        var advice = status.IsSoleVoter
+            ? "Do not stop it yet, because it may have the only copy. First save its data with "
+                + $"'restreplicas export --from {status.Address.PublicUrl} --output saved.ndjson'."
+            : "If another node leads, restart this one, and it gets the data again. If none does, do not stop it yet.";
+        node.Warnings.Set(
+            Topic,
+            $"'{file}' was deleted, moved or replaced, so this node saves no more writes. {advice} "
+            + "See 'Deleted files' in docs/operate/troubleshooting.md.");
+        if (!status.IsSoleVoter)
+        {
+            await node.Transfer(to: null, CancellationToken.None);
+            node.Retire();
+        }
+
+        node.Store?.Repairs.RescueWal();
+    }
+}
