@@ -1,4 +1,5 @@
 using RestReplicas.Api.Cluster;
+using RestReplicas.Replication;
 
 namespace RestReplicas.Tests.Api.Cluster;
 
@@ -77,6 +78,41 @@ public sealed class CompactionTests : FolderTest
 
         (await node.Put("/v1/things/a?timeout=60000", "{}")).Is(201);
         Assert.Equal([Path.Combine(node.Data.Root, "gen-1")], Directory.EnumerateDirectories(node.Data.Root, "gen-*"));
+    }
+
+    [Theory]
+    [InlineData("Forward", 201)]
+    [InlineData("Redirect", 307)]
+    public async Task A_compacting_follower_passes_current_reads_and_writes_to_whichever_node_leads(string onFollower, int writeStatus)
+    {
+        await using var cluster = await WebCluster.Start(
+            3, [.. WebCluster.LongTimeouts, ("Reads:Current", "true"), ("Writes:OnFollower", onFollower)]);
+        var leader = await cluster.Leader();
+        var follower = await cluster.Follower();
+        var successor = cluster.Nodes.Except([leader, follower]).Single();
+        await follower.CatchesUpWith(leader);
+        using var held = new HeldCopy(follower.Data);
+        var compacting = Compact(follower, "?pause=true");
+        await held.Reached;
+        await AssertPassesOn(leader);
+
+        await Eventually.Holds(async () => await leader.Node.Transfer(successor.Status.Name, Cancelled) is TransferResult.Done);
+        await follower.Until(status => status.LeaderElsewhere == successor.Status.Address);
+        await AssertPassesOn(successor);
+
+        await cluster.Kill(successor.Name);
+        await follower.Until(status => status.LeaderElsewhere is null);
+        Assert.Equal("unknown", (await follower.Get("/v1/things")).Is(200)["Replica-Staleness"]);
+        (await follower.Put("/v1/things/c?timeout=100", "{}")).IsProblem(503, "no-leader");
+        held.Dispose();
+        (await compacting).Is(200);
+
+        async Task AssertPassesOn(WebNode to)
+        {
+            await to.Write(to.Name);
+            (await follower.Get($"/v1/things/{to.Name}?timeout=60000")).Is(200);
+            (await follower.Put($"/v1/others/{to.Name}?timeout=60000", "{}")).Is(writeStatus);
+        }
     }
 
     private static Task<TestResponse> Compact(WebNode node, string query = "") => node.Send("POST", $"/cluster/compact/{node.Name}{query}");
