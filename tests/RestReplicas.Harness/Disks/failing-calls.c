@@ -17,9 +17,8 @@ enum { MAX_DESCRIPTORS = 2048, MAX_FILES = 512, MAX_CHANGES = 65536, MAX_PAGE = 
 enum state { SAFE, DIRTY, LOST };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static char folder[4096], has_error[MAX_DESCRIPTORS];
-static const char *failed;
-static int calls_left, error, last_written, file_count, change_count;
+static char folder[4096], failing_call[32], has_error[MAX_DESCRIPTORS];
+static int failed, calls_left, error, last_written, file_count, change_count;
 static struct { ino_t inode; int descriptor; } files[MAX_FILES]; /* kept open, so that no inode is used twice */
 static struct change { int file; off_t start, end; enum state state; } changes[MAX_CHANGES];
 
@@ -48,9 +47,9 @@ static int leave(int fails)
 static int is_due(const char *call)
 {
     last_written = -1;
-    if (calls_left <= 0 || --calls_left > 0)
+    if (strcmp(call, failing_call) != 0 || calls_left <= 0 || --calls_left > 0)
         return 0;
-    failed = call;
+    failed = 1;
     return 1;
 }
 
@@ -148,19 +147,20 @@ int rename(const char *from, const char *to)
     return leave(is_in_folder(to) && is_due("rename")) ? -1 : NEXT(rename)(from, to);
 }
 
-/* The call with this number, from 1, fails. */
-void fail_call(const char *in_folder, int number, int with)
+/* Of the calls of one kind, the one with this number fails. The first has 1. */
+void fail_call(const char *in_folder, const char *call, int number, int with)
 {
     pthread_mutex_lock(&lock);
     strncpy(folder, in_folder, sizeof folder - 1);
+    strncpy(failing_call, call, sizeof failing_call - 1);
     calls_left = number;
     error = with;
-    failed = NULL;
+    failed = 0;
     last_written = -1;
     leave(0);
 }
 
-const char *failed_call(void) { return failed; }
+int has_failed(void) { return failed; }
 
 /* Ends the faults, and overwrites all that a power failure would lose. */
 void lose_cache(void)

@@ -25,7 +25,15 @@ internal sealed class DatabaseCopy(SqliteConnection source, string into, CopyRun
     {
         using var file = DurableFile.Create(into, isPrivate: false);
         using var copy = new SqliteStatement(source, "VACUUM INTO ?1");
-        Write(file, source, () => copy.Bind(1, into).Run());
+        try
+        {
+            Write(file, source, () => copy.Bind(1, into).Run());
+        }
+        finally
+        {
+            File.Delete($"{into}-journal"); // SQLite leaves it after a failed sync
+        }
+
         file.Complete();
     }
 

@@ -22,35 +22,54 @@ internal static class FailingCallCampaign
         var snapshot = (await StoreWorld.CreateSnapshot(node.Snapshots))!;
         File.Copy(Directory.GetFiles(node.Data.Snapshots).Single(), $"{folder}/snapshot.db");
         var kinds = new FileKinds(node, snapshot, $"{folder}/snapshot.db").All.ToList();
-        kinds.ForEach(kind => FailEachCall(kind, $"{folder}/disk"));
+        foreach (var kind in kinds)
+        {
+            await FailWriting(kind, $"{folder}/disk");
+        }
 
         var export = kinds.Single(kind => kind.Name == "export");
-        Assert.Null(Attempt(export, $"{folder}/disk", FailingCalls.AllSyncs, Unsupported).Failure);
+        Assert.Null(Attempt(export, $"{folder}/disk", "sync", FailingCalls.AllSyncs, Unsupported).Failure);
         return 0;
     }
 
-    private static void FailEachCall(FileKind kind, string disk)
+    /// <param name="attempt">Runs the operation with the failure of one call.</param>
+    private static async Task FailEachCall(string name, Func<string, int, Task> attempt)
     {
-        var whole = Attempt(kind, disk, number: 0, IoError);
-        Assert.Null(whole.Failure);
-        Assert.NotEqual(whole.Before, whole.After);
-        var failed = new SortedSet<string>(StringComparer.Ordinal);
-        for (var number = 1; Attempt(kind, disk, number, IoError) is var result && FailingCalls.Failed is { } call; number++)
+        var failed = new List<string>();
+        foreach (var call in FailingCalls.Kinds)
         {
-            var isRefused = result.Failure is not null && result.After == result.Before;
-            Assert.True(isRefused || result.After == whole.After, $"{kind.Name}, after the failure of call {number} ({call}): {result}");
-            failed.Add(call);
+            await attempt(call, 1);
+            for (var next = 2; FailingCalls.HasFailed(); next++)
+            {
+                failed.Add(call);
+                await attempt(call, next);
+            }
         }
 
-        Console.WriteLine($"{kind.Name}: {string.Join(' ', failed)}");
+        Console.WriteLine($"{name}: {string.Join(' ', failed.Distinct())} ({failed.Count} calls)");
     }
 
-    private static (string Before, string After, Exception? Failure) Attempt(FileKind kind, string disk, int number, int error)
+    private static Task FailWriting(FileKind kind, string disk)
+    {
+        var whole = Attempt(kind, disk, "none", number: 0, IoError);
+        Assert.Null(whole.Failure);
+        Assert.NotEqual(whole.Before, whole.After);
+        return FailEachCall(kind.Name, (call, number) =>
+        {
+            var result = Attempt(kind, disk, call, number, IoError);
+            var isRefused = result.Failure is not null && result.After == result.Before;
+            Assert.True(isRefused || result.After == whole.After, $"{kind.Name}, after the failure of {call} {number}: {result}");
+            return Task.CompletedTask;
+        });
+    }
+
+    private static (string Before, string After, Exception? Failure) Attempt(
+        FileKind kind, string disk, string call, int number, int error)
     {
         var path = Path.Combine(Directory.CreateDirectory(disk).FullName, "target");
         kind.Prepare(path);
         var before = kind.Read(path);
-        FailingCalls.Fail(disk, number, error);
+        FailingCalls.Fail(disk, call, number, error);
         var failure = Record.Exception(() => kind.Write(path));
         FailingCalls.LoseCache();
         try
@@ -71,15 +90,13 @@ internal static class FailingCallCampaign
     {
         var location = Directory.CreateDirectory($"{folder}/backups").FullName;
         await using var node = await WebNode.StartAlone(
-            folder, ("Cluster:Name", "test"), ("Backups:To", location), ("Backups:LogEvery", "00:00:01"));
+            folder, ("Cluster:Name", "test"), ("Backups:To", location), ("Backups:LogEvery", "00:00:00.2"));
         await WriteAndArchive();
-        var failed = new SortedSet<string>(StringComparer.Ordinal);
-        for (var number = 1; number == 1 || FailingCalls.Failed is not null; number++)
+        await FailEachCall("archived log", (call, number) =>
         {
-            FailingCalls.Fail($"{location}/log", number, NoSpace);
-            await WriteAndArchive();
-            failed.Add(FailingCalls.Failed ?? "write");
-        }
+            FailingCalls.Fail($"{location}/log", call, number, NoSpace);
+            return WriteAndArchive();
+        });
 
         FailingCalls.LoseCache();
         using var store = new DirectoryStore(location);
@@ -92,7 +109,6 @@ internal static class FailingCallCampaign
         }
 
         Assert.Equal(node.Status.Applied.Index, archived.Count);
-        Console.WriteLine($"archived log: {string.Join(' ', failed)}");
 
         async Task WriteAndArchive()
         {

@@ -8,15 +8,17 @@ internal static class FailingCalls
 
     private const string Library = "failing-calls.so";
 
-    /// <summary>The kind of the call that has failed; null if the operation had fewer calls.</summary>
-    public static string? Failed => Marshal.PtrToStringUTF8(FailedCall());
+    /// <summary>The kinds of calls. "directory" is the sync of a directory.</summary>
+    public static readonly string[] Kinds = ["close", "directory", "rename", "sync", "write", "write-back"];
 
     [DllImport(Library, EntryPoint = "fail_call")]
-    internal static extern void Fail([MarshalAs(UnmanagedType.LPUTF8Str)] string folder, int number, int error);
+    internal static extern void Fail(
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string call, int number, int error);
 
     [DllImport(Library, EntryPoint = "lose_cache")]
     internal static extern void LoseCache();
 
-    [DllImport(Library, EntryPoint = "failed_call")]
-    private static extern nint FailedCall();
+    /// <summary>False if the operation had fewer calls.</summary>
+    [DllImport(Library, EntryPoint = "has_failed")]
+    internal static extern bool HasFailed();
 }

@@ -126,7 +126,7 @@ public sealed class DiskSpaceTests
     {
         const long DataBytes = MiB / 4;
         var options = new StorageOptions { LogWindowBytes = 1 << 16, LogBytes = 8 * MiB };
-        using var world = new StoreWorld(options, isChecked: false);
+        using var world = new StoreWorld(options, isChecked: false, level: ClusterLevel.First); // without a history
         using var connection = SqliteConnections.OpenReader(world.Data.Database);
         var empty = DatabaseSize.Of(connection).Used;
         var entries = (int)(1.5 * DataBytes / (bytes + 50));
