@@ -1,4 +1,5 @@
 using Dapper;
+using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Storage.History;
 
@@ -22,14 +23,18 @@ public sealed record HistoryStatus(IReadOnlyList<string> CutCollections, long? O
             return new([], oldestEnd);
         }
 
+        // A restore keeps only the end of the history. No disk space brings the rest back, so that does not count as a cut.
         var cut = connection.Query<string>(
             """
             SELECT collection FROM histories
             WHERE collection <> '' AND collection NOT LIKE '%/%'
                 AND first > ifnull((SELECT idx FROM moments WHERE timestamp < @since ORDER BY timestamp DESC, idx DESC LIMIT 1), 0)
+                AND first > (
+                    SELECT ifnull(max(start), 0) FROM (SELECT first AS start, term - lag(term) OVER (ORDER BY first) AS gap FROM terms)
+                    WHERE gap >= @RestoreTermGap)
             ORDER BY collection
             """,
-            new { since });
+            new { since, LogTable.RestoreTermGap });
         return new(cut.AsList(), oldestEnd);
     }
 }

@@ -32,6 +32,16 @@ public sealed class LogReplayTests : FolderTest
     }
 
     [Fact]
+    public async Task The_history_that_a_restore_leaves_out_causes_no_advice_to_add_disk_space()
+    {
+        await Restore(Rewrites(rounds: 3), Data);
+        var restored = OpenRestored();
+
+        Assert.True(restored.Query("SELECT first FROM histories WHERE collection = 'things'").Single() > Documents);
+        Assert.Empty(restored.Reader.ReadHistoryStatus(since: _start).CutCollections);
+    }
+
+    [Fact]
     public async Task Documents_deleted_by_the_replayed_log_take_no_disk_space_after_a_restore()
     {
         var ids = Enumerable.Range(0, 60).Select(i => $"d{i}").ToList();
