@@ -27,6 +27,15 @@ internal static partial class RedisSettings
     /// </summary>
     public static string? FindError(string? configuration)
     {
+        var error = FindErrorInParts(configuration);
+        return error is not null && UrlWithQuery().IsMatch(configuration ?? "")
+            ? "is a URL with a query. Leave out the '?' and what follows: redis://user:password@host:6379/0, or rediss:// for TLS. "
+                + "Options of StackExchange.Redis can follow after commas."
+            : error;
+    }
+
+    private static string? FindErrorInParts(string? configuration)
+    {
         try
         {
             var options = Parse(configuration ?? "");
@@ -118,4 +127,7 @@ internal static partial class RedisSettings
         + @"(?<server>[^,/@]+)(/(?<database>[0-9]{0,9}))?(?<options>,.*)?\z",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex Url();
+
+    [GeneratedRegex(@"\A\w+://[^,]*\?[^@]*\z")]
+    private static partial Regex UrlWithQuery();
 }

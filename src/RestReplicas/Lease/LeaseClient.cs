@@ -27,6 +27,9 @@ public sealed class LeaseClient : IAsyncDisposable
     /// <summary>The name of the cluster that the lease is for, followed by the cluster's id if it was restored.</summary>
     public required string Name { get; init; }
 
+    /// <summary>Whether all servers have passed their last check.</summary>
+    public bool IsConnected => _lease.IsConnected;
+
     /// <param name="answer">Must not block.</param>
     public void Enqueue(LeaseCall call, Action<LeaseResponse> answer) => _calls.Writer.TryWrite((call, answer));
 

@@ -3,6 +3,8 @@ namespace RestReplicas.Lease;
 /// <summary>Checks all Redis servers, so that operators learn of a server that would refuse the lease before a leader fails.</summary>
 internal sealed class LeaseMonitor : IAsyncDisposable
 {
+    private const string NobodyLeads = "Until then nobody can become leader (Lease:OnLoss is StepDown).";
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The interval while a server is not connected.</summary>
@@ -39,6 +41,9 @@ internal sealed class LeaseMonitor : IAsyncDisposable
 
     public int Connected => _servers.Count(s => s.IsConnected);
 
+    /// <summary>Whether a warning of any release says that its node cannot lead.</summary>
+    public static bool PreventsLeading(string warning) => warning.EndsWith(NobodyLeads, StringComparison.Ordinal);
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -51,7 +56,8 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         {
             var holders = await Task.WhenAll(_servers.Select(s => s.Check()));
             RecordOtherCluster(holders.FirstOrDefault(n => n?.Cluster is { } theirs && _cluster() is { } ours && theirs != ours));
-            _warn("lease", RefusalWarning());
+            _warn("lease", Warning(DescribeRefusal));
+            _warn("lease-connection", Warning(server => server.Outage));
             _warn("lease-certificate", CertificateWarning());
             _warn("lease-name", OtherClusterWarning());
             var interval = Connected == _servers.Length ? Interval : ConnectingInterval;
@@ -90,27 +96,26 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         return problems.Count > 0 ? string.Join(' ', problems) : null;
     }
 
-    private string? RefusalWarning()
+    private string? DescribeRefusal(RedisServer server) => server switch
     {
-        var refusing = _servers.Where(s => s.Refusal is not null).ToList();
-        if (refusing.Count == 0)
-        {
-            return null;
-        }
+        { Refusal: null } => null,
+        { IsSentinel: true } => "is a Sentinel. Add the name of its primary to the entry in Lease:Redis: ,serviceName=NAME.",
+        _ => $"refuses the lease: {server.Refusal}. {RedisError.Remedy(server.Refusal, _lease)}",
+    };
 
-        var sentences = refusing.Select(s => $"Redis {s.Address} refuses the lease: {s.Refusal}. {RedisError.Remedy(s.Refusal!, _lease)}");
-        return $"{string.Join(' ', sentences)} {Consequence(refusing.Count)}";
+    private string? Warning(Func<RedisServer, string?> problemOf)
+    {
+        var sentences = _servers.Where(s => problemOf(s) is not null).Select(s => $"Redis {s.Address} {problemOf(s)}").ToList();
+        return sentences.Count == 0 ? null : $"{string.Join(' ', sentences)} {Consequence()}";
     }
 
-    private string Consequence(int refusing)
+    private string Consequence()
     {
-        if (refusing <= (_servers.Length - 1) / 2)
+        if (_servers.Count(s => (s.Refusal ?? s.Outage) is not null) <= (_servers.Length - 1) / 2)
         {
             return "The other servers are enough to elect a leader.";
         }
 
-        return _options.OnLoss == LeaseLoss.StepDown
-            ? "Until then nobody can become leader (Lease:OnLoss is StepDown)."
-            : "Until then leaders are elected without a lease, which takes longer.";
+        return _options.OnLoss == LeaseLoss.StepDown ? NobodyLeads : "Until then leaders are elected without a lease, which takes longer.";
     }
 }

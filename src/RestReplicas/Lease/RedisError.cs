@@ -38,13 +38,19 @@ internal static class RedisError
     public static string Remedy(string message, string lease) => message.Split(' ')[0] switch
     {
         "OOM" => "Raise its maxmemory, or let it evict keys.",
-        "READONLY" => "It is a replica: name its master in Lease:Redis.",
+        "READONLY" => "It is a replica: name its master in Lease:Redis. If that name is moving in a failover, this node follows it.",
         "MISCONF" => "Its log says why it cannot save; the lease needs no saving ('CONFIG SET stop-writes-on-bgsave-error no').",
+        "NOPERM" or "ERR" when Has(message, "command") && (Has(message, "permission") || Has(message, "user")) =>
+            "Allow its user the commands of the lease, which include scripts ('ACL SETUSER … +@all').",
+        "ERR" when Has(message, "DB index") || Has(message, "SELECT") => "Name a database that it has in Lease:Redis, or none.",
         "NOPERM" => $"Allow its user the keys and the channels '{lease}*' ('ACL SETUSER … ~{lease}* &{lease}*').",
         "NOAUTH" or "WRONGPASS" => "Put its password (and user=…) into Lease:Redis.",
         "DENIED" => "Give it a password ('requirepass', and password=… in Lease:Redis), or turn 'protected-mode' off in a private network.",
         "LOADING" => "It is still reading its data, and will serve when it has.",
-        "MOVED" or "CLUSTERDOWN" or "Key" => "It belongs to a Redis Cluster: name a standalone server in Lease:Redis.",
+        "MOVED" or "CLUSTERDOWN" or "Key" =>
+            "Its Redis Cluster is down, or this node does not reach all members. Repair that, or name another server in Lease:Redis.",
         _ => "Fix that server, or name another one in Lease:Redis.",
     };
+
+    private static bool Has(string message, string part) => message.Contains(part, StringComparison.Ordinal);
 }

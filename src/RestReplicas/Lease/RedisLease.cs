@@ -63,6 +63,8 @@ public sealed partial class RedisLease : IAsyncDisposable
     /// <summary>The number of connected servers.</summary>
     public int Connected => _monitor.Connected;
 
+    public bool IsConnected => Connected == _servers.Length;
+
     private int Majority => (_servers.Length / 2) + 1;
 
     /// <summary>The time until which a lease that is acquired or renewed now is valid, less an allowance for clock drift.</summary>
@@ -225,7 +227,8 @@ public sealed partial class RedisLease : IAsyncDisposable
 
     private async Task GiveBack(IRedLock acquired)
     {
-        await acquired.DisposeAsync();
+        // RedLock.net may use a connection that has been replaced.
+        await acquired.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await GiveBack(acquired.LockId);
     }
 

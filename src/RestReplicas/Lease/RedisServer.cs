@@ -69,7 +69,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
     private readonly RedisChannel _events;
     private readonly Action<string> _heard;
     private readonly TimeSpan _limit;
-    private readonly EndPoint _endpoint;
+    private readonly ConfigurationOptions _options;
     private readonly ILogger _logger;
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private bool _subscribed;
@@ -98,8 +98,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
             return accepted;
         };
         Address = RedisSettings.Address(options);
-        _endpoint = options.EndPoints[0];
-        Connecting = ConnectionMultiplexer.ConnectAsync(options);
+        _options = options;
+        Connecting = ConnectionMultiplexer.ConnectAsync(options.Clone());
     }
 
     public string Address { get; }
@@ -107,7 +107,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
     /// <summary>Why the server's certificate is refused; null if it is accepted, or if TLS is not used.</summary>
     public string? CertificateProblem { get; private set; }
 
-    /// <summary>The server's message if it would refuse the lease; null if it would grant it. A timeout does not change this.</summary>
+    /// <summary>The server's message if it would refuse the lease; null if it would grant it. One timeout does not change this.</summary>
     public string? Refusal { get; private set; }
 
     /// <summary>Whether the server responded to the last check, and sends events.</summary>
@@ -116,10 +116,10 @@ internal sealed partial class RedisServer : IAsyncDisposable
     /// <summary>
     /// Completes soon, even if no server is reached, or a Sentinel knows none. After that, the library reconnects automatically.
     /// </summary>
-    public Task<ConnectionMultiplexer> Connecting { get; }
+    public Task<ConnectionMultiplexer> Connecting { get; private set; }
 
     /// <summary>Null until <see cref="Connecting"/> is complete.</summary>
-    public ConnectionMultiplexer? Connection => Connecting.IsCompletedSuccessfully ? Connecting.Result : null;
+    public ConnectionMultiplexer? Connection => Connecting is { IsCompletedSuccessfully: true } done ? done.Result : null;
 
     /// <summary>Checks whether the server responds and would grant the lease, and subscribes to its events.</summary>
     /// <returns>The holder of the lease. Null if it is free, if the server did not respond, or if it has no record of the holder.</returns>
@@ -129,7 +129,8 @@ internal sealed partial class RedisServer : IAsyncDisposable
         {
             var (token, _) = await Holding(ReadScript);
             await Subscribe();
-            Refusal = null;
+            RecordAnswer(refusal: null);
+            _sinceRepair.Reset();
             if (_subscribed && _connected != true)
             {
                 _connected = true;
@@ -142,7 +143,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
         {
             // After any exception of the client library, the server counts as not connected.
             var message = RedisError.Message(e) ?? await Redirection() ?? await ReadRejection(e);
-            Refusal = message ?? Refusal;
+            await RecordFailure(message);
             if (_connected is not null || message is not null || Stopwatch.GetElapsedTime(_startedAt) > StartupPeriod)
             {
                 if (message is null && _connected != false)
@@ -180,15 +181,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
     /// <summary>Sends an event to all nodes that subscribe. This is best effort, too.</summary>
     public Task Publish(string message) => Answer(() => Call<object>(async database => await database.PublishAsync(_events, message)));
 
-    public async ValueTask DisposeAsync()
-    {
-        await ((Task)Connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (Connecting.IsCompletedSuccessfully)
-        {
-            // Do not wait for calls in progress: a frozen server would never complete them.
-            await (await Connecting).CloseAsync(allowCommandsToComplete: false);
-        }
-    }
+    public ValueTask DisposeAsync() => new(Close(Connecting));
 
     /// <summary>Subscribes once a connection exists. The client library repeats the subscription on every later connection.</summary>
     private async Task Subscribe()
@@ -241,7 +234,7 @@ internal sealed partial class RedisServer : IAsyncDisposable
         try
         {
             using var timeout = new CancellationTokenSource(_limit);
-            using var socket = await HostNames.Connect(_endpoint, timeout.Token);
+            using var socket = await HostNames.Connect(_options.EndPoints[0], timeout.Token);
             var words = new byte[128];
             var read = await socket.ReceiveAsync(words, timeout.Token);
             return words[0] == '-' ? Encoding.ASCII.GetString(words, 1, read - 1).Split([" because", "\r\n"], default)[0] : null;

@@ -79,7 +79,7 @@ public class SettingsTests
     [InlineData("Lease:Redis:0", "127.0.0.1:6379,127.0.0.1:6380,127.0.0.1:6381", "Lease:Redis:0 .*Lease:Redis:1")]
     [InlineData("Lease:Redis:0", "127.0.0.1:26379,127.0.0.1:26380,serviceName=main", null)]
     [InlineData("Lease:Redis:0", "redis://:hunter2@127.0.0.1:6379/0", null)]
-    [InlineData("Lease:Redis:0", "redis://:hunter2@127.0.0.1:6379/0?ssl=no", "Lease:Redis:0 .*redis://user:password@host:6379/0")]
+    [InlineData("Lease:Redis:0", "redis://:hunter2@127.0.0.1:6379/0?ssl=no", "Lease:Redis:0 is a URL with a query.*redis://user:password@host:6379/0")]
     [InlineData("Lease:Redis:0", "redis://:hunter,2@127.0.0.1", "Lease:Redis:0 .*StackExchange.Redis")]
     [InlineData("Lease:Redis:0", "redis://:hunter2@", "Lease:Redis:0 .*StackExchange.Redis")]
     [InlineData("Lease:Redis:0", "redis+sentinel://:hunter2@127.0.0.1:26379/main", "Lease:Redis:0 .*StackExchange.Redis")]

@@ -154,6 +154,62 @@ public sealed class LeaseRefusals
         await ours.WaitForNoWarning();
     }
 
+    [Fact]
+    public async Task The_lease_follows_a_name_that_moves_to_another_primary()
+    {
+        await using var old = await RedisProcess.StartNew();
+        await using var next = await RedisProcess.StartNew();
+        var port = Ports.Free();
+        using var name = new PortRelay(port, old.Port);
+        await using var node = new LeaseWithWarnings($"127.0.0.1:{port}");
+        var granted = await LeaseWorld.Acquire(node.Lease);
+
+        await old.Execute($"REPLICAOF 127.0.0.1 {next.Port}");
+        await node.WaitForWarning("READONLY ");
+        name.Target = next.Port;
+
+        await node.WaitForNoWarning();
+        Assert.IsType<LeaseResponse.Granted>(await node.Lease.Renew(granted.Token));
+        Assert.Equal(granted.Token, await next.Execute($"GET {LeaseWorld.Key}"));
+        await node.Lease.Release(granted.Token);
+        Assert.Equal("", await next.Execute($"GET {LeaseWorld.Key}"));
+    }
+
+    /// <summary>The cases run concurrently, because each takes ten seconds.</summary>
+    [Fact]
+    public async Task Each_wrong_entry_gets_its_own_advice()
+    {
+        var folder = TemporaryFolders.CreateFolder().FullName;
+        using var authority = new TestAuthority(folder);
+        authority.Issue("redis");
+        var tlsPort = Ports.Free();
+        await using var redis = await RedisProcess.StartNew(
+            "--databases", "1", "--tls-port", $"{tlsPort}", "--tls-ca-cert-file", authority.File,
+            "--tls-cert-file", authority.Certificate("redis"), "--tls-key-file", authority.Key("redis"));
+        await redis.Execute("ACL SETUSER plain on >secret ~* &* +@all -@scripting");
+        var sentinelPort = Ports.Free();
+        var settings = $"port {sentinelPort}\nbind 127.0.0.1\nsentinel monitor main 127.0.0.1 {redis.Port} 1\n";
+        await File.WriteAllTextAsync($"{folder}/sentinel.conf", settings, Cancelled);
+        await using var sentinel = new ChildProcess("redis-server", [$"{folder}/sentinel.conf", "--sentinel"]);
+
+        await Task.WhenAll(
+            Expect($"127.0.0.1:{Ports.Free()}", "lease-connection", "refuses connections"),
+            Expect($"rediss://{redis.Address}", "lease-connection", "does not use TLS"),
+            Expect($"redis://127.0.0.1:{tlsPort}", "lease-connection", "write rediss://"),
+            Expect($"rediss://127.0.0.1:{tlsPort}", "lease-connection", "tls-auth-clients no"),
+            Expect($"redis://{redis.Address}/1", "lease-connection", "Name a database that it has"),
+            Expect($"redis://plain:secret@{redis.Address}", "lease", "include scripts"),
+            Expect($"127.0.0.1:{sentinelPort}", "lease", "serviceName=NAME"),
+            Expect($"127.0.0.1:{sentinelPort},serviceName=other", "lease-connection", "monitor 'other'"));
+
+        async Task Expect(string entry, string topic, string advice)
+        {
+            var options = Patient with { Redis = [entry], CallLimit = Silence, Authority = authority.File, OnLoss = LeaseLoss.StepDown };
+            await using var node = new LeaseWithWarnings(options) { Topic = topic };
+            await node.WaitForWarning(advice, "nobody can become leader");
+        }
+    }
+
     /// <summary>A node's lease, and what its operator is told of one topic; the same sentence again is not told again.</summary>
     private sealed class LeaseWithWarnings : IAsyncDisposable
     {

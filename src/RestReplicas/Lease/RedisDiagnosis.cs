@@ -1,0 +1,59 @@
+using RestReplicas.Common;
+using StackExchange.Redis;
+
+namespace RestReplicas.Lease;
+
+/// <summary>Finds out why a server gives no answer. The client library reports nearly all causes as a failed connection.</summary>
+internal static class RedisDiagnosis
+{
+    private const byte TlsAlert = 0x15;
+
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the rest of a sentence that begins with the server's address, and the remedy. Sends no password.</summary>
+    public static async Task<string> Explain(ConfigurationOptions options)
+    {
+        if (options.ServiceName is { } service)
+        {
+            return $"leads to no primary. Check that the Sentinels run, that they monitor '{service}', and that this node reaches it.";
+        }
+
+        try
+        {
+            return await Ping(options.EndPoints[0]) switch
+            {
+                '+' or '-' when options.Ssl => "does not use TLS. In Lease:Redis, write redis:// for rediss://, or leave out ssl=true.",
+                '+' or '-' when options.DefaultDatabase > 0 =>
+                    $"responds, but not for database {options.DefaultDatabase}. Name a database that it has in Lease:Redis, or none.",
+                '+' or '-' => "responds, but not within Lease:CallLimit. Check its load, or raise that limit.",
+                null or TlsAlert when options.Ssl =>
+                    "ends the TLS connection. If it demands a client certificate, configure it with 'tls-auth-clients no'. "
+                    + "Otherwise check the database in Lease:Redis.",
+                null or TlsAlert => "closes the connection. If it uses TLS, write rediss:// in Lease:Redis. Otherwise check the port.",
+                _ => "is not a Redis server. Correct the port in Lease:Redis.",
+            };
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            var error = (e as SocketException)?.SocketErrorCode ?? SocketError.TimedOut;
+            return $"{SocketErrors.Describe(error)}. Start it, open its firewall, or correct its address and port in Lease:Redis.";
+        }
+    }
+
+    /// <summary>Returns the first byte of the response; null if the server closes the connection.</summary>
+    private static async Task<int?> Ping(EndPoint server)
+    {
+        using var timeout = new CancellationTokenSource(TimeLimit);
+        using var socket = await HostNames.Connect(server, timeout.Token);
+        try
+        {
+            await socket.SendAsync("*1\r\n$4\r\nPING\r\n"u8.ToArray(), timeout.Token);
+            var first = new byte[1];
+            return await socket.ReceiveAsync(first, timeout.Token) == 0 ? null : first[0];
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using StackExchange.Redis;
+
+namespace RestReplicas.Lease;
+
+// Explains failures that last, and replaces their connection.
+internal sealed partial class RedisServer
+{
+    /// <summary>The time without an answer after which operators are warned. A restart of Redis takes less.</summary>
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>The interval of new connections, and of diagnoses, while the checks fail.</summary>
+    private static readonly TimeSpan RepairEvery = TimeSpan.FromSeconds(5);
+
+    private readonly Stopwatch _withoutAnswer = new();
+    private readonly Stopwatch _sinceRepair = new();
+
+    /// <summary>Why the server has given no answer for some seconds, as <see cref="RedisDiagnosis"/> says; otherwise null.</summary>
+    public string? Outage { get; private set; }
+
+    /// <summary>Whether a Sentinel is used as if it were a server.</summary>
+    public bool IsSentinel => Connection?.GetServers() is [{ ServerType: ServerType.Sentinel }];
+
+    private static async Task Close(Task<ConnectionMultiplexer> connecting)
+    {
+        await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (connecting.IsCompletedSuccessfully)
+        {
+            // Do not wait for calls in progress: a frozen server would never complete them.
+            await using var connection = await connecting;
+            await connection.CloseAsync(allowCommandsToComplete: false);
+        }
+    }
+
+    /// <param name="refusal">The server's message; null if it would grant the lease.</param>
+    private void RecordAnswer(string? refusal)
+    {
+        Refusal = refusal;
+        Outage = null;
+        _withoutAnswer.Reset();
+    }
+
+    /// <param name="refusal">The server's message; null if it gave no answer.</param>
+    private async Task RecordFailure(string? refusal)
+    {
+        if (refusal is null)
+        {
+            _withoutAnswer.Start();
+        }
+        else
+        {
+            RecordAnswer(refusal);
+        }
+
+        _sinceRepair.Start();
+        if (_sinceRepair.Elapsed < RepairEvery)
+        {
+            return;
+        }
+
+        _sinceRepair.Restart();
+        if (_withoutAnswer.Elapsed >= WarnAfter)
+        {
+            Outage = CertificateProblem is null ? await RedisDiagnosis.Explain(_options) : "has a certificate that this node refuses.";
+            Refusal = null;
+        }
+
+        if (Connection is { IsConnected: true } || Connecting.IsFaulted)
+        {
+            await Reconnect();
+        }
+    }
+
+    /// <summary>
+    /// Replaces the connection. When a managed Redis fails over, its name leads to another server, but the library keeps a connection for
+    /// as long as it is open. The old connection serves until the new one exists, because a full server still renews a lease.
+    /// </summary>
+    private async Task Reconnect()
+    {
+        var old = Connecting;
+        var next = ConnectionMultiplexer.ConnectAsync(_options.Clone());
+        await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Connecting = next;
+        _subscribed = false;
+        await Close(old);
+    }
+}
