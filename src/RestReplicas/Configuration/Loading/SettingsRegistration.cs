@@ -14,6 +14,7 @@ public static class SettingsRegistration
     public static WebApplicationBuilder AddSettings(this WebApplicationBuilder builder, params string[] arguments)
     {
         var settings = Settings.Read(builder.Configuration, arguments);
+        LoggingSettings.Check(builder.Configuration);
         foreach (var section in typeof(Settings).GetProperties())
         {
             builder.Services.TryAdd(ServiceDescriptor.Singleton(section.PropertyType, section.GetValue(settings)!));
