@@ -14,6 +14,7 @@ public static class BackupRegistration
             .AddSingleton<ScheduledBackups>()
             .AddHostedService<BootstrapGuard>()
             .AddHostedService<RevocationArchiver>()
+            .AddHostedService<BackupDirectoryMonitor>()
             .AddHostedService(provider => provider.GetRequiredService<ScheduledBackups>());
         return builder;
     }

@@ -44,7 +44,8 @@ internal static class BackupsCommand
         var catalog = new Catalog(await List(location, name, options), DateTime.UtcNow).WithoutDamaged();
         if (catalog is { Clusters.Count: 0, Unidentified.Count: 0 })
         {
-            throw new StartupException($"{location} has no backup of the cluster '{name}'. If it has another name, add --of NAME.");
+            var advice = DirectoryTree.AdviceIfEmpty(location) ?? "If it has another name, add --of NAME.";
+            throw new StartupException($"{location} has no backup of the cluster '{name}'. {advice}");
         }
 
         var lines = Describe(catalog).Prepend($"Backups of '{name}' in {location}");

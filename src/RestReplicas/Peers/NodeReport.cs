@@ -77,6 +77,18 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
+    /// <summary>The node's warnings with their topics, and its notes; left out if it has an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Finding>? Findings { get; init; }
+
+    /// <summary>The voters that the node can connect to; left out if it has an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PeerReach? Reach { get; init; }
+
+    /// <summary>True if the node's new disk will get its predecessor's vote without an operator; otherwise left out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? AwaitsVote { get; init; }
+
     /// <summary>The database or WAL that was deleted while the node ran; left out if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LostFile { get; init; }

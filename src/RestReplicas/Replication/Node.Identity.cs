@@ -12,10 +12,15 @@ public sealed partial class Node
         Backup = BackupToReport(),
         HandedOver = HandedOver,
         LostFile = LostFile,
+        Findings = ListFindings(),
+        Reach = Reach,
+        AwaitsVote = AwaitsVote(Status) ? true : null,
         KnownPeers = KnownPeers,
         Folder = DescribeFolder?.Invoke(),
         Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
     };
+
+    internal PeerReach Reach { get; set; } = new(Reached: [], Blocked: []);
 
     /// <summary>Returns the part of the report that describes the node's folder. Set before the start.</summary>
     internal Func<FolderStatus?>? DescribeFolder { get; set; }
@@ -64,6 +69,23 @@ public sealed partial class Node
 
     /// <summary>Records which clusters the leader's cluster was restored from.</summary>
     internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _identity.Related.Record(cluster, restoredFrom);
+
+    private List<Finding> ListFindings()
+    {
+        var findings = Warnings.Findings.ToList();
+        if (_lease is { IsConnected: false } && !findings.Exists(finding => finding.Topic.StartsWith("lease", StringComparison.Ordinal)))
+        {
+            findings.Add(new Finding("lease-connection", CheckStates.Pending, "The node is connecting to Redis."));
+        }
+
+        return findings;
+    }
+
+    private bool AwaitsVote(NodeStatus status) =>
+        _cluster.ReplaceDisks == DiskReplacement.Automatic
+        && status.View.Configuration is { } configuration
+        && !configuration.Names(_name, status.Disk)
+        && (configuration.Find(_name) is not null || configuration.Replacing.Contains(_name));
 
     private PeerStatus.BackupStatus? BackupToReport()
     {

@@ -230,6 +230,7 @@ public sealed class UpgradeTests : ClusterTest
         {
             await load.StopAndVerify();
             Assert.Empty(load.Failures);
+            Assert.DoesNotContain(Cluster.Nodes.SelectMany(node => node.Process.Output), BrokenDependencyTests.IsNewWarning);
         }
 
         public ValueTask DisposeAsync() => load.DisposeAsync();

@@ -33,6 +33,9 @@ public sealed record ClusterBody(
     /// </summary>
     public int? NextLevel { get; init; }
 
+    /// <summary>The results of all checks, by their names. A check has several results if it has found several things.</summary>
+    public IReadOnlyList<CheckResult>? Checks { get; init; }
+
     /// <summary>The id that systemd has given to the present start of the node that responds; left out without systemd.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Invocation { get; init; }
@@ -42,6 +45,7 @@ public sealed record ClusterBody(
 public sealed record ClusterNode : NodeReport
 {
     /// <summary>A node that did not answer.</summary>
+    [JsonConstructor]
     public ClusterNode(string name)
         : base(name)
     {

@@ -58,7 +58,8 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var majority = (voters.Count / 2) + 1;
         var level = reached.Max(s => s.Level);
         var readByAll = answers.Min(a => a.Status?.MaxLevel ?? ClusterLevel.First);
-        return new(
+        var tolerates = FaultTolerance.Count(majority, up.Count(s => s.StorageLow != true), up.Count(s => s.Damage is null));
+        var cluster = new ClusterBody(
             reached.Select(s => s.Cluster).FirstOrDefault(id => id is not null),
             own.Name.Value,
             leader?.Name,
@@ -66,7 +67,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             leader?.Term,
             Voters: voters.Count,
             Quorum: voters.Count > 0 && up.Count >= majority,
-            Tolerates: FaultTolerance.Count(majority, up.Count(s => s.StorageLow != true), up.Count(s => s.Damage is null)),
+            Tolerates: FaultTolerance.CountConnected(tolerates, majority, up, (from, to) => from.Reach?.Blocked.Contains(to.Name) == true),
             Nodes: [.. answers.Select(a => Describe(a.Name, a.Status, voters, committed))])
         {
             Name = options.Name,
@@ -75,6 +76,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             NextLevel = readByAll > level ? readByAll : null,
             Invocation = Environment.GetEnvironmentVariable("INVOCATION_ID"),
         };
+        return cluster with { Checks = ClusterChecks.Run(cluster) };
     }
 
     private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) =>

@@ -19,6 +19,7 @@ internal sealed class PeerRequestHandler(
     StreamUpgradeHandler upgrades,
     StreamReceiver streams,
     RevokedKeys revoked,
+    PortMonitor ports,
     PeerSecret secret,
     NodeCredentials credentials,
     ReplicationOptions replication,
@@ -41,6 +42,7 @@ internal sealed class PeerRequestHandler(
         var isGet = HttpMethods.IsGet(context.Request.Method);
         if (isGet && path == PeerRoutes.Status)
         {
+            ports.RecordCall(context.Request.Headers[PeerClient.CallerHeader].ToString());
             var status = node.Report;
             PeerStatusHeaders.Write(status, context.Response.Headers);
             var question = RestorePointQuestion.Parse(context.Request.Headers[RestorePointQuestion.Header]);

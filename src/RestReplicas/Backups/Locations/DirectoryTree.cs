@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using RestReplicas.Backups.Planning;
 
 namespace RestReplicas.Backups.Locations;
 
@@ -13,6 +14,12 @@ internal sealed class DirectoryTree(string directory)
 
     /// <summary>Returns the name of the folder that contains a file or folder; an empty name for the directory itself.</summary>
     public static string ParentOf(string name) => name[..(name.TrimEnd('/').LastIndexOf('/') + 1)];
+
+    /// <summary>Returns advice for a directory without the backups of any cluster; null for other locations.</summary>
+    public static string? AdviceIfEmpty(string location) =>
+        Directory.Exists(location) && new DirectoryTree(location).TopFiles().TrueForAll(file => BackupName.Parse(file) is null)
+            ? "It has none of another cluster either. Check that its disk is mounted, and that the path is right."
+            : null;
 
     public string PathOf(string name) => Path.TrimEndingDirectorySeparator(Path.Combine(directory, name));
 

@@ -103,9 +103,11 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
         var listing = await ProgressLine.Show($"Listing {request.From}", _store!.ListAll(arguments.SourceName, CancellationToken.None));
         if (listing.Backups.Count == 0)
         {
+            const string OtherName =
+                "Set --Cluster:Name if the cluster has another name. To restore it under this name, as for a drill, add --of NAME.";
             var advice = listing.Logs.Count > 0
                 ? "Its log is there, but is of no use without one. Copy a backup there, if you have one elsewhere."
-                : "Set --Cluster:Name if the cluster has another name. To restore it under this name, as for a drill, add --of NAME.";
+                : DirectoryTree.AdviceIfEmpty(request.From) ?? OtherName;
             throw new InvalidDataException($"It has no backup of the cluster '{arguments.SourceName}'. {advice}");
         }
 

@@ -37,6 +37,7 @@ internal sealed partial class BackupSchedule(
     private bool _isRunningElsewhere;
     private long _failures;
     private bool _isLocationUnreachable;
+    private bool _hasLocationChanged;
 
     /// <summary>How often this node failed to make a backup, or to list the existing ones.</summary>
     public long Failures => Interlocked.Read(ref _failures);
@@ -45,9 +46,18 @@ internal sealed partial class BackupSchedule(
 
     private TimeSpan RefreshEvery => Shorter(options.Every / 10, TimeSpan.FromMinutes(2));
 
+    /// <summary>Makes the next poll list the location, and retry a failed backup. Can be called from any thread.</summary>
+    public void RefreshSoon() => Volatile.Write(ref _hasLocationChanged, true);
+
     /// <summary>Lists the location if that is due, and does what the files there call for. It is cheap to call this often.</summary>
     public async Task Poll(CancellationToken stop)
     {
+        if (Interlocked.Exchange(ref _hasLocationChanged, false))
+        {
+            _refreshedAt = null;
+            _failedAt = null;
+        }
+
         var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery);
         if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
         {

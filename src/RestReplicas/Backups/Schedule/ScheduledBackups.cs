@@ -58,6 +58,9 @@ public sealed class ScheduledBackups : BackgroundService
     /// <summary>How long a stopping node waits for its last log file. Supervisors kill a process that takes too long to stop.</summary>
     internal TimeSpan LastWriteLimit { get; set; } = TimeSpan.FromSeconds(3);
 
+    /// <inheritdoc cref="BackupSchedule.RefreshSoon"/>
+    internal void RefreshSoon() => _schedule.RefreshSoon();
+
     /// <summary>Archives the last writes. The node accepts no more by now, and closes its log afterwards.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)
     {

@@ -11,6 +11,26 @@ internal static class FaultTolerance
     /// <param name="intact">The number of responding voters whose state is not damaged.</param>
     public static int Count(int majority, int withSpace, int intact) => Math.Max(0, Math.Min(withSpace - majority, intact - 1));
 
+    /// <summary>Lowers a count until, whichever voters fail, one of the rest has connections to a majority, in both directions.</summary>
+    /// <param name="isBlocked">Whether the first voter cannot reach the second.</param>
+    public static int CountConnected<T>(int count, int majority, IReadOnlyList<T> voters, Func<T, T, bool> isBlocked)
+    {
+        while (count > 0 && !Survives(voters, count))
+        {
+            count--;
+        }
+
+        return count;
+
+        bool Survives(IReadOnlyList<T> rest, int failures) =>
+            rest.All(voter => Connections(voter, rest) - failures >= majority)
+            || (failures == 0
+                ? rest.Any(voter => Connections(voter, rest) >= majority)
+                : rest.All(failed => Survives([.. rest.Except([failed])], failures - 1)));
+
+        int Connections(T voter, IReadOnlyList<T> rest) => rest.Count(other => !isBlocked(voter, other) && !isBlocked(other, voter));
+    }
+
     /// <summary>Counts by the followers' last responses. Returns null if the node does not lead.</summary>
     /// <param name="timeout">The silence after which a follower counts as failed.</param>
     public static int? CountOnLeader(NodeStatus status, TimeSpan timeout)

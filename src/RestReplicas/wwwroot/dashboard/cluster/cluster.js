@@ -4,6 +4,7 @@ import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/
 import { encoded } from '../shared/names.js';
 import { availableOrigins, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
+import { showChecks } from './checks.js';
 import { update } from './history.js';
 import { canChange, urlForChanges } from './homes.js';
 import { showNeighbours } from './neighbours.js';
@@ -45,6 +46,7 @@ function show(found, changes) {
   last = found;
   showVerdict(verdict(status), `${status.node}, ${url}`);
   $('api').href = `${url}/swagger`;
+  showChecks(status.checks);
   showNeighbours(status);
   $('upgrade').hidden = !changes || !status.nextLevel;
   $('upgrade').querySelector('button').onclick = () => change($('upgrade'), 'POST', 'level');

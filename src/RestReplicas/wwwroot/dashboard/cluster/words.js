@@ -31,7 +31,8 @@ export function toldOf({ name }, nodes) {
 }
 
 /** Returns the state of the cluster (good, fair or bad), a headline, and the details. */
-export function verdict({ cluster, leader, quorum, voters, tolerates, nodes }) {
+export function verdict({ cluster, leader, quorum, voters, tolerates, nodes, checks = [] }) {
+  const failing = new Set(checks.filter(({ state }) => state === 'warning').map(({ name }) => name));
   const up = nodes.filter(node => node.voter && node.reachable); // a voter that restarted with another disk does not count
   const missing = nodes.filter(node => node.voter && !node.reachable);
   const answers = missing.length ? `${and.format(missing.map(node => node.name))} ${missing.length === 1 ? 'does' : 'do'} not answer`
@@ -45,9 +46,9 @@ export function verdict({ cluster, leader, quorum, voters, tolerates, nodes }) {
   const [state, point, rest] =
     !cluster ? ['bad', 'The cluster does not exist yet.', 'It begins when all its voters answer each other.']
     : !quorum ? ['bad', 'No majority answers: nothing can be written.', `${answers}.`]
-    : !leader ? ['bad', 'No leader: writes wait.', `${answers}. The next one is being elected.`]
+    : !leader ? ['bad', 'No leader: writes wait.', `${answers}. ${failing.size > 1 ? 'The checks may say why.' : 'The next one is being elected.'}`]
     : full ? ['bad', `${leader} leads, but disks are full: only deletes are accepted.`, `${answers}.`]
-    : [more || others.length ? 'fair' : 'good', `${leader} leads.`, `${answers}; ${spare}.`];
+    : [more || others.length || failing.size ? 'fair' : 'good', `${leader} leads.`, `${answers}; ${spare}.`];
   return [state, point, rest + others.join('')];
 }
 

@@ -1,0 +1,66 @@
+namespace RestReplicas.Backups.Locations;
+
+/// <summary>Where a directory's files are stored.</summary>
+internal enum DirectoryPlace
+{
+    /// <summary>The directory is missing, or cannot be read.</summary>
+    Missing,
+    ThisMachine,
+    Network,
+    Unknown,
+}
+
+internal static class DirectoryPlaces
+{
+    /// <summary>The beginnings of the names of file systems that pass files on to a program or a host, or that machines share.</summary>
+    private static readonly string[] Opaque = ["fuse", "virtiofs", "9p", "v9fs", "vboxsf", "gfs", "ocfs", "gpfs", "lustre"];
+
+    /// <summary>May wait for ever for a network disk.</summary>
+    public static DirectoryPlace Of(string directory)
+    {
+        try
+        {
+            new DirectoryTree(directory).CheckDirectory();
+            var path = Path.GetFullPath(directory);
+            if (path.StartsWith(@"\\", StringComparison.Ordinal))
+            {
+                return DirectoryPlace.Network;
+            }
+
+            var drive = new DriveInfo(path);
+            return Of(path, drive.DriveFormat, drive.DriveType, OperatingSystem.IsLinux() ? File.ReadAllLines("/proc/self/mounts") : []);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return DirectoryPlace.Missing;
+        }
+    }
+
+    /// <param name="mounts">The lines of /proc/self/mounts.</param>
+    internal static DirectoryPlace Of(string path, string format, DriveType type, IEnumerable<string> mounts)
+    {
+        if (Opaque.Any(start => format.StartsWith(start, StringComparison.Ordinal)))
+        {
+            return DirectoryPlace.Unknown;
+        }
+
+        return type switch
+        {
+            DriveType.Network when !mounts.Any(mount => IsOwnShare(mount, path)) => DirectoryPlace.Network,
+            DriveType.Unknown or DriveType.NoRootDirectory => DirectoryPlace.Unknown,
+            _ => DirectoryPlace.ThisMachine,
+        };
+    }
+
+    /// <summary>Whether a machine has mounted its own network share, as it may to have the same path as the other nodes.</summary>
+    private static bool IsOwnShare(string mount, string path)
+    {
+        if (mount.Split(' ') is not [_, var target, _, var options, ..] || !$"{path}/".StartsWith($"{target}/", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var values = options.Split(',').Select(option => option.Split('=', 2)).ToLookup(option => option[0], option => option[^1]);
+        return values["addr"].Intersect([.. values["clientaddr"], "127.0.0.1", "::1"]).Any();
+    }
+}
