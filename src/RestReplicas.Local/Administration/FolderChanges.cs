@@ -58,7 +58,8 @@ internal static class FolderChanges
         folder.Description.Balancer = balancer ?? folder.Description.Balancer;
         var renewed = folder.Save(renews: true);
         Console.WriteLine($"All nodes' folders have the settings of {FileNames.Description}.");
-        Console.WriteLine(string.Join('\n', StatusWarnings.Group(DescribeCertificates(folder, renewed))));
+        var sentences = DescribeCertificates(folder, renewed).GroupBy(sentence => sentence.Text, sentence => sentence.Owner);
+        Console.WriteLine(string.Join('\n', sentences.Select(names => $"{string.Join(", ", names)}: {names.Key}")));
         Console.WriteLine(ClusterFolder.DeliveryAdvice);
         Console.WriteLine(folder.OtherDeliveryAdvice());
     }

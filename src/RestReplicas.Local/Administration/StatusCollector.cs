@@ -1,9 +1,11 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
 using RestReplicas.Local.Connections;
+using RestReplicas.Peers;
 
 namespace RestReplicas.Local.Administration;
 
@@ -32,40 +34,39 @@ internal sealed class StatusCollector(ClusterApi api)
             .OrderBy(node => node.Name, StringComparer.Ordinal)
             .ToList();
         var rows = await Task.WhenAll(nodes.Select(node => Describe(state, node, stop)));
-        var warnings = replies.Select(reply => reply.Error).OfType<string>().ToList();
-        if (views.Select(view => view.Cluster).OfType<string>().Distinct().Count() > 1)
+        var checks = DescribeFailures(replies, state).ToList();
+        var ofFiles = await CompareFiles(nodes, rows, stop);
+        if (state is null)
         {
-            warnings.Add("The nodes belong to different clusters.");
+            checks.AddRange(ClusterChecks.Group(ofFiles));
+        }
+        else
+        {
+            var description = api.Folder?.Description;
+            var joined = new ClusterViews([.. views.Prepend(state).Select(view => view.Body!)], description);
+            checks = [.. joined.RunChecks(checks), .. description is null ? [] : FolderCheck.Run(joined, description, ofFiles)];
         }
 
-        if (state is not null)
+        return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, checks)
         {
-            warnings.AddRange(new StatusWarnings(state, api.Folder).Find(nodes));
-        }
-
-        if (state?.LeaderObstacle is { } obstacle && replies.Any(reply => reply.Url == state.LeaderUrl && reply.State is null))
-        {
-            warnings.Add($"This machine: {obstacle}");
-        }
-
-        var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
-        var compared = comparisons.OfType<FolderComparison>().ToList();
-        warnings.AddRange(StatusWarnings.Group(compared.SelectMany(node => node.Warnings, (node, text) => (node.Name, text))));
-        var notes = StatusWarnings.Group(compared.SelectMany(node => node.Notes, (node, text) => (node.Name, text))).ToList();
-        if (api.Folder?.Description is { Balancer: not null, HasChosenReads: false })
-        {
-            notes.Add(CurrentReadsAdvice);
-        }
-
-        await CheckBalancer(warnings, notes, stop);
-        return new StatusReport(state?.Leader, state?.Tolerates ?? 0, rows, warnings)
-        {
-            Notes = notes,
             Copies = [.. state?.DescribeCopies() ?? []],
             LastBackup = nodes.Max(node => node.Backup?.At),
             RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
             AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
         };
+    }
+
+    private static IEnumerable<CheckResult> DescribeFailures(NodeReply[] replies, ClusterState? state)
+    {
+        foreach (var error in replies.Select(reply => reply.Error).OfType<string>())
+        {
+            yield return Check.PublicPorts.Warning(error);
+        }
+
+        if (state?.LeaderObstacle is { } obstacle && replies.Any(reply => reply.Url == state.LeaderUrl && reply.State is null))
+        {
+            yield return Check.PublicPorts.Warning($"This machine: {obstacle}");
+        }
     }
 
     private static string RoleOf(ClusterState? state, NodeState node) => node switch
@@ -111,24 +112,41 @@ internal sealed class StatusCollector(ClusterApi api)
         return validity;
     }
 
-    /// <summary>Warns before the balancer's certificate expires. No node sees that certificate, so no node can warn.</summary>
-    private async Task CheckBalancer(List<string> warnings, List<string> notes, CancellationToken stop)
+    private async Task<List<CheckResult>> CompareFiles(List<NodeState> nodes, StatusRow[] rows, CancellationToken stop)
     {
-        if (api.Folder?.Description.Balancer?.Endpoint.PublicUrl is not { } url)
+        var results = new List<CheckResult>();
+        var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
+        foreach (var node in comparisons.OfType<FolderComparison>())
         {
-            return;
+            results.AddRange(node.Warnings.Select(text => FolderCheck.Folder.Warning(text, node.Name)));
+            results.AddRange(node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name)));
         }
 
+        if (api.Folder?.Description is { Balancer: not null, HasChosenReads: false })
+        {
+            results.Add(FolderCheck.Folder.Result(CheckStates.Note, CurrentReadsAdvice));
+        }
+
+        if (api.Folder?.Description.Balancer?.Endpoint.PublicUrl is { } url && await CheckBalancer(url, stop) is { } ofBalancer)
+        {
+            results.Add(ofBalancer);
+        }
+
+        return results;
+    }
+
+    /// <summary>Warns before the balancer's certificate expires. No node sees that certificate, so no node can warn.</summary>
+    private static async Task<CheckResult?> CheckBalancer(string url, CancellationToken stop)
+    {
         if (await ReadValidity(new Uri(url), stop) is not var (start, end))
         {
-            notes.Add($"The balancer does not answer at {url}, so its certificate was not checked.");
+            var detail = $"The balancer does not answer at {url}, so its certificate was not checked.";
+            return FolderCheck.Folder.Result(CheckStates.Unknown, detail);
         }
-        else if (CredentialMonitor.EndsSoon(end, end - start))
-        {
-            warnings.Add(
-                $"The certificate of the balancer at {url} is valid only until {end:yyyy-MM-dd}. "
-                + "Run 'cluster renew', or renew your own certificate. Then install the balancer's files again.");
-        }
+
+        var warning = $"The certificate of the balancer at {url} is valid only until {end:yyyy-MM-dd}. "
+            + "Run 'cluster renew', or renew your own certificate. Then install the balancer's files again.";
+        return CredentialMonitor.EndsSoon(end, end - start) ? FolderCheck.Folder.Warning(warning) : null;
     }
 
     private bool IsRemovedAndStopped(NodeState node) =>

@@ -1,17 +1,26 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
+using RestReplicas.Peers;
 
 namespace RestReplicas.Local.Administration;
 
 /// <summary>The output of <c>cluster status</c>. Its properties are the fields of <c>--json</c>.</summary>
 /// <param name="Tolerates">The number of voters that may still fail.</param>
-internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList<StatusRow> Nodes, IReadOnlyList<string> Warnings)
+internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList<StatusRow> Nodes, IReadOnlyList<CheckResult> Checks)
 {
     private static readonly JsonSerializerOptions Format = new(KeyEntries.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
+
+    public IReadOnlyList<string> Warnings => [.. Checks.Where(check => check.State == CheckStates.Warning).Select(check => $"{check}")];
 
     public bool Healthy => Warnings.Count == 0;
 
     /// <summary>Says what could not be compared with the cluster's folder.</summary>
-    public IReadOnlyList<string> Notes { get; init; } = [];
+    public IReadOnlyList<string> Notes =>
+    [
+        .. Checks
+            .Where(check => check.Name == FolderCheck.Folder.Name && check.State is CheckStates.Note or CheckStates.Unknown)
+            .Select(check => $"{check}"),
+    ];
 
     /// <summary>The progress of snapshots, backups and compactions, in a sentence each.</summary>
     public IReadOnlyList<string> Copies { get; init; } = [];
@@ -41,17 +50,12 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
             Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");
         }
 
-        foreach (var note in Copies.Concat(Notes))
+        foreach (var copy in Copies)
         {
-            Console.WriteLine(Printable.Of(note));
+            Console.WriteLine(Printable.Of(copy));
         }
 
-        var extent = Notes.Count == 0 ? "" : ", as far as it was compared";
-        Console.WriteLine(Healthy ? $"All is well{extent}. Of the voters, {Tolerates} may fail." : "\nWarnings:");
-        foreach (var warning in Warnings)
-        {
-            Console.WriteLine($"- {Printable.Of(warning)}");
-        }
+        CheckReport.Print(Checks, Tolerates, Console.Out);
     }
 
     private static string?[] Cells(StatusRow node) =>

@@ -123,7 +123,7 @@ internal sealed class ClusterDescription
         Balancer?.Validate(Nodes);
         foreach (var name in Nodes.Keys)
         {
-            NodeFolder.ParseSettings(SettingsOf(name), $"The settings of {name}");
+            NodeFolder.ValidateSettings(SettingsOf(name), $"The settings of {name}");
         }
     }
 

@@ -40,6 +40,14 @@ internal sealed class NodeFolder(string root)
     public static Settings ParseSettings(string json, string source, Dictionary<string, string?>? overrides = null) =>
         Explain(source, () => Settings.Read(Load(json).AddInMemoryCollection(overrides).Build()));
 
+    /// <summary>Like <see cref="ParseSettings"/>, and also refuses the settings that only .NET reads.</summary>
+    public static void ValidateSettings(string json, string source) => Explain(source, () =>
+    {
+        var configuration = Load(json).Build();
+        LoggingSettings.Check(configuration);
+        return Settings.Read(configuration);
+    });
+
     /// <summary>Returns the content of a settings file.</summary>
     public static string WithHeader(string json) => $"{HeaderOf(json)}\n{json}";
 
@@ -66,6 +74,18 @@ internal sealed class NodeFolder(string root)
         return [.. names.Distinct().Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>Names the node and its cluster, also if it was set up by hand, or if its settings are invalid.</summary>
+    public string DescribeNode()
+    {
+        var variables = File.Exists(PathOf("environment")) ? File.ReadAllLines(PathOf("environment")) : [];
+        var settings = variables.Select(line => line.Replace("__", ":", StringComparison.Ordinal).Split('=', 2))
+            .Select(pair => KeyValuePair.Create(pair[0], pair.ElementAtOrDefault(1)))
+            .Concat(ReadValues())
+            .ToLookup(setting => setting.Key, setting => setting.Value, StringComparer.OrdinalIgnoreCase);
+        var cluster = settings["Cluster:Name"].FirstOrDefault(new ClusterOptions().Name);
+        return $"{settings["Node:Name"].FirstOrDefault("a node")} of the cluster '{cluster}'{(Exists ? "" : ", set up without a folder")}";
+    }
+
     /// <summary>Returns null if the node has no certificate that can be read.</summary>
     public X509Certificate2? ReadCertificate() => CertificateFile.Read(PathOf(FileNames.Certificate));
 
@@ -77,7 +97,14 @@ internal sealed class NodeFolder(string root)
             KeysFile.Parse(keys, File.ReadAllBytes(keys), Settings.Access.Keys);
         }
 
-        foreach (var secret in new[] { Settings.Backups.KeyFile, Settings.Backups.S3SecretFile }.OfType<string>())
+        LoggingSettings.Check(Load(File.ReadAllText(SettingsFile)).Build());
+        BackupEncryption.ReadKey(Settings.Backups);
+        if (Settings.Lease is { Redis.Count: > 0, Authority: { } authority } && File.Exists(PathOf(authority)))
+        {
+            CertificateAuthority.Load(PathOf(authority));
+        }
+
+        if (Settings.Backups.S3SecretFile is { } secret)
         {
             SecretFile.Read(secret);
         }

@@ -185,7 +185,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
                 return new NodeReply(url) { Error = await Explain(url, response, stop) };
             }
 
-            if (await response.Content.ReadFromJsonAsync<ClusterState>(stop) is not { Nodes: not null, Own: not null } state)
+            if (ClusterState.Read(await response.Content.ReadFromJsonAsync<JsonNode>(stop)) is not { } state)
             {
                 throw new JsonException();
             }

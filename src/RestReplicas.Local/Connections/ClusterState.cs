@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
 using RestReplicas.Peers;
@@ -23,6 +24,14 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
 
     public int? NextLevel { get; init; }
 
+    /// <summary>The whole response, for the checks.</summary>
+    [JsonIgnore]
+    public ClusterBody? Body { get; init; }
+
+    /// <summary>Whether all voters respond, and none of them leads.</summary>
+    public bool IsLeaderless =>
+        Leader is null && (Quorum || Cluster is null) && Nodes.All(node => node.Reachable || !(node.Voter || Cluster is null));
+
     public NodeState Own => Find(Node)!;
 
     public bool HasMixedReleases => Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1;
@@ -31,6 +40,17 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
     public string? LeaderObstacle => this is { Leader: { } name, LeaderUrl: { } url } && name != Node
         ? LeaderPortWatch.Describe(name, url.GetLeftPart(UriPartial.Authority))
         : null;
+
+    /// <summary>Returns null if the JSON is no status of a node.</summary>
+    public static ClusterState? Read(JsonNode? json) =>
+        json.Deserialize<ClusterState>(JsonSerializerOptions.Web) is { Nodes: not null, Own: not null } state
+            ? state with { Body = json.Deserialize<ClusterBody>(JsonSerializerOptions.Web) }
+            : null;
+
+    /// <summary>Returns a line for each failing check, each after a line break.</summary>
+    public static string DescribeWarnings(ClusterBody? body) => body is null
+        ? ""
+        : string.Concat(ClusterChecks.Run(body).Where(check => check.State == CheckStates.Warning).Select(check => $"\n- {check}"));
 
     public NodeState? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
 
@@ -45,12 +65,11 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
 
 internal sealed record NodeState(string Name)
 {
-    /// <summary>The largest acceptable lag. A healthy follower is only a heartbeat behind.</summary>
-    private const double MaxLagMs = 10_000;
-
     public bool Reachable { get; init; }
 
     public bool Voter { get; init; }
+
+    public bool AwaitsVote { get; init; }
 
     public bool? StorageLow { get; init; }
 
@@ -83,7 +102,7 @@ internal sealed record NodeState(string Name)
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    public bool IsReady => this is { Reachable: true, Draining: not true, Damage: null, LagMs: < MaxLagMs };
+    public bool IsReady => this is { Reachable: true, Draining: not true, Damage: null, LagMs: < ClusterChecks.MaxLagMs };
 }
 
 internal sealed record BackupState(DateTime? At, DateTime? RestorableUntil);

@@ -20,6 +20,7 @@ internal sealed class DeploymentPlan
             .. reached.Select(node => new PlannedNode(node.Key, node.Value.Difference!)
             {
                 IsReady = node.Value.IsReady,
+                HasNewDisk = node.Value.AwaitsVote,
                 MayRestart = mayRestartVoters || !voters.Contains(node.Key),
                 AwaitsVote = description.Nodes[node.Key].AwaitsVote,
             }),
@@ -53,6 +54,9 @@ internal sealed record PlannedNode(string Name, NodeDifference Difference)
 {
     public bool IsReady { get; init; }
 
+    /// <inheritdoc cref="SessionReply.AwaitsVote"/>
+    public bool HasNewDisk { get; init; }
+
     public bool MayRestart { get; init; }
 
     public bool AwaitsVote { get; init; }
@@ -63,7 +67,8 @@ internal sealed record PlannedNode(string Name, NodeDifference Difference)
     public bool IsPostponed => NeedsRestart && !MayRestart;
 
     public bool IsCurrent =>
-        Difference is { Starts: false, ChangedFiles: [], HasSameRecord: true } && Difference.Revision == Difference.InstalledRevision;
+        Difference is { Starts: false, ChangedFiles: [], HasSameRecord: true, LacksBackupDirectory: false }
+        && Difference.Revision == Difference.InstalledRevision;
 
     private bool NeedsRestart => Difference is { Starts: true, IsRunning: true };
 }

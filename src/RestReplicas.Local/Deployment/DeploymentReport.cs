@@ -75,6 +75,7 @@ internal sealed class DeploymentReport(DeploymentPlan plan, ClusterFolder folder
         { IsPostponed: true } => "gets only the API keys for now, because its restart would cost the majority",
         { Restarts: true } => "restarts",
         { IsCurrent: true } => "needs no change",
+        { Difference: { ChangedFiles: [], LacksBackupDirectory: true } } => "gets its backup directory, if that disk is mounted",
         { Difference.ChangedFiles: [] } => "only records this deployment",
         _ => "changes without a restart",
     };

@@ -21,4 +21,7 @@ internal sealed record DeploymentSetup(ClusterFolder Folder, ProgramFile Program
 
     /// <summary>The time in which the first nodes of a new cluster become ready after the last.</summary>
     public TimeSpan ReadyLimit { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time in which a new disk gets its vote, after its node's <c>Replication:ReplaceAfter</c>.</summary>
+    public TimeSpan VoteLimit { get; init; } = TimeSpan.FromSeconds(90);
 }

@@ -14,7 +14,7 @@ internal sealed class MachineSession(CancellationToken stop)
     private readonly NodeFolder _source = new("node");
 
     /// <summary>The revision is not checked again, because <see cref="DeploymentChecks"/> has done that for all machines.</summary>
-    private ServiceInstaller Installer => new(_source, isForced: false, replaces: true, stop);
+    private ServiceInstaller Installer => new(_source, isForced: false, replaces: true, stop) { IsDeployment = true };
 
     public static async Task<int> Run()
     {
@@ -99,6 +99,7 @@ internal sealed class MachineSession(CancellationToken stop)
             InstalledRevision = installed.Revision,
             Record = DeploymentRecord.Read(installed),
             HasSameRecord = !delivery.IsChanged(FileNames.Deployed),
+            LacksBackupDirectory = installed.Exists && BackupDirectory.Of(_source.Settings)?.NeedsPreparing() == true,
             ChangedFiles = files,
             ChangedSettings = installed.Exists ? _source.FindChangedSettings(installed) : [],
             KeyChanges = files.Contains(FileNames.Keys) || files.Contains(FileNames.Settings) ? [.. keys.Describe()] : [],
@@ -114,8 +115,18 @@ internal sealed class MachineSession(CancellationToken stop)
         }
 
         using var api = SystemdService.OpenApi();
-        return (await api.AskAll(stop))[0].State is { } state
-            ? new SessionReply { IsReady = state.Own.IsReady, Leader = state.Leader, HasNextLevel = state.NextLevel is not null }
-            : new SessionReply();
+        if ((await api.AskAll(stop))[0].State is not { } state)
+        {
+            return new SessionReply();
+        }
+
+        return new SessionReply
+        {
+            IsReady = state.Own.IsReady,
+            AwaitsVote = state.Own.AwaitsVote,
+            Leader = state.Leader,
+            HasNextLevel = state.NextLevel is not null,
+            Status = state.Body,
+        };
     }
 }

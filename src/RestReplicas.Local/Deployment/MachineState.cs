@@ -11,7 +11,7 @@ internal enum MachineState
     /// <summary>The machine has its files, but its node has not become ready.</summary>
     NotReady,
 
-    /// <summary>The machine has its files, but the promotion of its node is not confirmed.</summary>
+    /// <summary>The machine has its files, but the vote of its node is not confirmed.</summary>
     NotPromoted,
 
     /// <summary>The machine has all that the plan gives it.</summary>

@@ -40,6 +40,11 @@ internal sealed class Machines(DeploymentSetup setup) : IDisposable
             }
         }
 
+        if (Reached.Count == 0 && _connections.Values.FirstOrDefault(connection => !connection.HasFailed) is { } opened)
+        {
+            throw new UserErrorException($"ssh works, but the program has started on no machine. Nothing was changed. {AdviceFor(opened)}");
+        }
+
         if (Reached.Count == 0)
         {
             throw new UserErrorException(
@@ -65,6 +70,17 @@ internal sealed class Machines(DeploymentSetup setup) : IDisposable
     }
 
     public void Dispose() => Parallel.ForEach(_connections.Values, connection => connection.Dispose());
+
+    private static string AdviceFor(IMachineConnection connection) => connection.LastLine switch
+    {
+        var line when line.Contains(" tty", StringComparison.Ordinal) =>
+            "sudo demands a terminal there. With visudo, add 'Defaults:USER !requiretty' for your user, or connect as root.",
+        var line when line.Contains("noexec", StringComparison.Ordinal) =>
+            "Programs cannot run in /var/cache there, and the service needs that, too. Remove noexec from its file system in /etc/fstab, "
+            + "and remount it.",
+        _ => "The machine needs Linux, root or sudo, and free space in /var/cache. The program must be of a release that has "
+            + "'cluster deploy'.",
+    };
 
     private static Dictionary<string, byte[]> ReadFiles(NodeFolder node, byte[] record)
     {
@@ -121,9 +137,7 @@ internal sealed class Machines(DeploymentSetup setup) : IDisposable
 
         if (!connection.HasFailed)
         {
-            ProgressBar.Say(
-                $"The program did not start on {name}, which counts as not reached. The machine needs Linux, root or sudo, and free "
-                + "space in /var/cache. The program must be of a release that has 'cluster deploy'.");
+            ProgressBar.Say($"The program did not start on {name}, which counts as not reached. {AdviceFor(connection)}");
         }
 
         return false;

@@ -1,6 +1,7 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Deployment;
 
@@ -10,6 +11,9 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
     private readonly ClusterFolder _folder = setup.Folder;
     private readonly Dictionary<string, MachineState> _states =
         plan.Nodes.ToDictionary(node => node.Name, node => node.IsCurrent ? MachineState.Installed : MachineState.NotChanged);
+
+    /// <summary>The voters whose new disks have not got their votes.</summary>
+    private readonly HashSet<string> _newDisks = [.. plan.Nodes.Where(node => node.HasNewDisk).Select(node => node.Name)];
 
     private string? _leader = plan.Leader;
     private bool _hasNextLevel;
@@ -26,6 +30,10 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
             }
 
             await WaitUntilAllAreReady();
+            foreach (var node in plan.Nodes)
+            {
+                await WaitForVote(node.Name);
+            }
         }
         catch (UserErrorException e)
         {
@@ -74,8 +82,7 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
             if (await Waiting.Until(() => FindObstacle(name), setup.ReadyLimit, stop) is { } obstacle)
             {
                 _states[name] = MachineState.NotReady;
-                throw new UserErrorException(
-                    $"{obstacle} A new cluster needs all its voters, with open peer ports. 'restreplicas cluster status' says more.");
+                throw new UserErrorException($"{obstacle}\n'restreplicas cluster status' says more.");
             }
 
             if (_folder.Description.Nodes[name].AwaitsVote)
@@ -84,8 +91,32 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
             }
         }
 
-        async Task<string?> FindObstacle(string name) =>
-            (await Ask(name, SessionAction.ReadStatus)).IsReady ? null : $"{name} is not ready.";
+        async Task<string?> FindObstacle(string name)
+        {
+            var reply = await Ask(name, SessionAction.ReadStatus);
+            return reply.IsReady ? null : $"{name} is not ready.{ClusterState.DescribeWarnings(reply.Status)}";
+        }
+    }
+
+    /// <summary>Waits until a new disk votes. Until then, the replacement of another machine could cost the majority for good.</summary>
+    private async Task WaitForVote(string name)
+    {
+        if (!_newDisks.Contains(name))
+        {
+            return;
+        }
+
+        var limit = _folder.Node(name).Settings.Replication.ReplaceAfter + setup.VoteLimit;
+        if (await Waiting.Until(FindObstacle, limit, stop) is { } obstacle && machines.Missing.Count == 0)
+        {
+            throw new UserErrorException($"{obstacle}\nReplace no other machine yet. If the old machine of {name} still runs, stop it.");
+        }
+
+        async Task<string?> FindObstacle()
+        {
+            var warnings = ClusterState.DescribeWarnings((await Ask(name, SessionAction.ReadStatus)).Status);
+            return _newDisks.Contains(name) ? $"{name} has a new disk, which does not vote yet.{warnings}" : null;
+        }
     }
 
     private async Task<SessionReply> Ask(string name, SessionAction action)
@@ -96,6 +127,12 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
         if (reply.IsReady)
         {
             _folder.RecordStarted();
+            _newDisks.Remove(name);
+        }
+
+        if (reply.AwaitsVote)
+        {
+            _newDisks.Add(name);
         }
 
         return reply;
@@ -124,6 +161,7 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
             MachineState.Begun => "begun, but not finished; it may have the change already",
             MachineState.NotReady => $"{installed}, but not ready",
             MachineState.NotPromoted => $"{installed}, but not a voter yet",
+            _ when _newDisks.Contains(name) => $"{installed}, but not a voter yet",
             _ => installed,
         };
     }

@@ -1,3 +1,5 @@
+using RestReplicas.Api.Cluster;
+
 namespace RestReplicas.Local.Deployment;
 
 [JsonConverter(typeof(JsonStringEnumConverter<SessionAction>))]
@@ -23,6 +25,12 @@ internal sealed record SessionReply
     public NodeDifference? Difference { get; init; }
 
     public bool IsReady { get; init; }
+
+    /// <inheritdoc cref="Peers.NodeReport.AwaitsVote"/>
+    public bool AwaitsVote { get; init; }
+
+    /// <summary>The node's view of the cluster; null if it gave none, or if the program on the machine has an earlier release.</summary>
+    public ClusterBody? Status { get; init; }
 
     /// <summary>The leader that the node knows.</summary>
     public string? Leader { get; init; }
@@ -54,6 +62,8 @@ internal sealed record NodeDifference
     public DeploymentRecord? Record { get; init; }
 
     public bool HasSameRecord { get; init; }
+
+    public bool LacksBackupDirectory { get; init; }
 
     public IReadOnlyList<string> ChangedFiles { get; init; } = [];
 

@@ -8,6 +8,8 @@ rm -rf /var/cache/restreplicas-deploy.*
 work=$(mktemp -d /var/cache/restreplicas-deploy.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
+install -m 700 /bin/sh probe
+test -x probe || { echo "/var/cache is mounted with noexec"; exit 1; }
 program=/usr/local/bin/restreplicas
 is_right() { test -f "$program" && echo "$1  $program" | sha256sum --check --status; }
 receive() { program=$work/restreplicas; echo "@restreplicas send $(uname -m)"; head -c "$1" >"$program"; chmod 700 "$program"; }

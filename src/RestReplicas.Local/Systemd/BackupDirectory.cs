@@ -9,6 +9,9 @@ internal sealed record BackupDirectory(string Root)
 {
     private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(20);
 
+    /// <summary>The longest delay of a deployment that may bring an urgent key.</summary>
+    private static readonly TimeSpan QuickLimit = TimeSpan.FromSeconds(3);
+
     /// <summary>Returns null if the backups go to no directory.</summary>
     public static BackupDirectory? Of(Settings settings) =>
         settings.Backups.To is { } to && !to.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal)
@@ -62,6 +65,39 @@ internal sealed record BackupDirectory(string Root)
             ProgressBar.Say($"Note: {Root} is on this machine's system disk, so its backups are lost with the machine.");
         }
     }
+
+    /// <summary>Whether the service's user cannot write here. False for a mount that hangs, which no installation repairs.</summary>
+    public bool NeedsPreparing()
+    {
+        var isWritable = Task.Run(IsWritable);
+        return isWritable.Wait(QuickLimit) && !isWritable.Result;
+    }
+
+    /// <summary>Prepares a known directory only on a disk of its own. Without its mount, backups would fill another disk.</summary>
+    public void PrepareAgain()
+    {
+        if (!NeedsPreparing())
+        {
+            return;
+        }
+
+        string[] ownDisks = [FileSystemOf("/"), FileSystemOf("/var"), FileSystemOf(SystemdService.DataDirectory)];
+        if (FindMissingMount() is null && Responds() && ownDisks.Contains(FileSystemOf(Root)))
+        {
+            var create = $"sudo install -d -o {SystemdService.Name} -m 700 {ShellWord.Of(Root)}";
+            ProgressBar.Say(
+                $"This node makes no backups, because it cannot write to {Root}. Its mount may be missing: mount the disk, and run this "
+                + $"again. To keep backups on this machine's own disk instead: {create}");
+            return;
+        }
+
+        Prepare();
+    }
+
+    /// <summary>Returns the device of the file system on which a directory is, or would be created.</summary>
+    private static string FileSystemOf(string path) => Directory.Exists(path)
+        ? SystemCommand.Read("findmnt", "--noheadings", "--output", "MAJ:MIN", "--target", path).Split('\n')[^1].Trim()
+        : FileSystemOf(Path.GetDirectoryName(path)!);
 
     /// <summary>Returns false for a mount that is stale or hangs.</summary>
     private bool Responds()

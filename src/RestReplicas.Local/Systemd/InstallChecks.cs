@@ -108,8 +108,10 @@ internal static class InstallChecks
         if (!SystemdService.IsInstalledFor(source.Settings) || !secrets.Any(IsSame))
         {
             throw Refusal(
-                $"{installed.Root} has another node, a node of another cluster, or one that was set up by hand. To replace that node, "
-                + $"run 'sudo systemctl stop restreplicas', and move {installed.Root} and {SystemdService.DataDirectory} aside.");
+                $"{installed.Root} has another node: {installed.DescribeNode()}. This folder is for {source.DescribeNode()}"
+                + (SystemdService.IsInstalledFor(source.Settings) ? ", but comes from another 'cluster init'. " : ". ")
+                + $"First check the addresses in {FileNames.Description}, and that this is the right folder: that node may be in use. "
+                + "To keep its data, or to give it up, see 'Taking over nodes' in docs/operate/manual-setup.md.");
         }
 
         bool IsSame(string file) =>

@@ -5,8 +5,9 @@ using RestReplicas.Local.Connections;
 namespace RestReplicas.Local.Systemd;
 
 /// <summary>Waits until the installed node is ready, or until it is clear that the node needs the operator's next step.</summary>
-/// <param name="hadMajority">Whether the cluster had a majority before the restart. Nothing but a ready node will do then.</param>
-internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
+/// <param name="before">The node's view before its restart; null if it gave none. After a majority, only a ready node will do.</param>
+/// <param name="isDeployment">Whether a cluster that had no leader may still have none, because the next machines may correct it.</param>
+internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, CancellationToken stop)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromMinutes(10);
@@ -15,13 +16,27 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
     private static readonly TimeSpan ContactTime = TimeSpan.FromSeconds(5);
 
     private readonly Stopwatch _withoutOthers = new();
+    private readonly LeaderlessWatch _leaderless = new(TimeProvider.System);
     private ClusterState? _state;
 
-    public async Task Wait()
+    public Task Wait() => Wait(FindObstacle);
+
+    public Task WaitForStart() => Wait(_ => null);
+
+    /// <summary>Returns the last lines of a journal, without stack frames and the repetitions of a service that keeps starting.</summary>
+    internal static string ReasonIn(string journal)
+    {
+        string[] noise = ["at ", "--- End", "Started ", "Starting ", "Stopped ", $"{SystemdService.Name}.service: Scheduled"];
+        var lines = journal.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !noise.Any(start => line.StartsWith(start, StringComparison.Ordinal)));
+        return string.Join('\n', lines.Reverse().Distinct().Take(8).Reverse());
+    }
+
+    private async Task Wait(Func<ClusterState, string?> findObstacle)
     {
         using var probe = new ServiceProbe(SystemdService.Folder, SystemdService.ReadInvocation);
         var obstacle = await Waiting.Until(() => Ask(probe), StartLimit, stop)
-            ?? await Waiting.Until(async () => await Ask(probe) ?? FindObstacle(_state!), ReadyLimit, stop);
+            ?? await Waiting.Until(async () => await Ask(probe) ?? findObstacle(_state!), ReadyLimit, stop);
         if (obstacle is not null)
         {
             throw new UserErrorException(
@@ -50,8 +65,10 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
         var (reply, isFromOtherProcess) = await probe.Ask(stop);
         if (reply.State is null && !SystemdService.IsRunning)
         {
-            var log = SystemCommand.Read("journalctl", "--unit", SystemdService.Name, "--lines", "8", "--output", "cat", "--no-pager");
-            throw new UserErrorException($"The service is installed, but its node does not start. The end of its log:\n{log}");
+            var log = SystemCommand.Read("journalctl", "--unit", SystemdService.Name, "--lines=200", "--output", "cat", "--no-pager");
+            throw new UserErrorException(
+                $"The service is installed, but its node does not start. The end of its log:\n{ReasonIn(log)}\n"
+                + "If a setting or a file is wrong, correct the cluster's folder, and deploy it again.");
         }
 
         if (isFromOtherProcess)
@@ -62,6 +79,7 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
         }
 
         _state = reply.State;
+        _leaderless.Record(_state);
         return reply.IsDown ? "The node is starting." : reply.Error;
     }
 
@@ -81,10 +99,10 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
             .SelectMany(node => node.Warnings?.Where(BootstrapGuard.IsWaiting) ?? [], (node, warning) => $"{node.Name} says: {warning}")
             .FirstOrDefault();
         var needsOthers = state.Cluster is null ? guard is not null || state.Nodes.Any(node => !node.Reachable) : !state.Quorum;
-        if (hadMajority || !needsOthers)
+        if (before is { Quorum: true } || !needsOthers)
         {
             _withoutOthers.Reset();
-            return $"{state.Node} has not caught up with a leader yet. {state.Own.LastError}".TrimEnd();
+            return DescribeCatchingUp(state);
         }
 
         _withoutOthers.Start();
@@ -94,5 +112,20 @@ internal sealed class ReadinessWaiter(bool hadMajority, CancellationToken stop)
         }
 
         return guard is null ? null : throw new UserErrorException($"The service is installed and runs, but is not ready. {guard}");
+    }
+
+    private string? DescribeCatchingUp(ClusterState state)
+    {
+        var warnings = ClusterState.DescribeWarnings(state.Body);
+        if (!_leaderless.HasLasted)
+        {
+            return $"{state.Node} has not caught up with a leader yet. {state.Own.LastError}".TrimEnd() + warnings;
+        }
+
+        return isDeployment && before?.Leader is null
+            ? null
+            : throw new UserErrorException(
+                $"The service is installed and runs, but is not ready. {LeaderlessWatch.Finding}{warnings}\n"
+                + "If a setting causes that, correct the cluster's folder, and deploy it to all machines.");
     }
 }

@@ -26,11 +26,15 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     private readonly ProgramInstaller _program = new();
     private readonly NodeFolder _installed = SystemdService.Folder;
     private readonly FolderDelivery _delivery = new(source, SystemdService.Folder);
+    private readonly LeaderlessWatch _leaderless = new(TimeProvider.System);
 
     /// <summary>The node's view before its restart; null if it gave none.</summary>
     private ClusterState? _before;
 
     private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile))}\n";
+
+    /// <summary>Whether <c>cluster deploy</c> installs. It has no --force, and checks itself that all nodes become ready.</summary>
+    public bool IsDeployment { get; init; }
 
     public bool IsRunning => _installed.Exists && SystemdService.IsRunning;
 
@@ -81,6 +85,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         {
             Console.WriteLine("The program and the settings are unchanged. The node takes its keys and certificates without a restart.");
             _delivery.Copy(ShareWithService);
+            BackupDirectory.Of(source.Settings)?.PrepareAgain();
             await Task.Delay(ReloadTime, stop);
         }
         else
@@ -94,7 +99,8 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         }
 
         SystemdService.Control("enable");
-        await new ReadinessWaiter(hadMajority: _before is { Quorum: true }, stop).Wait();
+        var waiter = new ReadinessWaiter(_before, IsDeployment, stop);
+        await (IsDeployment && _leaderless.HasLasted ? waiter.WaitForStart() : waiter.Wait());
     }
 
     private static void ShareWithService(string file)
@@ -108,10 +114,10 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         using var api = SystemdService.OpenApi(credentials);
         if (await Waiting.Until(Check, MajorityLimit, stop) is { } obstacle)
         {
-            var advice = _before is null
-                ? "If 'cluster status' shows that the other voters are ready, or that none is, add --force."
-                : "Run this again when the other voters are ready. --force restarts the node anyway, and writes pause meanwhile.";
-            throw new UserErrorException($"{obstacle} Nothing was changed.\n{advice}");
+            var anyway = IsDeployment
+                ? "To restart the node anyway, first run 'sudo systemctl stop restreplicas' on its machine. Writes pause meanwhile."
+                : "--force restarts the node anyway, and writes pause meanwhile.";
+            throw new UserErrorException($"{obstacle}\nNothing was changed. Run this again when the other voters are ready. {anyway}");
         }
 
         async Task<string?> Check()
@@ -126,13 +132,16 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
                 reply = reply with { State = view with { Node = _before.Node } };
             }
 
-            var check = RestartCheck.Of(reply, _installed.Settings.Cluster.Voters.Count);
+            _leaderless.Record(reply.State);
+            var check = _leaderless.HasLasted
+                ? new RestartCheck(Note: $"{LeaderlessWatch.Finding} So the node restarts now.")
+                : RestartCheck.Of(reply, _installed.Settings.Cluster.Voters.Count);
             if (check.Note is { } note)
             {
                 Console.WriteLine(note);
             }
 
-            return isForced ? null : check.Obstacle;
+            return isForced || check.Obstacle is null ? null : check.Obstacle + ClusterState.DescribeWarnings(reply.State?.Body);
         }
     }
 
@@ -167,11 +176,14 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
 
     private void InstallFiles()
     {
-        // Do not create a known directory again. If it is missing, its disk is not mounted, and backups would fill another disk.
         var backups = BackupDirectory.Of(source.Settings);
-        if (backups is not null && !(_installed.Exists && SystemdService.IsInstalledWith(backups)))
+        if (backups is not null && _installed.Exists && SystemdService.IsInstalledWith(backups))
         {
-            backups.Prepare();
+            backups.PrepareAgain();
+        }
+        else
+        {
+            backups?.Prepare();
         }
 
         PrepareData();

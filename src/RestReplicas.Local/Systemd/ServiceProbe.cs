@@ -29,7 +29,7 @@ internal sealed class ServiceProbe(NodeFolder node, Func<string> readInvocation)
             return (new NodeReply(_url), true);
         }
 
-        return (new NodeReply(_url) { State = status.Deserialize<ClusterState>(JsonSerializerOptions.Web) }, false);
+        return (new NodeReply(_url) { State = ClusterState.Read(status) }, false);
     }
 
     public void Dispose() => _http.Dispose();

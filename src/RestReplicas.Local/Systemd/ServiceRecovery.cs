@@ -1,11 +1,15 @@
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
 
 namespace RestReplicas.Local.Systemd;
 
 /// <summary>Runs <c>recover</c> for the installed service.</summary>
 internal static class ServiceRecovery
 {
+    /// <summary>How long to wait for a node that is starting, as it is after a dry run.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// Whether a command in the working directory means the installed service: there are no settings, or those of the service's node.
     /// </summary>
@@ -20,9 +24,8 @@ internal static class ServiceRecovery
     /// <param name="recover">Runs the command, and returns its exit code.</param>
     public static async Task<int> Run(Func<int> recover, bool isDryRun)
     {
-        var isRunning = SystemdService.IsRunning;
-        var isWaiting = isRunning && await IsWithoutCluster();
-        if (isRunning && !isWaiting && !isDryRun)
+        var isWaiting = SystemdService.IsRunning && await IsWithoutCluster();
+        if (SystemdService.IsRunning && !isWaiting && !isDryRun)
         {
             throw new UserErrorException(
                 "This machine's node runs, and may have a cluster. Nothing was changed. If that cluster is lost, first run "
@@ -52,6 +55,14 @@ internal static class ServiceRecovery
     private static async Task<bool> IsWithoutCluster()
     {
         using var api = SystemdService.OpenApi();
-        return await api.AskAll(CancellationToken.None) is [{ State.Own.Saved: 0 }];
+        NodeReply? reply = null;
+        await Waiting.Until(Ask, StartLimit, CancellationToken.None);
+        return reply is { State.Own.Saved: 0 };
+
+        async Task<string?> Ask()
+        {
+            reply = (await api.AskAll(CancellationToken.None))[0];
+            return reply.IsDown && SystemdService.IsRunning ? "This machine's node is starting." : null;
+        }
     }
 }

@@ -12,6 +12,7 @@ public sealed class RolloutTests : ClusterFolderTest
 
     private readonly SimulatedSite _site = new();
     private string _program = "1.0";
+    private TimeSpan _voteLimit = Eventually.Limit;
 
     [Fact]
     public async Task A_deployment_that_loses_its_connection_at_any_message_is_completed_by_the_next()
@@ -139,6 +140,36 @@ public sealed class RolloutTests : ClusterFolderTest
         await Expect(0, "password n1, password n3, start n1, start n2, start n3");
     }
 
+    [Fact]
+    public async Task A_deployment_succeeds_only_when_a_replaced_machine_votes_but_delivers_keys_first()
+    {
+        await Init(ThreeNodes);
+        EditDescription(description => description["Settings"]!["Replication"] = new JsonObject { ["ReplaceAfter"] = "00:00:01" });
+        await Expect(0, "start n1, start n2, start n3");
+        _site.Machines["n2"] = new SimulatedMachine { LooksUntilVote = 4 };
+        await Expect(0, "start n2");
+
+        _voteLimit = TimeSpan.Zero;
+        _site.Machines["n3"] = new SimulatedMachine { LooksUntilVote = int.MaxValue };
+        await CreateKey("urgent");
+        await Expect(1, "copy n2, copy n1, start n3", "n3: up to date, but not a voter yet.", "Replace no other machine");
+        await Expect(1, events: "", "n3: up to date, but not a voter yet.");
+
+        _site.Change("n2", machine => machine with { IsReachable = false });
+        await Expect(2, events: "", "n3: up to date, but not a voter yet.");
+    }
+
+    [Theory]
+    [InlineData("sudo: sorry, you must have a tty to run sudo", "!requiretty")]
+    [InlineData("/var/cache is mounted with noexec", "Remove noexec")]
+    public async Task A_program_that_does_not_start_is_not_blamed_on_ssh(string error, string advice)
+    {
+        await Init("n1=127.0.0.1");
+        _site.Change("n1", machine => machine with { SessionError = error });
+
+        await Expect(1, events: "", "ssh works", advice);
+    }
+
     private static IEnumerable<string> WithoutCopies(IEnumerable<string> events) =>
         events.Where(change => change.Split(' ')[0] is not ("copy" or "keys")).Order(StringComparer.Ordinal);
 
@@ -237,6 +268,7 @@ public sealed class RolloutTests : ClusterFolderTest
             IsDryRun = isDryRun,
             Replaces = replaces,
             ReadyLimit = TimeSpan.Zero,
+            VoteLimit = _voteLimit,
         };
         try
         {

@@ -17,6 +17,12 @@ internal sealed record SimulatedMachine
 
     public bool Votes { get; init; }
 
+    /// <summary>For a voter with a new disk, the status requests until it has its vote.</summary>
+    public int LooksUntilVote { get; init; }
+
+    /// <summary>Why the program does not start, although ssh works.</summary>
+    public string? SessionError { get; init; }
+
     /// <summary>Whether the node may bootstrap a cluster although there are no backups.</summary>
     public bool HasFirstStart { get; init; }
 

@@ -27,7 +27,7 @@ internal sealed class SimulatedSession : IMachineConnection
         _next = Machine.Password is null ? Greeting : ("password", "");
     }
 
-    public string LastLine => "Connection closed";
+    public string LastLine => Machine.SessionError ?? "Connection closed";
 
     public bool HasFailed { get; private set; }
 
@@ -40,7 +40,7 @@ internal sealed class SimulatedSession : IMachineConnection
     }
 
     public Task<(string Kind, string Text)?> Receive(CancellationToken stop) =>
-        Task.FromResult<(string Kind, string Text)?>(TryDeliver() ? _next : null);
+        Task.FromResult<(string Kind, string Text)?>(Machine.SessionError is null && TryDeliver() ? _next : null);
 
     public Task Send(ReadOnlyMemory<byte> bytes, CancellationToken stop)
     {
@@ -87,6 +87,9 @@ internal sealed class SimulatedSession : IMachineConnection
                 return new SessionReply { Error = error };
             case SessionAction.Install:
                 Install();
+                break;
+            case SessionAction.ReadStatus when Machine.LooksUntilVote > 0:
+                Machine = Machine with { LooksUntilVote = Machine.LooksUntilVote - 1, Votes = Machine.LooksUntilVote == 1 };
                 break;
             case SessionAction.InstallKeys:
                 _site.Events.Add($"keys {_name}");

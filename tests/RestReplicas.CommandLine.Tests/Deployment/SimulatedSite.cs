@@ -35,7 +35,8 @@ internal sealed class SimulatedSite
     public SessionReply StatusOf(string name)
     {
         var isReady = TakesPart(name) && Voters.Count(TakesPart) > Voters.Count / 2;
-        return new SessionReply { IsReady = isReady, Leader = isReady ? Leader : null };
+        var awaitsVote = isReady && Machines[name].LooksUntilVote > 0;
+        return new SessionReply { IsReady = isReady, AwaitsVote = awaitsVote, Leader = isReady ? Leader : null };
     }
 
     /// <param name="configuredVoters">The voters in the node's settings, all of which a bootstrap needs.</param>

@@ -1,0 +1,49 @@
+using RestReplicas.Api.Cluster;
+using RestReplicas.Local.Administration;
+using RestReplicas.Local.Common;
+using RestReplicas.Local.Connections;
+using RestReplicas.Peers;
+
+namespace RestReplicas.Local.Deployment;
+
+/// <summary>Ends a deployment with the cluster's checks. They change no exit code, because a key must get through any fault.</summary>
+internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, CancellationToken stop)
+{
+    /// <summary>The time in which a node that has just started knows whether it reaches Redis and the other nodes.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    private ClusterViews? _views;
+
+    public async Task Run()
+    {
+        await Waiting.Until(FindUnfinished, Limit, stop);
+        setup.Output.WriteLine();
+        if (_views is null)
+        {
+            setup.Output.WriteLine("The cluster was not checked. Run 'restreplicas cluster status'.");
+            return;
+        }
+
+        var missing = machines.Missing.Keys.Select(name => FolderCheck.Folder.Warning("The machine was not reached.", name));
+        var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing);
+        CheckReport.Print([.. _views.RunChecks(), .. ofFolder], _views.Best.Tolerates, setup.Output);
+    }
+
+    private async Task<string?> FindUnfinished()
+    {
+        var statuses = new List<ClusterBody>();
+        foreach (var name in machines.Reached.Keys)
+        {
+            if ((await machines.Ask(name, new SessionRequest(SessionAction.ReadStatus), stop)).Status is { } status)
+            {
+                statuses.Add(status);
+            }
+        }
+
+        _views = statuses.Count == 0 ? null : new ClusterViews(statuses, setup.Folder.Description);
+        var checks = _views?.RunChecks() ?? [];
+        var awaitsBackup = checks.FindAll(check => check.Name == Check.Backups.Name && check.State == CheckStates.Warning)
+            is [{ Detail: ClusterChecks.NoBackupYet }];
+        return awaitsBackup ? ClusterChecks.NoBackupYet : checks.Find(check => check.State == CheckStates.Pending)?.ToString();
+    }
+}

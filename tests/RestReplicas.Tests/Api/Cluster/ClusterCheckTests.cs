@@ -1,0 +1,95 @@
+using RestReplicas.Api.Cluster;
+using RestReplicas.Backups.Locations;
+using RestReplicas.Local.Administration;
+using RestReplicas.Local.ClusterFolders;
+using RestReplicas.Local.Connections;
+using RestReplicas.Peers;
+using RestReplicas.Replication.Status;
+
+namespace RestReplicas.Tests.Api.Cluster;
+
+public sealed class ClusterCheckTests
+{
+    private static readonly string[] Names = ["n1", "n2", "n3"];
+
+    [Fact]
+    public void A_healthy_cluster_has_one_result_for_each_check()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node));
+
+        Assert.Equal(Check.All.Select(check => check.Name), checks.Select(check => check.Name));
+        Assert.EndsWith("Not configured: backups.\nAll is well. Of the voters, 1 may fail.\n", Print(checks), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_note_is_no_warning_and_the_last_line_does_not_hide_it()
+    {
+        var cluster = ClusterOf(node => node with { Findings = [new Finding("backup-directory", CheckStates.Note, "It is local.")] });
+
+        Assert.Contains("n1, n2, n3: It is local.\nAll is well, but see the note on backups.", Print(ClusterChecks.Run(cluster)));
+    }
+
+    [Fact]
+    public void The_checks_that_an_earlier_release_lacks_do_not_hold_and_its_warnings_show()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node with { Findings = null, Reach = null, Warnings = ["It is slow."] }));
+
+        Assert.All(checks.Where(check => check.Name is "redis" or "peer-ports"), check => Assert.Equal("unknown", check.State));
+        Assert.Contains("- n1, n2, n3: It is slow.", Print(checks));
+    }
+
+    [Fact]
+    public void Redis_is_named_if_it_keeps_all_voters_from_leading()
+    {
+        var cluster = ClusterOf(node => node with { Warnings = ["Until then nobody can become leader (Lease:OnLoss is StepDown)."] });
+
+        Assert.Contains("- Nobody can lead because of Redis.", Print(ClusterChecks.Run(cluster with { Leader = null })));
+    }
+
+    [Fact]
+    public void A_stopped_voter_that_the_folder_lacks_gets_the_command_that_removes_it()
+    {
+        var description = new ClusterDescription { Nodes = [], Settings = [] };
+        var views = new ClusterViews([ClusterOf(node => node with { Reachable = node.Name != "n3" })], description);
+
+        Assert.Contains("restreplicas cluster remove n3", Print([.. FolderCheck.Run(views, description)]));
+    }
+
+    /// <param name="blocked">Pairs of voters, of which the first cannot reach the second.</param>
+    [Theory]
+    [InlineData("123", "", 1)]
+    [InlineData("123", "23", 0)]
+    [InlineData("12345", "12", 2)]
+    [InlineData("12345", "21 31 41 51", 1)]
+    [InlineData("12345", "21 31 41 51 32 42 52", 0)]
+    public void A_voter_may_fail_only_if_the_rest_can_elect_a_leader(string voters, string blocked, int expected)
+    {
+        var spare = voters.Length / 2;
+
+        var count = FaultTolerance.CountConnected<char>(spare, spare + 1, [.. voters], (from, to) => blocked.ContainsAll($"{from}{to}"));
+
+        Assert.Equal(expected, count);
+    }
+
+    [Theory]
+    [InlineData("ext4", DriveType.Fixed, "rw", "ThisMachine")]
+    [InlineData("nfs4", DriveType.Network, "rw,clientaddr=10.0.0.1,addr=10.0.0.9", "Network")]
+    [InlineData("nfs4", DriveType.Network, "rw,clientaddr=10.0.0.1,addr=10.0.0.1", "ThisMachine")]
+    [InlineData("fuse.sshfs", DriveType.Ram, "rw", "Unknown")]
+    public void Backups_survive_their_machine_only_on_another_ones_share(string format, DriveType type, string options, string place) =>
+        Assert.Equal(place, DirectoryPlaces.Of("/mnt/backups", format, type, [$"source /mnt {format} {options} 0 0"]).ToString());
+
+    private static ClusterBody ClusterOf(Func<ClusterNode, ClusterNode> change)
+    {
+        var healthy = new ClusterNode("") { Reachable = true, Voter = true, LagMs = 1, Findings = [], Reach = new PeerReach(Names, []) };
+        var nodes = Names.Select(name => change(healthy with { Name = name }));
+        return new ClusterBody("id", "n1", "n1", LeaderUrl: null, Term: 1, Voters: 3, Quorum: true, Tolerates: 1, [.. nodes]);
+    }
+
+    private static string Print(List<CheckResult> checks)
+    {
+        using var output = new StringWriter { NewLine = "\n" };
+        CheckReport.Print(checks, tolerates: 1, output);
+        return output.ToString();
+    }
+}
