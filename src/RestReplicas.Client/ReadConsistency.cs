@@ -1,4 +1,5 @@
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client;
 
@@ -6,39 +7,39 @@ namespace RestReplicas.Client;
 [System.ComponentModel.TypeConverter(typeof(Hosting.ConsistencyConverter))]
 public readonly struct ReadConsistency : IEquatable<ReadConsistency>
 {
-    /// <summary>Null if no consistency is chosen, and empty for <see cref="Session"/>.</summary>
-    private readonly string? _query;
+    /// <summary>Null if no consistency is chosen. That of <see cref="Session"/> is never sent.</summary>
+    private readonly QueryParameter? _parameter;
 
-    private ReadConsistency(string query) => _query = query;
+    private ReadConsistency(QueryParameter parameter) => _parameter = parameter;
 
     /// <summary>The data includes everything that this <see cref="ReplicaStore"/> has written or read, on any node.</summary>
-    public static ReadConsistency Session { get; } = new("");
+    public static ReadConsistency Session { get; } = new(QueryParameter.Of("consistency", "session"));
 
     /// <summary>The data of the node that answers: the quickest read, which may return older data than the read before.</summary>
-    public static ReadConsistency Local { get; } = new("consistency=local");
+    public static ReadConsistency Local { get; } = new(QueryParameter.Of("consistency", "local"));
 
     /// <summary>
     /// The data includes every write that was acknowledged before the read began. A majority of the nodes must be available.
     /// </summary>
-    public static ReadConsistency Linearizable { get; } = new("consistency=linearizable");
+    public static ReadConsistency Linearizable { get; } = new(QueryParameter.Of("consistency", "linearizable"));
 
-    internal bool IsUnset => _query is null;
+    internal bool IsUnset => _parameter is null;
 
-    internal bool IsSession => string.IsNullOrEmpty(_query);
+    internal bool IsSession => this == Session;
 
-    internal bool IsLinearizable => _query == Linearizable._query;
+    internal bool IsLinearizable => this == Linearizable;
 
-    internal bool IsHistorical => _query?.StartsWith(".at=", StringComparison.Ordinal) == true;
+    internal bool IsHistorical => _parameter?.Name == ".at";
 
     /// <summary>The data includes every write that was acknowledged at least this long before the read began.</summary>
     public static ReadConsistency MaxStaleness(TimeSpan time) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"maxStaleness={Math.Max(0, (long)time.TotalMilliseconds)}"));
+        new(QueryParameter.Of("maxStaleness", Math.Max(0, (long)time.TotalMilliseconds)));
 
     /// <summary>
     /// The data includes the write that made this version, and all earlier ones. Use it to read another program's writes.
     /// </summary>
     /// <param name="version">A <see cref="Document{T}.Version"/>, or the position of a batch or a change.</param>
-    public static ReadConsistency AtLeast(string version) => new($"minPosition={Uri.EscapeDataString(version)}");
+    public static ReadConsistency AtLeast(string version) => new(QueryParameter.Of("minPosition", version));
 
     /// <summary>
     /// Reads the history: the documents as they were at the last restore point before this time. There is one every ten seconds, and
@@ -54,16 +55,16 @@ public readonly struct ReadConsistency : IEquatable<ReadConsistency>
     public static bool operator !=(ReadConsistency left, ReadConsistency right) => !left.Equals(right);
 
     /// <summary>Whether both ask for the same data. <c>default</c> equals <see cref="Session"/>, which is a store's default.</summary>
-    public bool Equals(ReadConsistency other) => Or(Session)._query == other.Or(Session)._query;
+    public bool Equals(ReadConsistency other) => Or(Session)._parameter!.Text == other.Or(Session)._parameter!.Text;
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is ReadConsistency other && Equals(other);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Or(Session)._query);
+    public override int GetHashCode() => HashCode.Combine(Or(Session)._parameter!.Text);
 
     /// <param name="at">A time or a position, in the format of the nodes.</param>
-    internal static ReadConsistency AsOf(string at) => new($".at={Uri.EscapeDataString(at)}");
+    internal static ReadConsistency AsOf(string at) => new(QueryParameter.Of(".at", at));
 
     /// <param name="setting">The name of the text in errors.</param>
     /// <exception cref="FormatException">The text names no consistency.</exception>
@@ -79,10 +80,10 @@ public readonly struct ReadConsistency : IEquatable<ReadConsistency>
     internal ReadConsistency Or(ReadConsistency other) => IsUnset ? other : this;
 
     /// <param name="minPosition">The position that the data must include for <see cref="Session"/>; null for none.</param>
-    internal string? Query(string? minPosition) => minPosition switch
+    internal QueryParameter? ToParameter(string? minPosition) => minPosition switch
     {
-        _ when !IsSession => _query,
+        _ when !IsSession => _parameter,
         null => null,
-        _ => $"minPosition={minPosition}",
+        _ => QueryParameter.Of("minPosition", minPosition),
     };
 }

@@ -48,7 +48,7 @@ public static class ReplicaBatchExtensions
         new ComputedConditions(query.Predicate).RefuseForPatch();
 
         // For an empty query, use a test that never holds. A constant false would replace the whole filter, including the id.
-        var filter = query.IsEmpty ? new FieldTest(".version", "$in", "[]") : query.Filter;
+        var filter = query.IsEmpty ? new FieldTest(".version", FilterOperator.In, "[]") : query.Filter;
         var single = collection.UpdateOfId(id, update, upsert: false, ifVersion: null);
         return batch.AddUpdate(collection, single with { Precondition = filter });
     }

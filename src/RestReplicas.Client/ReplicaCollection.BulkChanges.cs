@@ -26,7 +26,7 @@ public sealed partial class ReplicaCollection<T>
     {
         new ComputedConditions(query.Predicate).RefuseForPatch();
         var filled = steps.Where(step => step.Variants.Any(variant => variant.Overwrites)).Select(step => step.Path);
-        if (filled.Intersect(query.Given.SelectMany(FilterText.PathsHoldingIfMissing)).FirstOrDefault() is { } path)
+        if (filled.Intersect(query.GivenPathsHoldingIfMissing).FirstOrDefault() is { } path)
         {
             throw new NotSupportedException(
                 $"The patch needs the value of '{path}', but a string selects documents that lack it. Nothing was changed. "
@@ -106,12 +106,13 @@ public sealed partial class ReplicaCollection<T>
     /// <summary>Turns off the cluster's guard, which <see cref="ChangeGuard"/> replaces. A URL takes <c>all</c> only if needed.</summary>
     private static Request Confirmed(Request change)
     {
-        if (QueryBody.IsNeeded(change) || FilterText.Split(change.Query).Any(FilterText.HoldsIfMissing))
+        if (QueryBody.IsNeeded(change) || change.Query.HasFilterForMissing)
         {
-            return change with { Query = FilterText.Query(change.Query, "all=true") };
+            return change with { Query = change.Query.Append(QueryParameter.All) };
         }
 
-        return change.Query == "" ? change with { Query = "all=true&keep=indexes" } : change;
+        var everything = new RequestQuery(QueryParameter.All, QueryParameter.Of("keep", "indexes"));
+        return change.Query.Parameters is [] ? change with { Query = everything } : change;
     }
 
     private Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled) =>

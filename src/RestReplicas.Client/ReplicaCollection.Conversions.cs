@@ -97,7 +97,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<List<StoredMatch>> FindMatches(QueryParts query, int limit, CancellationToken cancelled)
     {
         var request = RequestFor(query);
-        request = request with { Query = FilterText.Query($"limit={limit}", request.Query), PrefersLeader = true };
+        request = request with { Query = request.Query.Prepend(QueryParameter.Of("limit", limit)), PrefersLeader = true };
         var matches = new List<StoredMatch>();
         for (var next = request; next is not null && matches is [];)
         {

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -20,7 +19,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public IAsyncEnumerable<Document<T>> ListAsync(
         ListQuery query = default, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
-        List(new(HttpMethod.Get, _path) { Query = TextOf(query), Consistency = consistency }, id: null, cancellationToken);
+        List(new(HttpMethod.Get, _path) { Query = Parse(query), Consistency = consistency }, id: null, cancellationToken);
 
     /// <summary>Counts the matching documents and adds up their numbers, by group. Reads all pages of the result.</summary>
     /// <param name="query">
@@ -32,13 +31,16 @@ public sealed partial class ReplicaCollection<T>
     /// The groups, in the order of their values. Without <c>group</c>, one group of all documents; none if no document matches.
     /// </returns>
     public async Task<IReadOnlyList<DocumentGroup>> SummarizeAsync(
-        ListQuery query, ReadConsistency consistency = default, CancellationToken cancellationToken = default)
+        ListQuery query, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
+        await ReadGroups(Parse(query), consistency, cancellationToken).ConfigureAwait(false);
+
+    private async Task<List<DocumentGroup>> ReadGroups(RequestQuery query, ReadConsistency consistency, CancellationToken cancelled)
     {
-        var request = new Request(HttpMethod.Get, $"{_path}/_summary") { Query = TextOf(query), Consistency = consistency };
+        var request = new Request(HttpMethod.Get, $"{_path}/_summary") { Query = query, Consistency = consistency };
         var groups = new List<DocumentGroup>();
         for (var next = request; next is not null;)
         {
-            var answer = await SendQuery(next, cancellationToken).ConfigureAwait(false);
+            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.SummaryPage);
             LogHint(request, page.Hint);
             groups = DocumentGroup.Merge(groups, page.Items);
@@ -50,9 +52,9 @@ public sealed partial class ReplicaCollection<T>
         return groups;
     }
 
-    private string TextOf(ListQuery query) => WithType(query.Write(Format.Values).ToQuery());
+    private RequestQuery Parse(ListQuery query) => WithType(query.Write(Format.Values).ToQuery());
 
-    private string WithType(string query) => FilterText.Query(query, WhereJson.ToParameter(Format.TypeFilter));
+    private RequestQuery WithType(RequestQuery query) => query.Where(Format.TypeFilter);
 
     /// <summary>Sends a request for many documents, with its query in the body if a URL cannot have it.</summary>
     private async Task<Response> SendQuery(Request request, CancellationToken cancelled)

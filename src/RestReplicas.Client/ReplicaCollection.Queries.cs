@@ -55,11 +55,11 @@ public sealed partial class ReplicaCollection<T>
         ReadValues,
         path => _store.TypeLog.WarnOfDownload(Name, path));
 
-    private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, string parameters, CancellationToken cancelled)
+    private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, QueryParameter[] parameters, CancellationToken cancelled)
     {
         var mayMatch = await MayMatch(query, cancelled).ConfigureAwait(false);
-        var text = FilterText.Query(query.Filters, parameters);
-        return mayMatch ? await SummarizeAsync(text, query.Consistency, cancelled).ConfigureAwait(false) : [];
+        var whole = WithType(query.Filters.Append(parameters));
+        return mayMatch ? await ReadGroups(whole, query.Consistency, cancelled).ConfigureAwait(false) : [];
     }
 
     private async IAsyncEnumerable<object> ReadValues(QueryParts query, [EnumeratorCancellation] CancellationToken cancelled)
@@ -87,7 +87,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<string?> FindId(QueryParts query, CancellationToken cancelled)
     {
         var request = RequestFor(query.WithoutOrder() with { Consistency = query.Consistency.Or(_store.CheckConsistency) });
-        request = request with { Query = FilterText.Query("limit=1", request.Query) };
+        request = request with { Query = request.Query.Prepend(QueryParameter.Of("limit", 1)) };
         for (var next = request; next is not null;)
         {
             var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
@@ -104,5 +104,5 @@ public sealed partial class ReplicaCollection<T>
     }
 
     private Request RequestFor(QueryParts query) =>
-        new(HttpMethod.Get, _path) { Query = WithType(query.Text), Consistency = query.Consistency };
+        new(HttpMethod.Get, _path) { Query = WithType(query.Filters.Append(query.Sort)), Consistency = query.Consistency };
 }

@@ -1,4 +1,5 @@
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -133,7 +134,7 @@ public sealed partial class ReplicaCollection<T>
     {
         var request = new Request(HttpMethod.Put, PathOf(id))
         {
-            Query = expires is null ? "" : $"expires={expires}",
+            Query = expires is null ? RequestQuery.Empty : new RequestQuery(QueryParameter.OfTime("expires", expires)),
             IdempotencyKey = idempotencyKey ?? Names.Create(),
             IfVersion = ifVersion,
             IfAbsent = ifAbsent,

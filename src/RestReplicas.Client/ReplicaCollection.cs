@@ -95,7 +95,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public IAsyncEnumerable<Document<T>> PreviewRestoreAsync(
         DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
-        List(Restore(time, query, until, "preview=true") with { IsPlain = true }, id: null, cancellationToken);
+        List(Restore(time, query, until, isPreview: true) with { IsPlain = true }, id: null, cancellationToken);
 
     /// <summary>
     /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it
@@ -165,20 +165,17 @@ public sealed partial class ReplicaCollection<T>
         _ => ChangeKind.Replaced,
     };
 
-    private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, string more = "")
+    private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, bool isPreview = false)
     {
         // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
-        var filters = FilterText.Split(TextOf(query));
-        var skipsGuard = filters.Any(QueryBody.IsWhere) && !filters.Any(FilterText.HoldsIfMissing);
-        string?[] parts =
-        [
-            ReadConsistency.AsOf(time).Query(null),
-            until is { } end ? $".until={WireFormat.Write(end)}" : "",
-            more,
-            skipsGuard ? "all=true" : "",
-            .. filters,
-        ];
-        return new(HttpMethod.Post, $"{_path}/_restore") { Query = FilterText.Query(parts) };
+        var filters = Parse(query);
+        var skipsGuard = filters is { NeedsBody: true, HasFilterForMissing: false };
+        var whole = filters.Prepend(
+            ReadConsistency.AsOf(time).ToParameter(minPosition: null),
+            until is { } end ? QueryParameter.OfTime(".until", WireFormat.Write(end)) : null,
+            isPreview ? QueryParameter.Of("preview", "true") : null,
+            skipsGuard ? QueryParameter.All : null);
+        return new(HttpMethod.Post, $"{_path}/_restore") { Query = whole };
     }
 
     /// <param name="unknown">Receives the members that the type does not have, for the write that follows; null if none follows.</param>
@@ -209,7 +206,8 @@ public sealed partial class ReplicaCollection<T>
         // The headers lack the version or the expiry, so get the document from a list, which has both in its body.
         try
         {
-            var listRequest = request with { Path = _path, Query = $".id=%22{Names.Check(id)}%22", MayFindNothing = false };
+            var hasId = new QueryParameter(".id", JsonText.Quote(id), $".id=%22{Names.Check(id)}%22");
+            var listRequest = request with { Path = _path, Query = new RequestQuery(hasId), MayFindNothing = false };
             var list = await _store.Send(listRequest, deadline, cancelled).ConfigureAwait(false);
             if (list.Read(WireFormat.Default.ListPage).Items is [var item])
             {

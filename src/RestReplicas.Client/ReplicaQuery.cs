@@ -157,5 +157,5 @@ public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
 
     /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>
     /// <remarks>The string also works in a URL, unless a condition needs JSON. It then has <c>.where=</c>, which nodes refuse.</remarks>
-    public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.Text;
+    public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.ToString();
 }

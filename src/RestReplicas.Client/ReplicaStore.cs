@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Client.Hosting;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Leases;
+using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -128,7 +129,7 @@ public sealed partial class ReplicaStore : IDisposable
     /// </param>
     internal async Task<string> GetPosition(string path, CancellationToken cancelled)
     {
-        var request = new Request(HttpMethod.Get, $"{path}/_changes") { Query = "limit=1", IsPlain = true };
+        var request = new Request(HttpMethod.Get, $"{path}/_changes") { Query = new(QueryParameter.Of("limit", 1)), IsPlain = true };
         var answer = await Send(request, cancelled).ConfigureAwait(false);
         return _sender.SeenPosition ?? answer.Read(WireFormat.Default.ChangePage).Next; // the node may be behind the newest position seen
     }
@@ -160,7 +161,11 @@ public sealed partial class ReplicaStore : IDisposable
     {
         var request = new Request(HttpMethod.Get, collection is null ? "/v1/_changes" : $"/v1/{Names.Check(collection)}/_changes")
         {
-            Query = $"since={Uri.EscapeDataString(since)}&include=document&limit=1000&wait={(long)wait.TotalMilliseconds}",
+            Query = new RequestQuery(
+                QueryParameter.Of("since", since),
+                QueryParameter.Of("include", "document"),
+                QueryParameter.Of("limit", 1000),
+                QueryParameter.Of("wait", (long)wait.TotalMilliseconds)),
             IsPlain = true,
             Wait = wait,
         };

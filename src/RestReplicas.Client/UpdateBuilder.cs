@@ -31,7 +31,7 @@ public sealed class UpdateBuilder<T>
     {
         var target = Targets.Find(member, _document);
         var stored = Targets.Fit(value, target, member);
-        return Add(new(Targets.IsLeftOut(stored, target) ? "$unset" : "$set", target, target.Write(stored)));
+        return Add(new(Targets.IsLeftOut(stored, target) ? UpdateOperator.Unset : UpdateOperator.Set, target, target.Write(stored)));
     }
 
     /// <summary>Sets a property only in the document that an upsert creates.</summary>
@@ -40,7 +40,7 @@ public sealed class UpdateBuilder<T>
     public UpdateBuilder<T> SetOnInsert<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = Targets.Find(member, _document);
-        return Add(new("$setOnInsert", target, target.Write(Targets.Fit(value, target, member))));
+        return Add(new(UpdateOperator.SetOnInsert, target, target.Write(Targets.Fit(value, target, member))));
     }
 
     /// <summary>Adds to a number. Concurrent increments are not lost.</summary>
@@ -58,22 +58,22 @@ public sealed class UpdateBuilder<T>
     /// <summary>Sets a property if it is greater than the value, or null.</summary>
     /// <param name="member">A property by which a query can sort.</param>
     /// <param name="value">The value to compare it with.</param>
-    public UpdateBuilder<T> Min<TValue>(Expression<Func<T, TValue>> member, TValue value) => AddBound("$min", member, value);
+    public UpdateBuilder<T> Min<TValue>(Expression<Func<T, TValue>> member, TValue value) => AddBound(UpdateOperator.Min, member, value);
 
     /// <summary>Sets a property if it is less than the value, or null.</summary>
     /// <inheritdoc cref="Min"/>
-    public UpdateBuilder<T> Max<TValue>(Expression<Func<T, TValue>> member, TValue value) => AddBound("$max", member, value);
+    public UpdateBuilder<T> Max<TValue>(Expression<Func<T, TValue>> member, TValue value) => AddBound(UpdateOperator.Max, member, value);
 
     /// <summary>Adds an element at the end of a list.</summary>
     /// <param name="list">The list or array: <c>p =&gt; p.Tags</c>.</param>
     /// <param name="element">The new element.</param>
     public UpdateBuilder<T> Append<TElement>(Expression<Func<T, IEnumerable<TElement>?>> list, TElement element) =>
-        AddElement("$push", list, element);
+        AddElement(UpdateOperator.Push, list, element);
 
     /// <summary>Adds a single value, such as a string or a number, at the end of a list that does not have it.</summary>
     /// <inheritdoc cref="Append"/>
     public UpdateBuilder<T> AddToSet<TElement>(Expression<Func<T, IEnumerable<TElement>?>> list, TElement element) =>
-        AddElement("$addToSet", list, element);
+        AddElement(UpdateOperator.AddToSet, list, element);
 
     /// <summary>Removes all elements that meet a predicate.</summary>
     /// <param name="list">The list or array: <c>c =&gt; c.Lines</c>.</param>
@@ -101,7 +101,7 @@ public sealed class UpdateBuilder<T>
     {
         var target = Targets.Find(entry, _document);
         return target.Parent!.Kind == JsonTypeInfoKind.Dictionary
-            ? Add(new("$unset", target, "null"))
+            ? Add(new(UpdateOperator.Unset, target, "null"))
             : throw Unsupported.Because(entry, "It is no entry of a dictionary. Set a property to null, or call RemoveAll for a list.");
     }
 
@@ -111,7 +111,7 @@ public sealed class UpdateBuilder<T>
     public UpdateBuilder<T> Rename<TValue>(string oldPath, Expression<Func<T, TValue>> member)
     {
         ArgumentException.ThrowIfNullOrEmpty(oldPath);
-        return Add(new("$rename", Targets.Find(member, _document), oldPath));
+        return Add(new(UpdateOperator.Rename, Targets.Find(member, _document), oldPath));
     }
 
     /// <summary>Lets the changed document expire. Without this call, the document keeps its expiry.</summary>
@@ -152,29 +152,29 @@ public sealed class UpdateBuilder<T>
         where TNumber : INumber<TNumber>
     {
         var target = Targets.Find(member, _document);
-        return Add(new("$inc", target, Targets.WriteAmount(amount, target, member)));
+        return Add(new(UpdateOperator.Inc, target, Targets.WriteAmount(amount, target, member)));
     }
 
-    private UpdateBuilder<T> AddBound(string name, LambdaExpression member, object? value)
+    private UpdateBuilder<T> AddBound(UpdateOperator kind, LambdaExpression member, object? value)
     {
         ArgumentNullException.ThrowIfNull(value);
         var target = Targets.Find(member, _document);
         return target.IsOrdered
-            ? Add(new(name, target, target.Write(Targets.Fit(value, target, member))))
+            ? Add(new(kind, target, target.Write(Targets.Fit(value, target, member))))
             : throw Unsupported.Because(member, $"{Comparisons.IsNotOrdered} Change it with UpdateAsync.");
     }
 
-    private UpdateBuilder<T> AddElement<TElement>(string name, LambdaExpression list, TElement element)
+    private UpdateBuilder<T> AddElement<TElement>(UpdateOperator kind, LambdaExpression list, TElement element)
     {
         var end = Targets.FindEnd(list, _document, typeof(TElement));
         var json = end.Write(Targets.Fit(element, end, list));
-        if (name == "$addToSet" && json is ['{' or '[', ..])
+        if (kind == UpdateOperator.AddToSet && json is ['{' or '[', ..])
         {
             throw Unsupported.Because(
                 list, "Equal objects may be stored in different forms. Append to the matches of Where(d => !d.List.Any(e => …)).");
         }
 
-        return Add(new(name, end.Parent!, json));
+        return Add(new(kind, end.Parent!, json));
     }
 
     private UpdateBuilder<T> Add(UpdateOperation operation)

@@ -17,7 +17,7 @@ namespace RestReplicas.Client.Aggregations;
 internal sealed record Aggregation(
     QueryParts Query,
     StoredMember Row,
-    Func<QueryParts, string, CancellationToken, Task<IReadOnlyList<DocumentGroup>>> Summarize,
+    Func<QueryParts, QueryParameter[], CancellationToken, Task<IReadOnlyList<DocumentGroup>>> Summarize,
     Func<QueryParts, CancellationToken, IAsyncEnumerable<object>> Read,
     Action<string> WarnOfDownload)
 {
@@ -75,7 +75,7 @@ internal sealed record Aggregation(
         }
 
         // Request all groups if rows were read here, because those rows can lift any group to the top.
-        var parameters = FilterText.Query(Parameters(), groups.Count == 0 ? TopParameters() : null);
+        QueryParameter[] parameters = [.. GroupParameters(), .. NumberParameters(), .. groups.Count == 0 ? TopParameters() : []];
         foreach (var group in await Summarize(ofCluster, parameters, cancelled).ConfigureAwait(false))
         {
             Add([.. Key.Parts.Select(part => part.Read(group.By[PathOf(part)]))], TotalsOfGroup(group));
@@ -112,29 +112,35 @@ internal sealed record Aggregation(
 
     private string PathOf(KeyPart part) => IsKeyOfDocument ? part.Member.Path : PathOf(part.Member);
 
-    private string PathOf(StoredMember member) => List is null ? member.Path : FilterText.Join($"{List.Path}[]", member.Path);
+    private string PathOf(StoredMember member) => List is null ? member.Path : FieldPath.Join($"{List.Path}[]", member.Path);
 
-    private string Parameters()
+    private QueryParameter[] GroupParameters()
     {
-        var paths = Key.Parts.Select(part => FilterText.Encode(PathOf(part)) + (part.Date is null ? "" : "[day]"));
-        var group = Key.Parts is [] ? null : $"group={string.Join(',', paths.Distinct())}";
-
-        // Without a number, sum the row itself: the cluster counts elements only if a path leads into their array.
-        var number = FilterText.Encode(PathOf(Number ?? Row));
-        var isNeeded = Number is not null || IsKeyOfDocument || (List is not null && group is null);
-        return FilterText.Query(group, isNeeded ? $"sum={number}&min={number}&max={number}" : null);
+        var keys = Key.Parts.Select(part => (Path: PathOf(part), Unit: part.Date is null ? "" : "[day]")).Distinct().ToList();
+        var value = string.Join(',', keys.Select(key => key.Path + key.Unit));
+        var encoded = string.Join(',', keys.Select(key => FieldPath.Encode(key.Path) + key.Unit));
+        return keys is [] ? [] : [new QueryParameter("group", value, $"group={encoded}")];
     }
 
-    /// <summary>Returns null if the cluster cannot choose the top groups.</summary>
-    private string? TopParameters()
+    private QueryParameter[] NumberParameters()
+    {
+        // Without a number, sum the row itself: the cluster counts elements only if a path leads into their array.
+        var path = PathOf(Number ?? Row);
+        var isNeeded = Number is not null || IsKeyOfDocument || (List is not null && Key.Parts is []);
+        string[] totals = isNeeded ? ["sum", "min", "max"] : [];
+        return [.. totals.Select(total => QueryParameter.OfPaths(total, path))];
+    }
+
+    /// <summary>Returns none if the cluster cannot choose the top groups.</summary>
+    private QueryParameter[] TopParameters()
     {
         if (Top is null or > MaxTop || !Key.Parts.All(part => part.IsGroupedAsStored))
         {
-            return null;
+            return [];
         }
 
-        var size = Number is null ? "count" : $"sum.{FilterText.Encode(PathOf(Number))}";
-        return string.Create(CultureInfo.InvariantCulture, $".sort=-{size}&.limit={Top}");
+        var size = Number is null ? "count" : $"sum.{PathOf(Number)}";
+        return [QueryParameter.OfPaths(".sort", $"-{size}"), QueryParameter.Of(".limit", Top.Value)];
     }
 
     private decimal SizeOf(Totals totals) => Number is null ? totals.Count : totals.Sum;

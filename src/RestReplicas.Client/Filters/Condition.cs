@@ -70,26 +70,28 @@ internal sealed record Negation(Condition Part) : Condition;
 /// <summary>An operator of the cluster on one field. It never holds for a missing field.</summary>
 /// <param name="Path">Empty for the element inside <see cref="AnyElement"/>.</param>
 /// <param name="Operand">As JSON.</param>
-internal sealed record FieldTest(string Path, string Operator, string Operand) : Condition
+internal sealed record FieldTest(string Path, FilterOperator Operator, string Operand) : Condition
 {
+    public static FieldTest NoDocument { get; } = new(".id", FilterOperator.In, "[]");
+
     public bool IsNullTest => this == HasType(Path, "null");
 
-    public static FieldTest Exists(string path) => new(path, "$exists", "true");
+    public static FieldTest Exists(string path) => new(path, FilterOperator.Exists, "true");
 
-    public static FieldTest HasType(string path, string type) => new(path, "$type", $"\"{type}\"");
+    public static FieldTest HasType(string path, string type) => new(path, FilterOperator.Type, $"\"{type}\"");
 
     /// <param name="values">As JSON, without null.</param>
     public static Condition In(string path, IEnumerable<string> values) => values.Distinct().ToList() switch
     {
         [] => False,
-        [var only] => new FieldTest(path, "$eq", only),
-        var several => new FieldTest(path, "$in", $"[{string.Join(',', several)}]"),
+        [var only] => new FieldTest(path, FilterOperator.Eq, only),
+        var several => new FieldTest(path, FilterOperator.In, $"[{string.Join(',', several)}]"),
     };
 
     /// <summary>Returns the JSON of each value of <c>$in</c>, or the single operand of another operator.</summary>
     public string[] Operands()
     {
-        using var json = JsonDocument.Parse(Operator == "$in" ? Operand : $"[{Operand}]");
+        using var json = JsonDocument.Parse(Operator == FilterOperator.In ? Operand : $"[{Operand}]");
         return [.. json.RootElement.EnumerateArray().Select(value => value.GetRawText())];
     }
 }

@@ -19,7 +19,7 @@ internal static class ElementMatch
     {
         if (element.IsTrue)
         {
-            return FieldTest.Exists(FilterText.Join(path, "0"));
+            return FieldTest.Exists(FieldPath.Join(path, "0"));
         }
 
         var tests = element.Leaves().Cast<FieldTest>().ToList();
@@ -55,7 +55,7 @@ internal static class ElementMatch
         return testsForNull && resultForNull.IsTrue ? Of(path, NullElement) : False;
     }
 
-    private static FieldTest Match(string path, string json) => new(path, "$elemMatch", json);
+    private static FieldTest Match(string path, string json) => new(path, FilterOperator.ElemMatch, json);
 
     /// <summary>Returns the disjunctive normal form: alternatives, each with tests that must all hold.</summary>
     private static List<FieldTest[]> Alternatives(Condition condition, bool isNegated)
@@ -94,17 +94,17 @@ internal static class ElementMatch
     /// <summary>Avoids <c>$not</c>, which an object can have only once. A range or a pattern also fails for null.</summary>
     private static List<FieldTest[]> Opposite(FieldTest test) => test.Operator switch
     {
-        "$eq" => [[test with { Operator = "$ne" }]],
-        "$in" => [[test with { Operator = "$nin" }]],
-        "$gt" => OrNull(test with { Operator = "$lte" }),
-        "$gte" => OrNull(test with { Operator = "$lt" }),
-        "$lt" => OrNull(test with { Operator = "$gte" }),
-        "$lte" => OrNull(test with { Operator = "$gt" }),
-        "$regex" => Without(JsonText.Unquote(test.Operand)),
-        "$prefix" => Without($"^{LiteralOf(test, ignoresCase: false)}"),
-        "$ieq" => Without($"^{LiteralOf(test, ignoresCase: true)}$"),
-        _ when test.IsNullTest => [[new("", "$ne", "null")]],
-        _ => [[new("", "$not", Write([test]))]],
+        FilterOperator.Eq => [[test with { Operator = FilterOperator.Ne }]],
+        FilterOperator.In => [[test with { Operator = FilterOperator.Nin }]],
+        FilterOperator.Gt => OrNull(test with { Operator = FilterOperator.Lte }),
+        FilterOperator.Gte => OrNull(test with { Operator = FilterOperator.Lt }),
+        FilterOperator.Lt => OrNull(test with { Operator = FilterOperator.Gte }),
+        FilterOperator.Lte => OrNull(test with { Operator = FilterOperator.Gt }),
+        FilterOperator.Regex => Without(JsonText.Unquote(test.Operand)),
+        FilterOperator.Prefix => Without($"^{LiteralOf(test, ignoresCase: false)}"),
+        FilterOperator.Ieq => Without($"^{LiteralOf(test, ignoresCase: true)}$"),
+        _ when test.IsNullTest => [[new("", FilterOperator.Ne, "null")]],
+        _ => [[new("", FilterOperator.Not, Write([test]))]],
     };
 
     private static string LiteralOf(FieldTest test, bool ignoresCase) => Patterns.Literal(JsonText.Unquote(test.Operand), ignoresCase);
@@ -116,7 +116,7 @@ internal static class ElementMatch
     /// <summary>An object has each name once, so repeated operators go into a double negation.</summary>
     private static string Write(List<FieldTest> tests)
     {
-        if (tests.Count(test => test.Operator == "$not") > 1)
+        if (tests.Count(test => test.Operator == FilterOperator.Not) > 1)
         {
             throw TooComplex();
         }
@@ -124,12 +124,12 @@ internal static class ElementMatch
         var written = tests.DistinctBy(test => test.Operator).ToList();
         if (written.Count < tests.Count)
         {
-            written.RemoveAll(test => test.Operator == "$not");
+            written.RemoveAll(test => test.Operator == FilterOperator.Not);
             var others = Write([.. tests.Except(written)]);
-            written.Add(new("", "$not", $$"""{"$not":{{others}}}"""));
+            written.Add(new("", FilterOperator.Not, $$"""{"$not":{{others}}}"""));
         }
 
-        var fields = written.Select(test => $"\"{test.Operator}\":{test.Operand}");
+        var fields = written.Select(test => $"\"{test.Operator.JsonName()}\":{test.Operand}");
         return "{" + string.Join(',', fields) + "}";
     }
 

@@ -24,7 +24,7 @@ internal static class Patterns
         .SelectMany(letters => letters)
         .ToLookup(letter => letter, StringComparer.OrdinalIgnoreCase));
 
-    public static FieldTest Test(string path, string pattern) => new(path, "$regex", JsonText.Quote(pattern));
+    public static FieldTest Test(string path, string pattern) => new(path, FilterOperator.Regex, JsonText.Quote(pattern));
 
     /// <summary>Returns a pattern that matches the string, as an ordinal comparison does.</summary>
     public static string Literal(string text, bool ignoresCase) =>

@@ -6,7 +6,7 @@ namespace RestReplicas.Client.Filters;
 /// <summary>Writes a tree of <see cref="FieldTest"/> as the cluster's <c>where</c>, and reads what it has written.</summary>
 internal static class WhereJson
 {
-    /// <summary>The parameter that has the filter in a query's string. Only the client knows it, and moves it into a body.</summary>
+    /// <summary>The parameter that has the filter in a query's <c>ToString()</c>. Only the client knows it.</summary>
     public const string Parameter = ".where";
 
     private const int MaxValues = 10_000;
@@ -16,19 +16,15 @@ internal static class WhereJson
     public static string Write(Condition condition) => condition switch
     {
         { IsTrue: true } => "{}",
-        { IsFalse: true } => """{".id":{"$in":[]}}""",
+        { IsFalse: true } => Write(FieldTest.NoDocument),
         AllOf(var parts) => Write("$and", parts),
         AnyOf(var parts) => Write("$or", parts),
         Negation(AnyOf(var parts)) => Write("$nor", parts),
-        Negation(FieldTest { Operator: "$exists" } test) => Write(test with { Operand = "false" }),
+        Negation(FieldTest { Operator: FilterOperator.Exists } test) => Write(test with { Operand = "false" }),
         Negation(var part) => Write("$nor", [part]),
-        FieldTest test => $"{{{NameOf(test.Path)}:{{\"{test.Operator}\":{test.Operand}}}}}",
+        FieldTest test => $"{{{NameOf(test.Path)}:{{\"{test.Operator.JsonName()}\":{test.Operand}}}}}",
         _ => throw new UnreachableException(),
     };
-
-    /// <summary>Returns the parameter for a query's string; empty if all documents match.</summary>
-    public static string ToParameter(Condition condition) =>
-        condition.IsTrue ? "" : $"{Parameter}={Uri.EscapeDataString(Write(condition))}";
 
     /// <exception cref="ArgumentException">The JSON is not from <see cref="Write(Condition)"/>.</exception>
     public static Condition Read(string json)
@@ -75,11 +71,11 @@ internal static class WhereJson
         };
     }
 
-    private static Condition Read(string path, JsonProperty test) => (test.Name, test.Value.GetRawText()) switch
+    private static Condition Read(string path, JsonProperty test) => (FilterOperators.OfJsonName(test.Name), test.Value.GetRawText()) switch
     {
-        ("$exists", "false") => Not(FieldTest.Exists(path)),
-        ("$eq" or "$in" or "$gt" or "$gte" or "$lt" or "$lte" or "$exists" or "$type" or "$elemMatch" or "$regex" or "$prefix" or "$like"
-            or "$ieq", not "null" and var operand) => new FieldTest(path, test.Name, operand),
-        _ => throw new JsonException($"The client does not write {test}."),
+        (FilterOperator.Exists, "false") => Not(FieldTest.Exists(path)),
+        (null or FilterOperator.Ne or FilterOperator.Nin or FilterOperator.Not or FilterOperator.Contains, _) or (_, "null") =>
+            throw new JsonException($"The client does not write {test}."),
+        ({ } known, var operand) => new FieldTest(path, known, operand),
     };
 }

@@ -55,7 +55,7 @@ internal sealed record IndexBody(string Json, string? Earlier = null)
         if (part is MethodCallExpression { Method.Name: "Select", Arguments: [var list, LambdaExpression selector] })
         {
             var outer = members.FindArray(list);
-            return PathsOf(selector, outer.Element(selector.Parameters[0].Type)).Select(path => FilterText.Join($"{outer.Path}[]", path));
+            return PathsOf(selector, outer.Element(selector.Parameters[0].Type)).Select(path => FieldPath.Join($"{outer.Path}[]", path));
         }
 
         return members.Find(part) switch

@@ -50,7 +50,7 @@ internal sealed partial record StoredMember
     public static IEnumerable<object?> ElementsOf(object? list) =>
         list is IEnumerable elements && !list.Equals(Evaluator.DefaultOf(list.GetType())) ? elements.Cast<object?>() : [];
 
-    public string PathOf(string name) => FilterText.Join(Path, EscapeForPath(name));
+    public string PathOf(string name) => FieldPath.Join(Path, EscapeForPath(name));
 
     /// <summary>Returns any element of this array, as the beginning of further paths.</summary>
     public StoredMember Element(Type type) =>

@@ -1,4 +1,5 @@
 using RestReplicas.Client.Filters;
+using RestReplicas.Client.UrlForms;
 using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Queries;
@@ -40,10 +41,9 @@ internal static class ChangeGuard
         var all = new QueryParts(query.Document);
 
         // Check each string filter separately, because its path may be misspelled.
-        var ofStrings = query.Given.SelectMany(FilterText.PathsHoldingIfMissing);
-        foreach (var path in ofStrings.Where(path => !IsWritten(path, StringComparison.Ordinal)).Distinct())
+        foreach (var path in query.GivenPathsHoldingIfMissing.Where(path => !IsWritten(path, StringComparison.Ordinal)).Distinct())
         {
-            if (!await exists(all with { Given = [$"{FilterText.Encode(path)}[exists]=true"] }).ConfigureAwait(false))
+            if (!await exists(all with { Given = [.. UrlFilter.Exists(path, true).Parameters] }).ConfigureAwait(false))
             {
                 return Refusal([path]);
             }
@@ -66,7 +66,7 @@ internal static class ChangeGuard
         bool SelectsAll() => condition.Replace(leaf => unknown.Contains(PathOf(leaf)) ? False : leaf).IsTrue;
 
         bool IsWritten(string path, StringComparison comparison) =>
-            written.Any(field => FilterText.IsWithin(path, field, comparison) || FilterText.IsWithin(field, path, comparison));
+            written.Any(field => FieldPath.IsWithin(path, field, comparison) || FieldPath.IsWithin(field, path, comparison));
     }
 
     public static ReplicaStoreException Refusal(string reason) =>
@@ -82,7 +82,7 @@ internal static class ChangeGuard
     /// </summary>
     private static Condition NarrowingPartOf(QueryParts query)
     {
-        if (!query.Given.All(FilterText.HoldsForEveryString))
+        if (!query.Given.All(filter => filter.HoldsForEveryString))
         {
             return False;
         }
@@ -92,7 +92,8 @@ internal static class ChangeGuard
 
         Condition WithoutEmptySearch(FieldTest test, bool isNegated)
         {
-            var isNullCheck = test is { Operator: "$exists" or "$type" } or { Operator: "$eq", Operand: "\"\"" }
+            var isEmptyString = test is { Operator: FilterOperator.Eq, Operand: "\"\"" };
+            var isNullCheck = (isEmptyString || test.Operator is FilterOperator.Exists or FilterOperator.Type)
                 && searched.Exists(path => path.StartsWith($"{test.Path}.", StringComparison.OrdinalIgnoreCase));
             return isNullCheck || (IsEmptySearch(test) && !isNegated) ? Constant(!isNegated) : test;
         }
@@ -100,8 +101,8 @@ internal static class ChangeGuard
 
     private static bool IsEmptySearch(FieldTest test) => test.Operator switch
     {
-        "$prefix" or "$gte" => test.Operand == "\"\"",
-        "$elemMatch" => test.Operand.Contains("""{"$prefix":""}""", StringComparison.Ordinal),
+        FilterOperator.Prefix or FilterOperator.Gte => test.Operand == "\"\"",
+        FilterOperator.ElemMatch => test.Operand.Contains("""{"$prefix":""}""", StringComparison.Ordinal),
         _ => false,
     };
 }

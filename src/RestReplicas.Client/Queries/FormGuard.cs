@@ -10,13 +10,12 @@ internal static partial class FormGuard
     public static IEnumerable<(Condition Documents, string Reason)> FindSuspects(QueryParts query) =>
         FindCutoffs(query.Given).Concat(FindEnums(query.Predicate)).Distinct();
 
-    private static IEnumerable<(Condition, string)> FindCutoffs(IEnumerable<string> filters) =>
+    private static IEnumerable<(Condition, string)> FindCutoffs(IEnumerable<QueryParameter> filters) =>
         from filter in filters
-        let name = FilterText.NameOf(filter)
-        let value = FilterText.ValueOf(filter)
-        where FilterText.OperatorOf(name) is "lt" or "lte" or "gt" or "gte" && name[0] is not ('.' or '[')
+        where filter.Operator?.IsRange() == true && !filter.HasListOfPaths && !filter.Name.StartsWith('.')
+        let value = filter.Value
         where !BeginningOfTime().IsMatch(value.Trim('"'))
-        let path = name[..name.LastIndexOf('[')].Replace("[]", "", StringComparison.Ordinal)
+        let path = filter.Paths[0].Replace("[]", "", StringComparison.Ordinal)
         select (
             (Condition)Patterns.Test(path, @"^\d{4}-\d\d-\d\d"),
             $"Documents have times at '{path}', but '{value}' is no time. Interpolate a DateTimeOffset, or write it as 2026-06-01.");

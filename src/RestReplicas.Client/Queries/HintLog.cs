@@ -21,8 +21,8 @@ internal static partial class HintLog
     /// <summary>
     /// Whether the hint misses a field that the client has asked for on its own: a spelling, or <c>$type</c>. A hint names it first.
     /// </summary>
-    public static bool IsAboutOwnTest(string hint, string query) =>
+    private static bool IsAboutOwnTest(string hint, RequestQuery query) =>
         hint.Split('\'') is [_, var path, _, ..]
         && (path.EndsWith("$type", StringComparison.Ordinal)
-            || query.Contains(Uri.EscapeDataString(path.Split('.')[^1] + "\":{\"$exists\":true"), StringComparison.Ordinal));
+            || query.WriteWhere().Contains(path.Split('.')[^1] + "\":{\"$exists\":true", StringComparison.Ordinal));
 }

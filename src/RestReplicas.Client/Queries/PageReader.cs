@@ -49,7 +49,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
         while (true)
         {
             long? limit = (_unskipped > 0 ? _unskipped : wanted) is { } needed ? Math.Min(needed, _maxLimit) : null;
-            var request = query with { Query = FilterText.Query(Parameters(limit).Append(query.Query)), WantsCount = wantsCount };
+            var request = query with { Query = query.Query.Prepend(Parameters(limit)), WantsCount = wantsCount };
             try
             {
                 return await send(request.After(Cursor) ?? request).ConfigureAwait(false);
@@ -66,25 +66,25 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
         }
     }
 
-    private IEnumerable<string> Parameters(long? limit)
+    private IEnumerable<QueryParameter> Parameters(long? limit)
     {
         if (limit is not null)
         {
-            yield return string.Create(CultureInfo.InvariantCulture, $"limit={limit}");
+            yield return QueryParameter.Of("limit", limit.Value);
         }
 
         if (Cursor is null && _nodeOffset > 0)
         {
-            yield return string.Create(CultureInfo.InvariantCulture, $".offset={_nodeOffset}");
+            yield return QueryParameter.Of(".offset", _nodeOffset);
         }
 
         if (_unskipped > 0)
         {
-            yield return "fields=.id";
+            yield return QueryParameter.Of("fields", ".id");
         }
         else if (omitted is not [])
         {
-            yield return $".omit={string.Join(',', omitted.Select(FilterText.Encode))}";
+            yield return QueryParameter.OfPaths(".omit", omitted);
         }
     }
 }

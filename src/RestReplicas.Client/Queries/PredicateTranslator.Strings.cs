@@ -42,7 +42,7 @@ internal sealed partial class PredicateTranslator
         // $ieq reads the keys of an index, but knows only the case of A to Z.
         var member = FindString(operands[0], call);
         var stored = Ascii.IsValid(text) && !InstantTexts.IsInstant(text)
-            ? new FieldTest(member.Path, "$ieq", JsonText.Quote(text))
+            ? new FieldTest(member.Path, FilterOperator.Ieq, JsonText.Quote(text))
             : Patterns.Test(member.Path, $"^{Patterns.Literal(text, ignoresCase: true)}$");
         return new ValueTest(stored, value => text.Equals((string?)value, StringComparison.OrdinalIgnoreCase)).On(member);
     }
@@ -74,10 +74,10 @@ internal sealed partial class PredicateTranslator
     {
         if (part == "" || (method == "StartsWith" && !ignoresCase))
         {
-            return new FieldTest(path, "$prefix", JsonText.Quote(part));
+            return new FieldTest(path, FilterOperator.Prefix, JsonText.Quote(part));
         }
 
-        var like = new FieldTest(path, "$like", JsonText.Quote(part));
+        var like = new FieldTest(path, FilterOperator.Like, JsonText.Quote(part));
         if (method == "Like")
         {
             return like;

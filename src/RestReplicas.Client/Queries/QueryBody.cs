@@ -1,10 +1,9 @@
-using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Queries;
 
-/// <summary>Moves a query from the URL into a body if it needs one. So each call takes both strings and translated lambdas.</summary>
+/// <summary>Writes a query as a body if a URL cannot have it. So each call takes both strings and translated lambdas.</summary>
 internal static class QueryBody
 {
     private static readonly string[] InUrl = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
@@ -15,9 +14,7 @@ internal static class QueryBody
     private static readonly string[] Fields = ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until", .. Newer];
     private static readonly string[] SummaryFields = [.. Fields, "group", "sum", "min", "max", ".avg", ".zone"];
 
-    public static bool IsWhere(string parameter) => FilterText.NameOf(parameter) == WhereJson.Parameter;
-
-    public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || FilterText.Split(request.Query).Any(IsWhere);
+    public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || request.Query.NeedsBody;
 
     /// <summary>A node of an earlier release lacks the route, or ignores the body of a restore and misses its time.</summary>
     public static bool IsUnknownToNode(ReplicaStoreException refusal) =>
@@ -39,34 +36,33 @@ internal static class QueryBody
             "PATCH" => "/_patch",
             _ => request.Path == request.Route ? "/_find" : "",
         };
-        var time = request.Consistency.IsHistorical ? request.Consistency.Query(minPosition: null) : null;
-        var parameters = FilterText.Split(FilterText.Query(request.Query, time));
-        var inUrl = parameters.Where(parameter => InUrl.Contains(FilterText.NameOf(parameter))).ToList();
+        var time = request.Consistency.IsHistorical ? request.Consistency.ToParameter(minPosition: null) : null;
+        var parameters = request.Query.Append(time).Parameters;
+        var inUrl = parameters.Where(parameter => InUrl.Contains(parameter.Name)).ToList();
+        var inBody = parameters.Except(inUrl).DistinctBy(parameter => parameter.Text).ToList();
         return request with
         {
             Method = HttpMethod.Post,
             Path = request.Path + route,
-            Query = FilterText.Query(inUrl),
+            Query = new RequestQuery(inUrl),
             Consistency = time is null ? request.Consistency : ReadConsistency.Local,
-            Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, [.. parameters.Except(inUrl)]))),
+            Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, inBody))),
         };
     }
 
-    private static void Write(Utf8JsonWriter json, Request request, List<string> parameters)
+    private static void Write(Utf8JsonWriter json, Request request, List<QueryParameter> parameters)
     {
         var names = request.Path.EndsWith("/_summary", StringComparison.Ordinal) ? SummaryFields : Fields;
-        var fields = parameters.FindAll(parameter => names.Contains(FilterText.NameOf(parameter)));
-        var wheres = parameters.FindAll(IsWhere);
+        var fields = parameters.FindAll(parameter => names.Contains(parameter.Name));
         json.WriteStartObject();
         json.WritePropertyName("where");
-        var where = Condition.And(wheres.Select(parameter => WhereJson.Read(FilterText.ValueOf(parameter))));
-        json.WriteRawValue(WhereJson.Write(where), skipInputValidation: true);
-        if (FilterText.Query(parameters.Except(fields).Except(wheres)) is not "" and var filters)
+        json.WriteRawValue(request.Query.WriteWhere(), skipInputValidation: true);
+        if (QueryParameter.Join(parameters.Except(fields)) is not "" and var filters)
         {
             json.WriteString("filters", filters);
         }
 
-        foreach (var field in fields.GroupBy(FilterText.NameOf, FilterText.ValueOf))
+        foreach (var field in fields.GroupBy(field => field.Name, field => field.Value))
         {
             WriteField(json, field.Key.TrimStart('.'), string.Join(',', field));
         }

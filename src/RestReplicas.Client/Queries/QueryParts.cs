@@ -26,7 +26,7 @@ internal sealed record QueryParts(StoredMember Document)
     public Condition Filter { get; private init; } = Condition.True;
 
     /// <summary>The filters that the program wrote as strings.</summary>
-    public IReadOnlyList<string> Given { get; init; } = [];
+    public IReadOnlyList<QueryParameter> Given { get; init; } = [];
 
     /// <summary>The paths of the fields that the program does not want to read.</summary>
     public IReadOnlyList<string> Omitted { get; init; } = [];
@@ -34,14 +34,17 @@ internal sealed record QueryParts(StoredMember Document)
     /// <inheritdoc cref="QueryWriter.Ambiguity"/>
     public string? Ambiguity { get; private init; }
 
-    /// <summary>All filters, as in a URL; empty if all documents match.</summary>
-    public string Filters => UrlQuery.Write(Predicate, Given);
+    /// <summary>All filters; empty if all documents match.</summary>
+    public RequestQuery Filters => UrlQuery.Write(Predicate, Given);
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;
 
-    /// <summary>The filters and the sort, as in a URL.</summary>
-    public string Text => Order is [] ? Filters : FilterText.Query(Filters, $"sort={string.Join(',', Order.Select(key => key.Text))}");
+    /// <summary>The paths that string filters test, and that a matching document may lack.</summary>
+    public IEnumerable<string> GivenPathsHoldingIfMissing => Given.SelectMany(filter => filter.PathsHoldingIfMissing);
+
+    /// <summary>Null if the query has no order.</summary>
+    public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);
 
     private IReadOnlyList<SortKey> Order { get; init; } = [];
 
@@ -60,30 +63,39 @@ internal sealed record QueryParts(StoredMember Document)
 
     public QueryParts Where(QueryWriter filters)
     {
-        var parameters = FilterText.Split(filters.ToQuery());
-        foreach (var name in parameters.Select(FilterText.NameOf))
+        var parsed = filters.ToQuery();
+        foreach (var filter in parsed.Parameters)
         {
+            var name = filter.Name;
             if (Parameters.Contains(name))
             {
                 throw new ArgumentException($"'{name}' is not a filter. For a field of that name, write {name}[eq]=.", nameof(filters));
             }
 
-            if (FilterText.MeansEither(name) && Given.Select(FilterText.NameOf).Contains(name))
+            if (filter.MeansEither && Given.Any(earlier => earlier.Name == name))
             {
                 throw new ArgumentException(
                     $"The query has a filter '{name}' already, and the cluster would match either of the two.", nameof(filters));
             }
         }
 
-        var translated = parameters.Where(QueryBody.IsWhere).ToList();
-        var query = this with { Given = [.. Given, .. parameters.Except(translated)], Ambiguity = Ambiguity ?? filters.Ambiguity };
-        return query.Where(Condition.And(translated.Select(parameter => WhereJson.Read(FilterText.ValueOf(parameter)))));
+        var added = parsed.Parameters.DistinctBy(filter => filter.Text);
+        var query = this with { Given = [.. Given, .. added], Ambiguity = Ambiguity ?? filters.Ambiguity };
+        return query.Where(Condition.And(parsed.Conditions));
+    }
+
+    /// <summary>Returns the filters and the sort as a string that <see cref="RequestQuery.Parse"/> reads.</summary>
+    public override string ToString()
+    {
+        var filters = Filters;
+        var where = filters.NeedsBody ? QueryParameter.Of(WhereJson.Parameter, filters.WriteWhere()) : null;
+        return QueryParameter.Join(filters.Append(where, Sort).Parameters);
     }
 
     /// <summary>Whether a string may judge a document differently once this field is written.</summary>
-    public bool HasStringAbout(string path) => Given.Select(FilterText.NameOf).Any(name => name.StartsWith('.')
+    public bool HasStringAbout(string path) => Given.Select(filter => filter.Name).Any(name => name.StartsWith('.')
         ? !name.StartsWith(".id", StringComparison.Ordinal)
-        : name.Split('[', ']', ',').Any(part => FilterText.IsWithin(part, path, StringComparison.OrdinalIgnoreCase)));
+        : name.Split('[', ']', ',').Any(part => FieldPath.IsWithin(part, path, StringComparison.OrdinalIgnoreCase)));
 
     public QueryParts Omit(LambdaExpression property) => MemberFinder.Find(Inliner.Inline(property), Document) switch
     {
@@ -133,6 +145,6 @@ internal sealed record QueryParts(StoredMember Document)
 
     private sealed record SortKey(string Path, bool IsDescending)
     {
-        public string Text => (IsDescending ? "-" : "") + FilterText.Encode(Path);
+        public string SignedPath => IsDescending ? $"-{Path}" : Path;
     }
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 
 namespace RestReplicas.Client.Queries;
@@ -47,14 +48,15 @@ internal sealed partial class QueryWriter(ValueFormat values)
         }
     }
 
-    /// <summary>Returns the string as a part of a URL.</summary>
-    public string ToQuery() => ToString().TrimStart('?').Replace("#", "%23", StringComparison.Ordinal);
+    public RequestQuery ToQuery() => RequestQuery.Parse(ToString().TrimStart('?').Replace("#", "%23", StringComparison.Ordinal));
 
     public override string ToString()
     {
         var parameters = _parameters.Select((text, index) => _withoutElements.Contains(index) ? WithoutElements(text) : text);
         return string.Join('&', parameters.OfType<string>());
     }
+
+    private static FilterOperator? OperatorOf(string filter) => QueryParameter.SplitName(filter).Operator;
 
     private static string? Formatted(object? value, string? format) =>
         format is not null && value is IFormattable formattable ? formattable.ToString(format, CultureInfo.InvariantCulture) : null;
@@ -64,8 +66,8 @@ internal sealed partial class QueryWriter(ValueFormat values)
     /// </summary>
     private static string? WithoutElements(string parameter) => parameter.Split('=', 2) switch
     {
-        [var name, ""] when FilterText.OperatorOf(name) is "in" or "eq" => ListQuery.NoDocument,
-        [var name, ""] when FilterText.OperatorOf(name) is "ne" => null,
+        [var name, ""] when OperatorOf(name) is FilterOperator.In or FilterOperator.Eq => ListQuery.NoDocument,
+        [var name, ""] when OperatorOf(name) is FilterOperator.Ne => null,
         _ => parameter,
     };
 
@@ -80,25 +82,27 @@ internal sealed partial class QueryWriter(ValueFormat values)
             return "it is null";
         }
 
-        var before = FilterText.ValueOf(_parameters[^1]);
+        var before = QueryParameter.Parse(_parameters[^1]).Value;
         if (before.Count(letter => letter == '"') % 2 == 1)
         {
             return text.AsSpan().ContainsAny('"', '\\') ? "it stands in quotes, and has a quote or a backslash" : null;
         }
 
-        var @operator = FilterText.OperatorOf(filter);
-        if (@operator == "in" && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
+        var @operator = OperatorOf(filter);
+        if (@operator == FilterOperator.In && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
         {
             return "its commas and outer spaces would separate values";
         }
 
-        var beginsValue = before == "" || (@operator == "in" && before.TrimEnd().EndsWith(','));
+        var beginsValue = before == "" || (@operator == FilterOperator.In && before.TrimEnd().EndsWith(','));
         if (beginsValue && text.StartsWith('"'))
         {
             return "its quotes would be removed";
         }
 
-        var takesLiterals = beginsValue && !filter.StartsWith('.') && @operator is not ("prefix" or "like" or "exists");
+        var takesLiterals = beginsValue
+            && !filter.StartsWith('.')
+            && @operator is not (FilterOperator.Prefix or FilterOperator.Like or FilterOperator.Exists);
         return takesLiterals && JsonLiteral().IsMatch(text) && values.WriteQuoted(value, filter).StartsWith('"')
             ? $"the string \"{text}\" would also be read as the JSON value {text}"
             : null;
@@ -113,10 +117,11 @@ internal sealed partial class QueryWriter(ValueFormat values)
         }
 
         var isOnOnePath = !filter.StartsWith('[');
-        var valuesPerFilter = FilterText.OperatorOf(filter) == "in" ? FilterText.MaxValues : 1;
-        if (!isOnOnePath && FilterText.OperatorOf(filter) is "in" or "eq" && elements.Count > valuesPerFilter)
+        var valuesPerFilter = OperatorOf(filter) == FilterOperator.In ? QueryParameter.MaxValues : 1;
+        if (!isOnOnePath && OperatorOf(filter) is FilterOperator.In or FilterOperator.Eq && elements.Count > valuesPerFilter)
         {
-            throw new ArgumentException($"'{filter}' has too many values. On several paths, [in] takes {FilterText.MaxValues}, and = one.");
+            throw new ArgumentException(
+                $"'{filter}' has too many values. On several paths, [in] takes {QueryParameter.MaxValues}, and = one.");
         }
 
         var lists = elements.Select(element => Uri.EscapeDataString(Quoted(element, filter, format))).Chunk(valuesPerFilter);

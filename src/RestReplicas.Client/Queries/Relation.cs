@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using RestReplicas.Client.Filters;
 
 namespace RestReplicas.Client.Queries;
 
@@ -22,12 +23,12 @@ internal static class Relations
         _ => null,
     };
 
-    public static string Operator(this Relation relation) => relation switch
+    public static FilterOperator Operator(this Relation relation) => relation switch
     {
-        Relation.Less => "$lt",
-        Relation.LessOrEqual => "$lte",
-        Relation.Greater => "$gt",
-        _ => "$gte",
+        Relation.Less => FilterOperator.Lt,
+        Relation.LessOrEqual => FilterOperator.Lte,
+        Relation.Greater => FilterOperator.Gt,
+        _ => FilterOperator.Gte,
     };
 
     /// <param name="order">Negative if the member is less than the bound, positive if it is greater, and otherwise 0.</param>

@@ -1,3 +1,5 @@
+using RestReplicas.Client.Queries;
+
 namespace RestReplicas.Client.Sending;
 
 /// <summary>A request that can be sent to several nodes in turn, with the same effect.</summary>
@@ -11,7 +13,7 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>The longest timeout that nodes accept by default.</summary>
     public static TimeSpan LongestTimeout { get; } = TimeSpan.FromMinutes(1);
 
-    public string Query { get; init; } = "";
+    public RequestQuery Query { get; init; } = RequestQuery.Empty;
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
@@ -77,10 +79,10 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>Returns the same request for the next page or step; null if there is none.</summary>
     /// <param name="cursor">The member <c>next</c> of the answer.</param>
     public Request? After(string? cursor) =>
-        cursor is null ? null : this with { Query = $"cursor={Uri.EscapeDataString(cursor)}&{Query}".TrimEnd('&') };
+        cursor is null ? null : this with { Query = Query.Prepend(QueryParameter.Of("cursor", cursor)) };
 
-    /// <summary>Whether the query string has a parameter.</summary>
-    public bool Has(string name) => Query.Length > 0 && $"&{Query}".Contains($"&{name}=", StringComparison.Ordinal);
+    /// <summary>Whether the query has a parameter.</summary>
+    public bool Has(string name) => Query.Has(name);
 
     /// <param name="timeout">The timeout for a small request.</param>
     public TimeSpan TimeoutOf(TimeSpan timeout) => timeout + Wait + TimeSpan.FromSeconds((double)Body.Length / BytesPerSecond);
@@ -141,21 +143,11 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// </summary>
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
-        var consistency = IsWrite || IsPlain ? null : Consistency.Query(minPosition);
-        if (!IsWrite && HasOwnTimeout)
-        {
-            return consistency is null ? $"?{Query}" : $"?{consistency}&{Query}";
-        }
-
-        if (!IsWrite && !IsQuery && consistency is null)
-        {
-            return Query.Length == 0 ? "" : $"?{Query}";
-        }
-
+        var consistency = IsWrite || IsPlain ? null : Consistency.ToParameter(minPosition);
+        var needsTimeout = IsWrite || (!HasOwnTimeout && (IsQuery || consistency is not null));
         var timeout = (long)Math.Clamp(limit.TotalMilliseconds * (IsLong ? 0.95 : 0.8), 1, LongestTimeout.TotalMilliseconds);
-        var beforeConsistency = consistency is null ? "" : "&";
-        var beforeQuery = Query.Length == 0 ? "" : "&";
-        return string.Create(CultureInfo.InvariantCulture, $"?timeout={timeout}{beforeConsistency}{consistency}{beforeQuery}{Query}");
+        var parameters = Query.Prepend(needsTimeout ? QueryParameter.Of("timeout", timeout) : null, consistency).Parameters;
+        return parameters is [] ? "" : $"?{QueryParameter.Join(parameters)}";
     }
 }
 

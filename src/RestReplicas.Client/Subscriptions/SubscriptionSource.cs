@@ -1,4 +1,5 @@
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Subscriptions;
@@ -14,7 +15,7 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
     {
         var request = new Request(HttpMethod.Get, _path)
         {
-            Query = lastId is null ? "" : $".id[gt]=%22{Uri.EscapeDataString(lastId)}%22",
+            Query = lastId is null ? RequestQuery.Empty : new RequestQuery(QueryParameter.Of(".id[gt]", $"\"{lastId}\"")),
             Consistency = ReadConsistency.Linearizable, // the state must include every change that was handled
         };
         var answer = await store.Send(request, cancelled).ConfigureAwait(false);
@@ -37,7 +38,7 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
     {
         var request = new Request(HttpMethod.Get, $"{_path}/_changes")
         {
-            Query = $"since={Uri.EscapeDataString(since)}&include=document&limit={limit}",
+            Query = new(QueryParameter.Of("since", since), QueryParameter.Of("include", "document"), QueryParameter.Of("limit", limit)),
             IsPlain = true,
         };
         var answer = await FromFeed(store.Send(request, cancelled)).ConfigureAwait(false);
@@ -55,7 +56,7 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
         {
             var request = new Request(HttpMethod.Get, $"{_path}/_changes")
             {
-                Query = $"since={Uri.EscapeDataString(since)}&wait=1000",
+                Query = new(QueryParameter.Of("since", since), QueryParameter.Of("wait", 1000)),
                 IsPlain = true,
                 Wait = TimeSpan.FromSeconds(1),
             };

@@ -26,7 +26,7 @@ internal sealed class EarlierForms
             AddPreparation(field, fills: true);
         }
 
-        foreach (var operation in update.Operations.Where(operation => operation.Operator != "$setOnInsert"))
+        foreach (var operation in update.Operations.Where(operation => operation.Operator != UpdateOperator.SetOnInsert))
         {
             AddContainer(operation.Target.Parent!);
             AddTarget(operation);
@@ -51,7 +51,7 @@ internal sealed class EarlierForms
             Refuse(Not(FieldTest.Exists(target.Path)), $"has no element '{target.Path}'. Append it first.");
         }
 
-        if (operation.Operator == "$rename" && target.Property is not null)
+        if (operation.Operator == UpdateOperator.Rename && target.Property is not null)
         {
             AddPreparation(target, fills: false);
         }
@@ -69,7 +69,7 @@ internal sealed class EarlierForms
 
         AddValue(target, operation.TakesMissingFor);
         Refuse(operation.Undecided, $"has an element in '{target.Path}' whose stored form the condition cannot test. {WriteAgain}");
-        if (operation.Operator != "$max")
+        if (operation.Operator != UpdateOperator.Max)
         {
             AddNull(target);
         }

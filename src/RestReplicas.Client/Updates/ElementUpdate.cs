@@ -21,17 +21,19 @@ internal sealed record ElementUpdate(Condition Match, TypedUpdate Changes)
         }
 
         var unfit = And(Match, Or(Not(Match), new EarlierForms(Changes, compared: []).Unfit));
-        return new UpdateOperation("$[]", list, "") { Elements = this, Undecided = Matches.Possible(new AnyElement(list.Path, unfit)) };
+        var documents = Matches.Possible(new AnyElement(list.Path, unfit));
+        return new UpdateOperation(UpdateOperator.InElements, list, "") { Elements = this, Undecided = documents };
 
-        static bool IsOnlyForDocuments(UpdateOperation change) => change.Operator is "$rename" or "$setOnInsert" or "$[]";
+        static bool IsOnlyForDocuments(UpdateOperation change) =>
+            change.Operator is UpdateOperator.Rename or UpdateOperator.SetOnInsert or UpdateOperator.InElements;
     }
 
     /// <param name="name">The name for which the filter stands in the update's paths.</param>
     public string WriteFilter(string name)
     {
         var filter = And(FieldTest.HasType(name, "object"), Matches.Certain(Match).Replace(leaf => InElement((FieldTest)leaf)));
-        return WhereJson.Write(filter.IsFalse ? new FieldTest(name, "$in", "[]") : filter);
+        return WhereJson.Write(filter.IsFalse ? new FieldTest(name, FilterOperator.In, "[]") : filter);
 
-        FieldTest InElement(FieldTest test) => test with { Path = FilterText.Join(name, test.Path) };
+        FieldTest InElement(FieldTest test) => test with { Path = FieldPath.Join(name, test.Path) };
     }
 }

@@ -22,7 +22,7 @@ internal static class Removal
             : And(condition, Not(condition));
         var operand = Write(Matches.Certain(condition), element)
             ?? throw Unsupported.Because(source, "One update cannot remove these elements. Send one for each case, or use UpdateAsync.");
-        return new("$pull", list, operand) { Undecided = Matches.Possible(new AnyElement(list.Path, undecided)) };
+        return new(UpdateOperator.Pull, list, operand) { Undecided = Matches.Possible(new AnyElement(list.Path, undecided)) };
     }
 
     /// <summary>Returns null if no single operand selects the elements.</summary>

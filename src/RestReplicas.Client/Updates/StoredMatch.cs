@@ -18,13 +18,14 @@ internal sealed record StoredMatch(string Id, string Version, JsonElement Json)
 
     private Condition Decide(Condition leaf)
     {
-        if (leaf is not FieldTest { Operator: "$exists" or "$type" } test || test.Path.Contains('\\', StringComparison.Ordinal))
+        if (leaf is not FieldTest { Operator: FilterOperator.Exists or FilterOperator.Type } test
+            || test.Path.Contains('\\', StringComparison.Ordinal))
         {
             return leaf;
         }
 
         var kind = test.Path.Split('.').Aggregate(Json, Inside).ValueKind;
         var hasType = test.Operand.Equals($"\"{kind}\"", StringComparison.OrdinalIgnoreCase);
-        return Condition.Constant(test.Operator == "$type" ? hasType : kind != JsonValueKind.Undefined);
+        return Condition.Constant(test.Operator == FilterOperator.Type ? hasType : kind != JsonValueKind.Undefined);
     }
 }

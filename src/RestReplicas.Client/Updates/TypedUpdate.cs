@@ -51,7 +51,7 @@ internal sealed class TypedUpdate
     {
         var fields = _operations.SelectMany(FieldsOf).Concat(onInsert);
         var operators = fields.GroupBy(field => field.Operator, field => $"{field.QuotedPath}:{field.Json}")
-            .Select(group => $"\"{group.Key}\":{{{string.Join(',', group)}}}")
+            .Select(group => $"\"{group.Key.JsonName()}\":{{{string.Join(',', group)}}}")
             .DefaultIfEmpty("\"$set\":{}");
         json.WritePropertyName("update");
         json.WriteRawValue($"{{{string.Join(',', operators)}}}", skipInputValidation: true);
@@ -75,5 +75,5 @@ internal sealed class TypedUpdate
         : operation.Fields;
 
     private static bool Overlap(string one, string other) =>
-        FilterText.IsWithin(one, other, StringComparison.Ordinal) || FilterText.IsWithin(other, one, StringComparison.Ordinal);
+        FieldPath.IsWithin(one, other, StringComparison.Ordinal) || FieldPath.IsWithin(other, one, StringComparison.Ordinal);
 }

@@ -1,7 +1,6 @@
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Patches;
-using RestReplicas.Client.Queries;
 using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Updates;
@@ -15,18 +14,30 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
     where T : notnull
 {
     private string? _version = update.IfVersion is "*" ? null : update.IfVersion;
-    private int _misses;
+    private Stage _stage = update.Upsert is { Seeds.Count: > 0 } ? Stage.Update : Stage.AsAsked;
 
-    private bool HasSeeds => update.Upsert is { Seeds.Count: > 0 };
-
-    /// <summary>The upsert of the next request. With seeds, requests that update and requests that create take turns.</summary>
-    private Upsert? Upsert => HasSeeds && _misses % 2 == 0 ? null : update.Upsert;
-
-    private int MaxRequests => update switch
+    /// <summary>What the next request does. An upsert with seeds needs one request to update, and another to create.</summary>
+    private enum Stage
     {
-        _ when HasSeeds => 4,
-        { Forms.Convertible.IsFalse: true } => 1,
-        _ => 2,
+        AsAsked,
+        AfterConversion,
+        Update,
+        Create,
+        UpdateAgain,
+        CreateAgain,
+        GivenUp,
+    }
+
+    /// <summary>The upsert of the next request; null if it creates nothing.</summary>
+    private Upsert? Upsert => _stage is Stage.Update or Stage.UpdateAgain ? null : update.Upsert;
+
+    private Stage StageAfterMiss => _stage switch
+    {
+        Stage.AsAsked when !update.Forms.Convertible.IsFalse => Stage.AfterConversion,
+        Stage.Update => Stage.Create,
+        Stage.Create => Stage.UpdateAgain,
+        Stage.UpdateAgain => Stage.CreateAgain,
+        _ => Stage.GivenUp,
     };
 
     public void WriteOperation(Utf8JsonWriter json)
@@ -43,9 +54,9 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
     {
         json.WriteStartObject();
         WriteUpdate(json, _version is null ? True : FieldTest.In(".version", [JsonText.Quote(_version)]));
-        if (FilterText.Split(update.Query.Text).FirstOrDefault(parameter => FilterText.NameOf(parameter) == "sort") is { } sort)
+        if (update.Query.Sort is { } sort)
         {
-            json.WriteString("sort", FilterText.ValueOf(sort));
+            json.WriteString("sort", sort.Value);
         }
 
         json.WriteEndObject();
@@ -60,15 +71,15 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
 
         // Only a batch tells a missing document from one in an earlier form.
         var isMissing = refusal is { Operation: not null, CurrentVersion: null };
-        if (isMissing && !HasSeeds)
+        if (isMissing && _stage is Stage.AsAsked or Stage.AfterConversion)
         {
             // With a condition, replace the node's message: the node advises an upsert, which would ignore the condition.
             var message = $"There is no document '{update.Id}' in '{collection.Name}', so the batch was not applied.";
             return update.Precondition.IsTrue ? refusal : refusal.With(message, refusal.Operation);
         }
 
-        _misses++;
-        var tryAgain = _misses < MaxRequests && (isMissing || await Convert(refusal.IdempotencyKey!, cancelled).ConfigureAwait(false));
+        _stage = StageAfterMiss;
+        var tryAgain = _stage != Stage.GivenUp && (isMissing || await Convert(refusal.IdempotencyKey!, cancelled).ConfigureAwait(false));
         return tryAgain ? null : await Explain(refusal, cancelled).ConfigureAwait(false);
     }
 

@@ -7,25 +7,26 @@ namespace RestReplicas.Client.Updates;
 
 /// <summary>An operator of the cluster on one member.</summary>
 /// <param name="Operand">JSON. New elements are separated by commas, and <c>$rename</c> has the old path without quotes.</param>
-internal sealed record UpdateOperation(string Operator, StoredMember Target, string Operand)
+internal sealed record UpdateOperation(UpdateOperator Operator, StoredMember Target, string Operand)
 {
     /// <summary>The documents with an element for which the condition or the change has no known result.</summary>
     public Condition Undecided { get; init; } = Condition.False;
 
-    /// <summary>For the operator <c>$[]</c>, the changes inside the list.</summary>
+    /// <summary>For <see cref="UpdateOperator.InElements"/>, the changes inside the list.</summary>
     public ElementUpdate? Elements { get; init; }
 
-    public bool AddsElements => Operator is "$push" or "$addToSet";
+    public bool AddsElements => Operator is UpdateOperator.Push or UpdateOperator.AddToSet;
 
     /// <summary>Whether the result depends on the member's value.</summary>
-    public bool ReadsValue => AddsElements || Operator is "$inc" or "$min" or "$max" or "$pull";
+    public bool ReadsValue =>
+        AddsElements || Operator is UpdateOperator.Inc or UpdateOperator.Min or UpdateOperator.Max or UpdateOperator.Pull;
 
     /// <summary>The operation as fields in the objects of operators.</summary>
     public IEnumerable<UpdateField> Fields => Operator switch
     {
-        "$rename" => [new(Operator, Operand, UpdateField.Quote(Target.Path))],
-        "$set" or "$unset" when Target.OtherName is { } other =>
-            [new(Operator, Target.Path, Operand), new("$unset", Target.Parent!.PathOf(other), "null")],
+        UpdateOperator.Rename => [new(Operator, Operand, UpdateField.Quote(Target.Path))],
+        UpdateOperator.Set or UpdateOperator.Unset when Target.OtherName is { } other =>
+            [new(Operator, Target.Path, Operand), new(UpdateOperator.Unset, Target.Parent!.PathOf(other), "null")],
         _ => [new(Operator, Target.Path, AddsElements ? $$"""{"$each":[{{Operand}}]}""" : Operand)],
     };
 
@@ -33,13 +34,13 @@ internal sealed record UpdateOperation(string Operator, StoredMember Target, str
     public bool TakesMissingFor(string json) => Operator switch
     {
         _ when json == "null" => true,
-        "$min" => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) <= 0,
-        "$max" => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) >= 0,
+        UpdateOperator.Min => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) <= 0,
+        UpdateOperator.Max => Comparisons.Compare(Target.Read(Operand), Target.Read(json)) >= 0,
         _ => json is "0" or "[]",
     };
 }
 
-internal sealed partial record UpdateField(string Operator, string Path, string Json)
+internal sealed partial record UpdateField(UpdateOperator Operator, string Path, string Json)
 {
     /// <summary>The path to the elements at which <see cref="Path"/> begins, with its last dot; empty for the document.</summary>
     private string Prefix { get; init; } = "";

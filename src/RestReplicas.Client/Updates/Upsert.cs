@@ -18,7 +18,7 @@ internal sealed class Upsert
 
     public Upsert(QueryParts query, TypedUpdate update)
     {
-        if (update.Operations.Any(operation => operation.Operator is "$rename" or "$[]"))
+        if (update.Operations.Any(operation => operation.Operator is UpdateOperator.Rename or UpdateOperator.InElements))
         {
             throw new NotSupportedException(
                 "An upsert cannot rename a field, or modify elements. Nothing was changed. Do that with an update of its own.");
@@ -76,15 +76,16 @@ internal sealed class Upsert
     private static string FirstValueOf(Part part) => part.Own?.Operator switch
     {
         null => Create(part.Member, part.Changes),
-        "$inc" => "0",
-        "$push" or "$addToSet" or "$pull" => "[]",
+        UpdateOperator.Inc => "0",
+        UpdateOperator.Push or UpdateOperator.AddToSet or UpdateOperator.Pull => "[]",
         _ => part.Own.Operand,
     };
 
     private static bool NeedsSeed(UpdateOperation operation, string initial) => operation.Operator switch
     {
-        "$min" or "$max" when initial == operation.Target.Write(operation.Target.Default) => false, // a default of 0 is no lowest price
-        "$unset" or "$pull" => initial != "null", // these create neither the field nor its parents
+        // A default of 0 is no lowest price.
+        UpdateOperator.Min or UpdateOperator.Max when initial == operation.Target.Write(operation.Target.Default) => false,
+        UpdateOperator.Unset or UpdateOperator.Pull => initial != "null", // these create neither the field nor its parents
         _ => operation.ReadsValue && !operation.TakesMissingFor(initial),
     };
 
@@ -92,8 +93,9 @@ internal sealed class Upsert
     {
         var equality = condition switch
         {
-            Comparison { Test.Values: [var value], Member: var member } => new FieldTest(member.Path, "$eq", member.Write(value)),
-            Comparison { Test.Stored: FieldTest { Operator: "$ieq" } test } => test,
+            Comparison { Test.Values: [var value], Member: var member } =>
+                new FieldTest(member.Path, FilterOperator.Eq, member.Write(value)),
+            Comparison { Test.Stored: FieldTest { Operator: FilterOperator.Ieq } test } => test,
             _ => null,
         };
         if (equality is null)
@@ -101,7 +103,7 @@ internal sealed class Upsert
             return Matches.Certain(condition);
         }
 
-        _equalities.Add(new(equality.Operator, ((Comparison)condition).Member, equality.Operand));
+        _equalities.Add(new(UpdateOperator.SetOnInsert, ((Comparison)condition).Member, equality.Operand));
         return equality;
     }
 
@@ -119,7 +121,8 @@ internal sealed class Upsert
 
         using var json = JsonDocument.Parse(initial is null or "null" ? Create(owner, changes) : initial);
         var others = json.RootElement.EnumerateObject().Where(field => !parts.Exists(part => part.Name == field.Name));
-        _fields.AddRange(others.Select(field => new UpdateField("$setOnInsert", owner.PathOf(field.Name), field.Value.GetRawText())));
+        _fields.AddRange(others.Select(field =>
+            new UpdateField(UpdateOperator.SetOnInsert, owner.PathOf(field.Name), field.Value.GetRawText())));
         foreach (var part in parts)
         {
             var value = json.RootElement.TryGetProperty(part.Name, out var field) ? field.GetRawText() : null;
@@ -130,7 +133,7 @@ internal sealed class Upsert
             }
             else if (value is not null && NeedsSeed(part.Own, value))
             {
-                _seeds.Add(new(part.Member.Path, "$eq", value));
+                _seeds.Add(new(part.Member.Path, FilterOperator.Eq, value));
             }
         }
     }

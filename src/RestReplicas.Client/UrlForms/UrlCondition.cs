@@ -14,7 +14,7 @@ internal sealed class UrlCondition(List<UrlTerm> allTerms)
     private const int MaxFilterConditions = 16;
     private const int MaxFilterLength = 2048;
 
-    public string Text => FilterText.Query(AllFilters.Select(filter => filter.Text));
+    public string Text => QueryParameter.Join(AllFilters.SelectMany(filter => filter.Parameters));
 
     /// <summary>Whether the filters agree with the lambda about null and missing fields.</summary>
     public bool IsExact => allTerms.TrueForAll(IsExactFor);
@@ -36,7 +36,8 @@ internal sealed class UrlCondition(List<UrlTerm> allTerms)
         // C# needs the first half of `a != null && a.City == x`, but the cluster does not.
         var needed = terms.FindAll(term => term is not { Values: [null], IsNegated: true } || !terms.Exists(other => other.Needs(term)));
         var filters = needed.SelectMany(term => term.Filters()!).ToList();
-        var hasAlternatives = filters.Where(filter => filter.Operator != "ne").GroupBy(filter => filter.Name).Any(same => same.Count() > 1);
+        var byName = filters.Where(filter => filter.Operator != FilterOperator.Ne).GroupBy(filter => filter.Name);
+        var hasAlternatives = byName.Any(same => same.Count() > 1);
         return hasAlternatives ? null : new(needed);
     }
 

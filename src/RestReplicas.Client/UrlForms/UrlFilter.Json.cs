@@ -11,9 +11,9 @@ internal sealed partial record UrlFilter
     /// <remarks>A URL filter does not look into arrays, so its negation holds for every array.</remarks>
     public Condition ToCondition() => (Operator, Values) switch
     {
-        ("exists", ["true"]) => FieldTest.Exists(Path),
-        ("exists", _) => Or(Not(FieldTest.Exists(Path)), CrossesArray()),
-        ("ne", _) => And(HasValue().Leaves().Select(test => Or(Not(test), FieldTest.HasType(Path, "array"), CrossesArray()))),
+        (FilterOperator.Exists, ["true"]) => FieldTest.Exists(Path),
+        (FilterOperator.Exists, _) => Or(Not(FieldTest.Exists(Path)), CrossesArray()),
+        (FilterOperator.Ne, _) => And(HasValue().Leaves().Select(test => Or(Not(test), FieldTest.HasType(Path, "array"), CrossesArray()))),
         _ => HasValue(),
     };
 

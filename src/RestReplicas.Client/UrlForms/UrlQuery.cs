@@ -18,7 +18,7 @@ internal static class UrlQuery
     private const int MaxLength = 7500;
 
     /// <param name="given">The filters that the program wrote as strings.</param>
-    public static string Write(Condition predicate, IEnumerable<string> given)
+    public static RequestQuery Write(Condition predicate, IEnumerable<QueryParameter> given)
     {
         var parameters = given.ToList();
         var inUrl = new List<UrlFilter>();
@@ -37,8 +37,7 @@ internal static class UrlQuery
         }
 
         inJson.RemoveAll(condition => IsNeedlessNullCheck(condition, inUrl));
-        parameters.Add(WhereJson.ToParameter(Matches.Certain(Condition.And(inJson))));
-        return FilterText.Query(parameters);
+        return new RequestQuery(parameters).Where(Matches.Certain(Condition.And(inJson)));
     }
 
     /// <summary>Returns null if the condition is a negation, or no URL filter has its meaning.</summary>
@@ -59,29 +58,29 @@ internal static class UrlQuery
 
     private static UrlFilter? FilterOfPlain(Comparison comparison) => comparison.Test.Stored switch
     {
-        _ when comparison.Test.Substring is { } part => new([comparison.Member.Path], "contains", JsonText.Quote(part)),
+        _ when comparison.Test.Substring is { } part => new([comparison.Member.Path], FilterOperator.Contains, JsonText.Quote(part)),
         AnyElement { Path: not "" } any when FilterOf(any.Element) is { Paths: [""] } inner => inner with { Paths = [$"{any.Path}[]"] },
         var stored => UrlFilter.Of(stored),
     };
 
     /// <summary>Returns null if the filter has too many paths or values.</summary>
     /// <param name="earlier">The other parameters of the query.</param>
-    private static List<string>? ParametersOf(UrlFilter filter, List<string> earlier)
+    private static List<QueryParameter>? ParametersOf(UrlFilter filter, List<QueryParameter> earlier)
     {
-        if (filter.Paths is [var path] && MayBeAlternative(FilterText.NameOf(filter.Name), earlier))
+        if (filter.Paths is [var path] && filter.Parameters.Take(1).Any(first => MayBeAlternative(first, earlier)))
         {
             filter = filter with { Paths = [path, path] }; // a filter on several paths is never an alternative to another filter
         }
 
-        var isTooLarge = filter is { Paths.Length: > MaxPaths } or { Paths.Length: > 1, Values.Length: > FilterText.MaxValues };
+        var isTooLarge = filter is { Paths.Length: > MaxPaths } or { Paths.Length: > 1, Values.Length: > QueryParameter.MaxValues };
         return isTooLarge ? null : [.. filter.Parameters];
     }
 
-    private static bool MayBeAlternative(string name, List<string> earlier) =>
-        FilterText.MeansEither(name) && earlier.Select(FilterText.NameOf).Any(other => other == name || other == ".filters");
+    private static bool MayBeAlternative(QueryParameter filter, List<QueryParameter> earlier) =>
+        filter.MeansEither && earlier.Exists(other => other.Name == filter.Name || other.Name == QueryParameter.MoreFilters);
 
-    private static bool Fits(List<string> parameters) =>
-        parameters.Count <= MaxFilters && parameters.Sum(parameter => parameter.Length + 1) <= MaxLength;
+    private static bool Fits(List<QueryParameter> parameters) =>
+        parameters.Count <= MaxFilters && parameters.Sum(parameter => parameter.Text.Length + 1) <= MaxLength;
 
     /// <summary>C# needs the first half of <c>a != null &amp;&amp; a.StartsWith(x)</c>, but the cluster does not.</summary>
     private static bool IsNeedlessNullCheck(Condition condition, List<UrlFilter> others) =>
@@ -90,7 +89,7 @@ internal static class UrlQuery
     /// <summary>Whether the filter holds only if the member is stored, and is not null.</summary>
     private static bool NeedsValue(UrlFilter filter, StoredMember member) => filter.Paths switch
     {
-        [var own] when own == member.Path => filter.Operator != "exists",
+        [var own] when own == member.Path => filter.Operator != FilterOperator.Exists,
         [var own] => own == $"{member.Path}[]" || filter.IsInside(member),
         _ => false,
     };

@@ -12,7 +12,7 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
 
     public IReadOnlyList<object?>? Values => Test.Values;
 
-    public bool MatchesMissing => Filters()?.TrueForAll(filter => FilterText.HoldsIfMissing(filter.Text)) == true;
+    public bool MatchesMissing => Filters()?.TrueForAll(filter => filter.Parameters.Any(parameter => parameter.HoldsIfMissing)) == true;
 
     public bool HoldsFor(Absence absence) => absence.Meets(Test.Holds) != IsNegated;
 
@@ -26,7 +26,8 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
     public UrlTerm? Union(UrlTerm other)
     {
         if ((Values, IsNegated, other.IsNegated) is (null, false, false)
-            && UrlFilter.Either(UrlFilter.Of(Test.Stored), UrlFilter.Of(other.Test.Stored)) is { Operator: "in", Paths: [_] } either)
+            && UrlFilter.Either(UrlFilter.Of(Test.Stored), UrlFilter.Of(other.Test.Stored))
+                is { Operator: FilterOperator.In, Paths: [_] } either)
         {
             var types = FieldTest.In(either.Path, either.Values);
             return this with { Test = new(types, value => Test.Holds(value) || other.Test.Holds(value)) };
@@ -51,8 +52,8 @@ internal sealed record UrlTerm(StoredMember Member, ValueTest Test, bool IsNegat
     public List<UrlFilter>? Filters() => UrlFilter.Of(Test.Stored) switch
     {
         _ when Values is { } values => IsNegated ? Excluding(values) : Including(values),
-        { Operator: "exists" } filter => [UrlFilter.Exists(filter.Path, !IsNegated)],
-        { Operator: "in" } filter => IsNegated ? UrlFilter.NoneOf(filter.Path, filter.Values) : [filter],
+        { Operator: FilterOperator.Exists } filter => [UrlFilter.Exists(filter.Path, !IsNegated)],
+        { Operator: FilterOperator.In } filter => IsNegated ? UrlFilter.NoneOf(filter.Path, filter.Values) : [filter],
         _ => null,
     };
 
