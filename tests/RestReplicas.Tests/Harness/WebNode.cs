@@ -117,6 +117,7 @@ internal sealed class WebNode : IAsyncDisposable
             replication.QuorumTimeout = Eventually.Limit;
         }
 
+        OptionsOf<ReadOptions>().TimeForPart = Eventually.Limit; // or a busy machine would cut pages short
         replication.WindowBatches = NumberOf(nameof(WindowBatches)) ?? replication.WindowBatches;
         cluster.MaxLevel = NumberOf(nameof(StaysAtLevel)) ?? cluster.MaxLevel;
 

@@ -4,11 +4,9 @@ namespace RestReplicas.Api.Http;
 
 /// <summary>The one deadline of a request that waits in several places. It begins after the body has arrived.</summary>
 /// <param name="IsGiven">Whether the request has a <c>timeout</c>.</param>
-public sealed record RequestDeadline(Deadline Deadline, bool IsGiven)
+/// <param name="DefaultTimeForPart">See <see cref="ReadOptions.TimeForPart"/>.</param>
+public sealed record RequestDeadline(Deadline Deadline, bool IsGiven, TimeSpan DefaultTimeForPart)
 {
-    /// <summary>Released clients that send no <c>timeout</c> leave a node after a second.</summary>
-    private static readonly TimeSpan DefaultTimeForPart = TimeSpan.FromMilliseconds(750);
-
     private static readonly TimeSpan MaxTimeToRespond = TimeSpan.FromSeconds(1);
 
     /// <summary>The time that is left to a query. It ends a tenth before the deadline, so that its response arrives in time.</summary>

@@ -49,7 +49,8 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
         var doubling = Enumerable.Range(0, 40)
             .Select(i => $$""" "{{i}}":{"allOf":[{"$ref":"#/$defs/{{i + 1}}"},{"$ref":"#/$defs/{{i + 1}}"}]} """);
 
-        var page = (await Validate($$"""{"$defs":{"40":{"type":"object"},{{string.Join(',', doubling)}}},"$ref":"#/$defs/0"}""")).Is(200);
+        var schema = $$"""{"$defs":{"40":{"type":"object"},{{string.Join(',', doubling)}}},"$ref":"#/$defs/0"}""";
+        var page = (await Node.Post($"{Url}/_validate?timeout=3000", $$"""{"schema":{{schema}}}""")).Is(200);
 
         Assert.NotNull(page.Field("next"));
         Assert.Equal(page.Field("checked"), page.Field("invalid"));

@@ -28,6 +28,14 @@ public class WaitingForTurnsTests
     }
 
     [Fact]
+    public void A_query_without_a_timeout_answers_in_part_before_released_clients_leave()
+    {
+        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: false, new ReadOptions().TimeForPart);
+
+        Assert.True(time.TimeForPart < TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
     public async Task A_long_query_ends_in_part_after_its_client_has_closed_its_side_of_the_connection()
     {
         await using var cluster = await WebCluster.Start(1);
@@ -38,7 +46,7 @@ public class WaitingForTurnsTests
         }
 
         var context = new DefaultHttpContext { RequestServices = node.Services, Request = { Method = "GET", QueryString = new("?n=1") } };
-        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: true);
+        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: true, new ReadOptions().TimeForPart);
         context.Features.Set(time);
         context.Features.Set(new ClientInput(new CancellationToken(canceled: true)));
         await Eventually.Holds(() => time.IsPastDefault);
