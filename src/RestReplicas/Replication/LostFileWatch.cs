@@ -1,4 +1,5 @@
 using RestReplicas.Common;
+using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Replication;
@@ -7,6 +8,8 @@ namespace RestReplicas.Replication;
 internal sealed class LostFileWatch(Node node, DataDirectory directory) : PollingService(TimeSpan.FromSeconds(1))
 {
     private const string Topic = "files";
+
+    private volatile bool _isWalCopied;
 
     protected internal override async Task Poll(CancellationToken stopping)
     {
@@ -22,13 +25,9 @@ internal sealed class LostFileWatch(Node node, DataDirectory directory) : Pollin
         }
 
         var status = node.Status;
-        var advice = status.IsSoleVoter
-            ? "Do not stop it yet, because it may have the only copy. First save its data with "
-                + $"'restreplicas export --from {status.Address.PublicUrl} --output saved.ndjson'."
-            : "If another node leads, restart this one, and it gets the data again. If none does, do not stop it yet.";
         node.Warnings.Set(
             Topic,
-            $"'{file}' was deleted, moved or replaced, so this node saves no more writes. {advice} "
+            $"'{file}' was deleted, moved or replaced, so this node saves no more writes. {Advise(status)} "
             + "See 'Deleted files' in docs/operate/troubleshooting.md.");
         if (!status.IsSoleVoter)
         {
@@ -36,6 +35,21 @@ internal sealed class LostFileWatch(Node node, DataDirectory directory) : Pollin
             node.Retire();
         }
 
-        node.Store?.Repairs.RescueWal();
+        node.Store?.Repairs.RescueWal(isCopied => _isWalCopied = isCopied);
+    }
+
+    private string Advise(NodeStatus status)
+    {
+        if (directory.Files.HasLostOnlyWal())
+        {
+            return _isWalCopied
+                ? "The database now has all that the WAL had, so restart the node."
+                : "Do not stop it yet: it copies the WAL into the database, and this warning will say when that is done.";
+        }
+
+        return status.IsSoleVoter
+            ? "Do not stop it yet, because it may have the only copy. First save its data with "
+                + $"'restreplicas export --from {status.Address.PublicUrl} --output saved.ndjson'."
+            : "If another node leads, restart this one, and it gets the data again. If none does, do not stop it yet.";
     }
 }

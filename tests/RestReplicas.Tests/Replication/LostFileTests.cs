@@ -32,7 +32,23 @@ public sealed class LostFileTests : FolderTest
 
         await Delete(node, "replica.db-wal");
 
-        await Eventually.Holds(() => File.ReadAllBytes(node.Data.Database).AsSpan().IndexOf("in the WAL"u8) >= 0);
+        await UntilRestartIsAdvised(node);
+        var database = await File.ReadAllBytesAsync(node.Data.Database, Cancelled);
+        Assert.True(database.AsSpan().IndexOf("in the WAL"u8) >= 0);
+    }
+
+    [Fact]
+    public void A_database_behind_a_link_is_not_lost()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege there.");
+        var target = Path.Combine(Directory.CreateDirectory(Folder).FullName, "elsewhere.db");
+        using var writer = SqliteConnections.OpenWriter(target, create: true);
+        var files = new DatabaseFiles();
+
+        files.Watch(File.CreateSymbolicLink(Path.Combine(Folder, "replica.db"), target).FullName);
+
+        Assert.Null(files.FindLost());
+        files.StopWatching();
     }
 
     [Theory]
@@ -49,10 +65,12 @@ public sealed class LostFileTests : FolderTest
         var retired = await node.Until(status => status.FoundLeader is not null);
 
         (await node.Put("/v1/things/b?timeout=60000", "{}")).Is(201);
+        (await node.Get("/v1/things/b?consistency=linearizable&timeout=60000")).Is(200);
         (await node.Get("/health/ready")).Is(503);
         Assert.Equal("0", (await node.Get("/cluster")).Field("tolerates"));
         Assert.Equal(retired.View.Saved, node.Status.View.Saved);
 
+        await UntilRestartIsAdvised(node);
         await cluster.Stop(name);
         var restarted = await cluster.Start(name);
         await Eventually.Holds(() => restarted.Body("a") is not null && restarted.Body("b") is not null);
@@ -81,6 +99,9 @@ public sealed class LostFileTests : FolderTest
         Assert.Equal(database, files.FindLost());
         files.StopWatching();
     }
+
+    private static async Task UntilRestartIsAdvised(WebNode node) =>
+        await node.Until(status => status.Warnings.Any(warning => warning.ContainsAll("was deleted", "restart")));
 
     private static async Task Delete(WebNode node, string files)
     {

@@ -177,6 +177,11 @@ public sealed class ReadCoordinator(
     {
         if (requirements.Consistency == ReadConsistency.Linearizable && node.Status.Damage is null)
         {
+            if (node.Status.FoundLeader is not null)
+            {
+                return new Decision(new FallbackResponse(NotConfirmed()));
+            }
+
             if (await node.ConfirmRead(deadline.Remaining, CancellationToken.None) is null)
             {
                 return GiveUp(NotConfirmed());

@@ -44,9 +44,12 @@ internal sealed class WalCopier : IWalCopier
     /// Copies the WAL to the file. False if another checkpoint runs, or if readers prevent the restart that the mode asks for.
     /// </summary>
     /// <param name="copied">See <see cref="CheckpointRound.Copied"/>.</param>
-    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied)
+    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied) => Checkpoint(connection, mode, out copied, out _);
+
+    /// <summary>Also returns the number of all frames in the WAL.</summary>
+    public static bool Checkpoint(SqliteConnection connection, int mode, out int copied, out int frames)
     {
-        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out _, out copied);
+        var result = sqlite3_wal_checkpoint_v2(connection.Handle, "main", mode, out frames, out copied);
         if (result is SQLITE_OK or SQLITE_BUSY)
         {
             return result == SQLITE_OK;

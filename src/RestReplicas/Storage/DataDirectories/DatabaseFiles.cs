@@ -31,7 +31,8 @@ internal sealed class DatabaseFiles
             _spares.Push(SqliteConnections.OpenReader(database));
         }
 
-        var wal = $"{database}-wal";
+        // SQLite follows links, and puts the WAL beside their target.
+        var wal = $"{SQLitePCL.raw.sqlite3_db_filename(_spares.First().Handle, "main").utf8_to_string()}-wal";
         lock (_lock)
         {
             _watched = [(database, InodeOf(database)), (wal, InodeOf(wal))];
@@ -58,6 +59,15 @@ internal sealed class DatabaseFiles
         lock (_lock)
         {
             return _lost ??= Array.Find(_watched, file => IsLost(file.Path, file.Inode)).Path;
+        }
+    }
+
+    /// <summary>Whether the WAL is lost, but the database is still in its place.</summary>
+    public bool HasLostOnlyWal()
+    {
+        lock (_lock)
+        {
+            return _watched is [var database, var wal] && _lost == wal.Path && !IsLost(database.Path, database.Inode);
         }
     }
 

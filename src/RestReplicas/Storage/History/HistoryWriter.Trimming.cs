@@ -1,5 +1,4 @@
 using Dapper;
-using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.History;
@@ -33,7 +32,7 @@ internal sealed partial class HistoryWriter
     /// </summary>
     public bool IsShort { get; set; }
 
-    /// <summary>The size up to which the history leaves room for copies (<see cref="HistoryRoom"/>). Can be set from any thread.</summary>
+    /// <summary>The size up to which the history leaves room for copies (<c>HistoryRoom</c>). Can be set from any thread.</summary>
     public long Room { get; set; } = long.MaxValue;
 
     private long DiskLimit => IsShort ? 0 : Room;

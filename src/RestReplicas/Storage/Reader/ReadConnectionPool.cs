@@ -44,19 +44,24 @@ internal sealed class ReadConnectionPool : IDisposable
     }
 
     /// <summary>Takes a connection from the pool. The caller must <see cref="Return"/> the connection.</summary>
-    public ReadConnection Take() => TryTake() ?? WaitForIdle();
+    public ReadConnection Take() => TryTake() ?? TakeIdle() ?? TakeSpare() ?? WaitForIdle();
 
-    /// <summary>Like <see cref="Take"/>, but returns null if the files are lost, and all connections to them are in use.</summary>
+    /// <summary>Like <see cref="Take"/>, but returns null if the files are lost, which makes connections scarce.</summary>
     public ReadConnection? TryTake()
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
+        if (_directory.Files.Lost is not null)
+        {
+            return null;
+        }
+
         try
         {
             return TakeIdle() ?? _directory.OpenOn(file => new ReadConnection(file, SqliteConnections.OpenReader(file), _directory.States));
         }
         catch (LostFileException)
         {
-            return _directory.Files.TakeSpare() is { } spare ? new ReadConnection(_directory.Database, spare, _directory.States) : null;
+            return null;
         }
     }
 
@@ -100,11 +105,16 @@ internal sealed class ReadConnectionPool : IDisposable
         return converted == failure ? null : converted as ReadFailureException;
     }
 
+    private ReadConnection? TakeSpare() =>
+        _directory.Files.TakeSpare() is { } spare ? new ReadConnection(_directory.Database, spare, _directory.States) : null;
+
+    /// <exception cref="SqliteException">None became idle. Callers survive that like any failed read, so the only copy stays.</exception>
     private ReadConnection WaitForIdle()
     {
         ReadConnection? idle = null;
         SpinWait.SpinUntil(() => (idle = TakeIdle()) is not null, WaitLimit);
-        return idle ?? throw new LostFileException(_directory.Files.Lost!);
+        return idle ?? throw new SqliteException(
+            $"'{_directory.Files.Lost}' is gone, and all connections from before that are in use.", SQLitePCL.raw.SQLITE_BUSY);
     }
 
     private ReadConnection? TakeIdle()

@@ -61,7 +61,8 @@ internal sealed partial class Repairs(
         entry.Index <= state.LastIndex ? connection.Transact(Work, () => log.Repair(entry)) : TransactionResult.Committed.Instance);
 
     /// <summary>Saves the commits of a WAL that was deleted. Without them, a restart would go back on votes and replies.</summary>
-    public void RescueWal() => Request("wal", connection.CopyWal);
+    /// <param name="report">Gets whether all are saved, on the store's thread.</param>
+    public void RescueWal(Action<bool> report) => Request("wal", () => connection.CopyWal(report));
 
     /// <summary>Finds out whether idempotency keys are lost, before a retry depends on them.</summary>
     public void CheckKeys() => Request("check", () => ChangeState(state.Keys.CheckSaved));

@@ -92,9 +92,11 @@ internal sealed class WriteConnection : IDisposable
     public void TruncateWal() => Require(Try(Checkpointer.Truncate));
 
     /// <summary>Copies as much of the WAL into the database as readers allow, and does not disturb them.</summary>
-    public TransactionResult CopyWal() => Try(() =>
+    /// <param name="report">Gets whether the database now has all commits.</param>
+    public TransactionResult CopyWal(Action<bool> report) => Try(() =>
     {
-        WalCopier.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out _);
+        var hasRun = WalCopier.Checkpoint(_connection, SQLITE_CHECKPOINT_PASSIVE, out var copied, out var frames);
+        report(hasRun && copied == frames);
         _preallocation.Reset();
     });
 
