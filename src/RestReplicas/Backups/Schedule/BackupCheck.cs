@@ -1,4 +1,5 @@
 using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Storage;
@@ -33,9 +34,10 @@ internal sealed class BackupCheck(
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
+            var finding = e is BackupYieldedException ? "could not check" : "cannot restore";
             node.Warn(
                 Topic,
-                $"This node cannot restore {name} from {options.To}: {e.Message} It tries again with the next backup, and removes no "
+                $"This node {finding} {name} from {options.To}: {e.Message} It tries again with the next backup, and removes no "
                 + "older one until then, unless Backups:CheckEvery is 0.");
             return false;
         }

@@ -119,7 +119,7 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     private void Copy(string file, CopyRun run)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        var room = directory.Copies.RoomFor(run);
+        var room = directory.Copies.RoomWithoutBackups(run);
         if (HasRoomForHistory(connection, room) && directory.Copies.TryClaim(run, DatabaseSize.Of(connection).Used))
         {
             new DatabaseCopy(connection, file, run).WriteAll();

@@ -46,6 +46,9 @@ internal sealed class RunningCopies(string directory)
     /// <summary>Returns the space that a copy could claim now, to choose its content. Only a claim gives it a right to the space.</summary>
     public long RoomFor(CopyRun run) => Measure().Unclaimed - run.Reserve;
 
+    /// <summary>Returns the space that a copy would have if no scheduled backup ran.</summary>
+    public long RoomWithoutBackups(CopyRun run) => RoomFor(run) + _runs.Where(other => other.IsScheduled).Sum(other => other.OccupiedBytes);
+
     /// <summary>Checks and reserves the space for a copy that has none yet. A snapshot may wait here for backups to give way.</summary>
     public bool TryClaim(CopyRun run, long bytes)
     {
