@@ -66,6 +66,8 @@ on 1 test ! -e /mnt/backups
 on 1 mount -t tmpfs -o mode=755 none /mnt
 restreplicas cluster deploy
 on 1 runuser -u restreplicas -- test -w /mnt/backups
+on 1 umount --lazy /mnt
+on 1 umount --lazy /mnt
 
 step "requiretty and noexec are named"
 echo 'Defaults requiretty' >>"$hosts/2/etc/sudoers"

@@ -1,8 +1,4 @@
-using System.Net.Security;
-using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
 using RestReplicas.Local.Connections;
 using RestReplicas.Peers;
@@ -12,13 +8,6 @@ namespace RestReplicas.Local.Administration;
 /// <summary>Asks all nodes, and compares what they say with each other and with the cluster's folder.</summary>
 internal sealed class StatusCollector(ClusterApi api)
 {
-    private const string CurrentReadsAdvice =
-        "Through the balancer, a read may miss a write that was just acknowledged. When all nodes have a release after 1.0.1931, add "
-        + "\"Reads\": { \"Current\": true } to Settings in cluster.json, and run 'cluster deploy'. "
-        + "To keep the quicker reads without this note, set it to false.";
-
-    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
-
     public async Task<StatusReport> Collect(CancellationToken stop)
     {
         var replies = await ProgressLine.Show("Asking the nodes", api.AskAll(stop));
@@ -78,40 +67,6 @@ internal sealed class StatusCollector(ClusterApi api)
         _ => "learner",
     };
 
-    /// <summary>Returns the dates of the certificate that a server presents, even of an expired one; null if it presents none.</summary>
-    private static async Task<(DateTime Start, DateTime End)?> ReadValidity(Uri url, CancellationToken stop)
-    {
-        (DateTime, DateTime)? validity = null;
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = url.IdnHost,
-            RemoteCertificateValidationCallback = (_, certificate, _, _) =>
-            {
-                if (certificate is X509Certificate2 shown)
-                {
-                    validity = (shown.NotBefore.ToUniversalTime(), shown.NotAfter.ToUniversalTime());
-                }
-
-                return false;
-            },
-        };
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(HandshakeTimeout);
-        try
-        {
-            using var client = new TcpClient();
-            await client.ConnectAsync(url.IdnHost, url.Port, limit.Token);
-            await using var tls = new SslStream(client.GetStream());
-            await tls.AuthenticateAsClientAsync(options, limit.Token);
-        }
-        catch (Exception e) when (e is AuthenticationException or SocketException or IOException or OperationCanceledException)
-        {
-            // The handshake always ends here, because nothing is sent.
-        }
-
-        return validity;
-    }
-
     private async Task<List<CheckResult>> CompareFiles(List<NodeState> nodes, StatusRow[] rows, CancellationToken stop)
     {
         var results = new List<CheckResult>();
@@ -122,31 +77,7 @@ internal sealed class StatusCollector(ClusterApi api)
             results.AddRange(node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name)));
         }
 
-        if (api.Folder?.Description is { Balancer: not null, HasChosenReads: false })
-        {
-            results.Add(FolderCheck.Folder.Result(CheckStates.Note, CurrentReadsAdvice));
-        }
-
-        if (api.Folder?.Description.Balancer?.Endpoint.PublicUrl is { } url && await CheckBalancer(url, stop) is { } ofBalancer)
-        {
-            results.Add(ofBalancer);
-        }
-
-        return results;
-    }
-
-    /// <summary>Warns before the balancer's certificate expires. No node sees that certificate, so no node can warn.</summary>
-    private static async Task<CheckResult?> CheckBalancer(string url, CancellationToken stop)
-    {
-        if (await ReadValidity(new Uri(url), stop) is not var (start, end))
-        {
-            var detail = $"The balancer does not answer at {url}, so its certificate was not checked.";
-            return FolderCheck.Folder.Result(CheckStates.Unknown, detail);
-        }
-
-        var warning = $"The certificate of the balancer at {url} is valid only until {end:yyyy-MM-dd}. "
-            + "Run 'cluster renew', or renew your own certificate. Then install the balancer's files again.";
-        return CredentialMonitor.EndsSoon(end, end - start) ? FolderCheck.Folder.Warning(warning) : null;
+        return api.Folder is null ? results : [.. results, .. await BalancerCheck.Run(api.Folder.Description, stop)];
     }
 
     private bool IsRemovedAndStopped(NodeState node) =>
@@ -170,7 +101,7 @@ internal sealed class StatusCollector(ClusterApi api)
     {
         var described = api.Folder?.Description.Nodes.GetValueOrDefault(node.Name);
         var url = node.PublicUrl ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
-        var end = url?.Scheme == Uri.UriSchemeHttps ? (await ReadValidity(url, stop))?.End : null;
+        var end = url?.Scheme == Uri.UriSchemeHttps ? (await ServerCertificate.ReadValidity(url, stop))?.End : null;
         return new StatusRow(node.Name, url?.GetLeftPart(UriPartial.Authority), RoleOf(state, node), node.LagEntries, node.Version, end);
     }
 }

@@ -12,6 +12,10 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
     /// <summary>The time in which a node that has just started knows whether it reaches Redis and the other nodes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
+    /// <summary>The time in which the nodes notice what the deployment has repaired.</summary>
+    private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(6);
+
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
     private ClusterViews? _views;
 
     public async Task Run()
@@ -25,7 +29,8 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
         }
 
         var missing = machines.Missing.Keys.Select(name => FolderCheck.Folder.Warning("The machine was not reached.", name));
-        var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing);
+        var ofBalancer = await BalancerCheck.Run(setup.Folder.Description, stop);
+        var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing.Concat(ofBalancer));
         CheckReport.Print([.. _views.RunChecks(), .. ofFolder], _views.Best.Tolerates, setup.Output);
     }
 
@@ -34,7 +39,7 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
         var statuses = new List<ClusterBody>();
         foreach (var name in machines.Reached.Keys)
         {
-            if ((await machines.Ask(name, new SessionRequest(SessionAction.ReadStatus), stop)).Status is { } status)
+            if (await ReadStatus(name) is { } status)
             {
                 statuses.Add(status);
             }
@@ -42,8 +47,26 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
 
         _views = statuses.Count == 0 ? null : new ClusterViews(statuses, setup.Folder.Description);
         var checks = _views?.RunChecks() ?? [];
-        var awaitsBackup = checks.FindAll(check => check.Name == Check.Backups.Name && check.State == CheckStates.Warning)
-            is [{ Detail: ClusterChecks.NoBackupYet }];
+        var warnings = checks.FindAll(check => check.State == CheckStates.Warning);
+        if (warnings is [var first, ..] && _watch.Elapsed < RepairTime)
+        {
+            return $"The check '{first.Name}' does not hold yet.";
+        }
+
+        var awaitsBackup = warnings.FindAll(check => check.Name == Check.Backups.Name) is [{ Detail: ClusterChecks.NoBackupYet }];
         return awaitsBackup ? ClusterChecks.NoBackupYet : checks.Find(check => check.State == CheckStates.Pending)?.ToString();
+    }
+
+    private async Task<ClusterBody?> ReadStatus(string name)
+    {
+        try
+        {
+            var reply = await machines.Ask(name, new SessionRequest(SessionAction.ReadStatus), stop);
+            return reply.Status;
+        }
+        catch (UserErrorException)
+        {
+            return null; // the other nodes report whether they reach this one
+        }
     }
 }

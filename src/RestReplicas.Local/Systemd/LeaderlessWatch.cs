@@ -11,8 +11,22 @@ internal sealed class LeaderlessWatch(TimeProvider time)
 
     private long? _since;
 
-    public bool HasLasted => _since is { } since && time.GetElapsedTime(since) >= Limit;
+    public bool HasLasted { get; private set; }
 
+    /// <summary>A silent minority does not reset the time, because a voter's status may be late now and then.</summary>
     /// <param name="state">Null if the node gave no status.</param>
-    public void Record(ClusterState? state) => _since = state is { IsLeaderless: true } ? _since ?? time.GetTimestamp() : null;
+    public void Record(ClusterState? state)
+    {
+        var isLeaderless = state is { IsLeaderless: true };
+        if (isLeaderless)
+        {
+            _since ??= time.GetTimestamp();
+        }
+        else if (state is not { Leader: null, Quorum: true })
+        {
+            _since = null;
+        }
+
+        HasLasted = isLeaderless && time.GetElapsedTime(_since!.Value) >= Limit;
+    }
 }

@@ -21,6 +21,8 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
 
     public Task Wait() => Wait(FindObstacle);
 
+    public Task WaitUnlessLeaderless() => Wait(state => state is { Cluster: not null, IsLeaderless: true } ? null : FindObstacle(state));
+
     public Task WaitForStart() => Wait(_ => null);
 
     /// <summary>Returns the last lines of a journal, without stack frames and the repetitions of a service that keeps starting.</summary>

@@ -81,7 +81,8 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         InstallChecks.CheckFiles(_delivery, isForced);
         InstallChecks.CheckMonitorKey(source, keys);
 
-        if (!NeedsStart)
+        var keepsRunning = !NeedsStart;
+        if (keepsRunning)
         {
             Console.WriteLine("The program and the settings are unchanged. The node takes its keys and certificates without a restart.");
             _delivery.Copy(ShareWithService);
@@ -100,7 +101,12 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
 
         SystemdService.Control("enable");
         var waiter = new ReadinessWaiter(_before, IsDeployment, stop);
-        await (IsDeployment && _leaderless.HasLasted ? waiter.WaitForStart() : waiter.Wait());
+        await (IsDeployment switch
+        {
+            true when keepsRunning => waiter.WaitUnlessLeaderless(),
+            true when _leaderless.HasLasted => waiter.WaitForStart(),
+            _ => waiter.Wait(),
+        });
     }
 
     private static void ShareWithService(string file)

@@ -7,12 +7,20 @@ namespace RestReplicas.Lease;
 internal static class RedisDiagnosis
 {
     private const byte TlsAlert = 0x15;
+    private const int Silence = -1;
+    private const string Slow = "responds, but not within Lease:CallLimit. Check its load, or raise that limit.";
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the rest of a sentence that begins with the server's address, and the remedy. Sends no password.</summary>
-    public static async Task<string> Explain(ConfigurationOptions options)
+    /// <param name="isConnected">Whether the library has a connection, so that the address and TLS are right.</param>
+    public static async Task<string> Explain(ConfigurationOptions options, bool isConnected)
     {
+        if (isConnected)
+        {
+            return Slow;
+        }
+
         if (options.ServiceName is { } service)
         {
             return $"leads to no primary. Check that the Sentinels run, that they monitor '{service}', and that this node reaches it.";
@@ -25,7 +33,8 @@ internal static class RedisDiagnosis
                 '+' or '-' when options.Ssl => "does not use TLS. In Lease:Redis, write redis:// for rediss://, or leave out ssl=true.",
                 '+' or '-' when options.DefaultDatabase > 0 =>
                     $"responds, but not for database {options.DefaultDatabase}. Name a database that it has in Lease:Redis, or none.",
-                '+' or '-' => "responds, but not within Lease:CallLimit. Check its load, or raise that limit.",
+                '+' or '-' => Slow,
+                Silence => "accepts connections, but does not answer. Check its load. If it uses TLS, write rediss:// in Lease:Redis.",
                 null or TlsAlert when options.Ssl =>
                     "ends the TLS connection. If it demands a client certificate, configure it with 'tls-auth-clients no'. "
                     + "Otherwise check the database in Lease:Redis.",
@@ -40,7 +49,7 @@ internal static class RedisDiagnosis
         }
     }
 
-    /// <summary>Returns the first byte of the response; null if the server closes the connection.</summary>
+    /// <summary>Returns the first byte of the response, or <see cref="Silence"/>; null if the server closes the connection.</summary>
     private static async Task<int?> Ping(EndPoint server)
     {
         using var timeout = new CancellationTokenSource(TimeLimit);
@@ -54,6 +63,10 @@ internal static class RedisDiagnosis
         catch (SocketException)
         {
             return null;
+        }
+        catch (OperationCanceledException)
+        {
+            return Silence;
         }
     }
 }

@@ -60,7 +60,9 @@ internal sealed partial class RedisServer
         _sinceRepair.Restart();
         if (_withoutAnswer.Elapsed >= WarnAfter)
         {
-            Outage = CertificateProblem is null ? await RedisDiagnosis.Explain(_options) : "has a certificate that this node refuses.";
+            Outage = CertificateProblem is null
+                ? await RedisDiagnosis.Explain(_options, Connection is { IsConnected: true })
+                : "has a certificate that this node refuses.";
             Refusal = null;
         }
 

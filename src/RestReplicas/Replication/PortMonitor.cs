@@ -115,7 +115,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
         // Clients may be in another network than the nodes, as with containers.
         var mustReach = writes.OnFollower == OnFollower.Forward || new Uri(url).Host == new Uri(peerUrl).Host;
         return mustReach
-            ? (CheckStates.Warning, $"{problem} Writes need it while that node leads. Open the port, or correct its Node:PublicUrl.")
+            ? (CheckStates.Warning, $"{problem} Writes go there while that node leads. Open the port, or correct its Node:PublicUrl.")
             : (CheckStates.Unknown, $"{problem} So it cannot tell whether clients can.");
     }
 

@@ -11,9 +11,11 @@ public sealed class StuckServiceTests
     [InlineData("nnnn", true)]
     [InlineData("nnnnl", false)]
     [InlineData("nnlnn", false)]
-    [InlineData("nndnn", false)]
+    [InlineData("nndnn", true)]
+    [InlineData("nnnnd", false)]
+    [InlineData("dddnn", false)]
     [InlineData("nn?nn", false)]
-    public void A_cluster_counts_as_leaderless_after_30_seconds_in_which_all_voters_respond(string looks, bool expected)
+    public void A_cluster_counts_as_leaderless_after_30_seconds_if_all_voters_respond(string looks, bool expected)
     {
         var clock = new Clock();
         var watch = new LeaderlessWatch(clock);

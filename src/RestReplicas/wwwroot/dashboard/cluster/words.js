@@ -43,10 +43,11 @@ export function verdict({ cluster, leader, quorum, voters, tolerates, nodes, che
   const more = up.length < voters ? ' more' : '';
   const spare = tolerates === 0 ? `if ${voters === 1 ? 'it' : `one${more}`} fails, writes stop`
     : `writes go on if ${tolerates === 1 ? `one${more} fails` : `${tolerates}${more} fail`}`;
+  const hasCause = [...failing].some(name => name !== 'leader' && name !== 'nodes');
   const [state, point, rest] =
     !cluster ? ['bad', 'The cluster does not exist yet.', 'It begins when all its voters answer each other.']
     : !quorum ? ['bad', 'No majority answers: nothing can be written.', `${answers}.`]
-    : !leader ? ['bad', 'No leader: writes wait.', `${answers}. ${failing.size > 1 ? 'The checks may say why.' : 'The next one is being elected.'}`]
+    : !leader ? ['bad', 'No leader: writes wait.', `${answers}. ${hasCause ? 'The checks may say why.' : 'The next one is being elected.'}`]
     : full ? ['bad', `${leader} leads, but disks are full: only deletes are accepted.`, `${answers}.`]
     : [more || others.length || failing.size ? 'fair' : 'good', `${leader} leads.`, `${answers}; ${spare}.`];
   return [state, point, rest + others.join('')];
