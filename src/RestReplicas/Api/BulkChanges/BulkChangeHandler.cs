@@ -27,7 +27,7 @@ public sealed class BulkChangeHandler(
 {
     public async Task<IResult> Delete(string collection, HttpContext context)
     {
-        if (await bodies.RefuseIgnoredFilter(context) is { } ignored)
+        if (await bodies.RefuseIgnoredFilter(context, mayBeDocument: false) is { } ignored)
         {
             return ignored;
         }

@@ -60,7 +60,7 @@ public sealed class DocumentWriteHandler(
             return problem;
         }
 
-        if (await queries.RefuseIgnoredFilter(context) is { } ignored)
+        if (await queries.RefuseIgnoredFilter(context, mayBeDocument: true) is { } ignored)
         {
             return ignored;
         }

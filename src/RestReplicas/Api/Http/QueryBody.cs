@@ -67,7 +67,8 @@ public sealed class QueryBody
     }
 
     /// <summary>Returns the name of a field with a filter, in a body of any content; null if there is none.</summary>
-    public static string? FindFilter(byte[] json)
+    /// <param name="mayBeDocument">Whether only a <c>where</c> with conditions counts, because a document may have such fields.</param>
+    public static string? FindFilter(byte[] json, bool mayBeDocument)
     {
         var reader = new Utf8JsonReader(json, ValueKey.Deep);
         try
@@ -75,7 +76,13 @@ public sealed class QueryBody
             while (reader.Read())
             {
                 var name = reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } ? reader.GetString() : null;
-                if (name?.ToUpperInvariant() is "WHERE" or "FILTERS" && reader.Read() && reader.TokenType != JsonTokenType.Null)
+                var isFilter = (name?.ToUpperInvariant(), mayBeDocument) switch
+                {
+                    ("WHERE", true) => Next(ref reader) == JsonTokenType.StartObject && Next(ref reader) == JsonTokenType.PropertyName,
+                    ("WHERE" or "FILTERS", false) => Next(ref reader) != JsonTokenType.Null,
+                    _ => false,
+                };
+                if (isFilter)
                 {
                     return name;
                 }
@@ -87,6 +94,8 @@ public sealed class QueryBody
         }
 
         return null;
+
+        static JsonTokenType Next(ref Utf8JsonReader reader) => reader.Read() ? reader.TokenType : JsonTokenType.None;
     }
 
     private Problem? ReadFields(byte[] json)

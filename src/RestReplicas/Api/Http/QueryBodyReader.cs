@@ -32,7 +32,8 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
     }
 
     /// <summary>Refuses a DELETE that has a filter in its body. Other bodies are ignored, because some clients always send one.</summary>
-    public async ValueTask<Problem?> RefuseIgnoredFilter(HttpContext context)
+    /// <param name="mayBeDocument">Whether the request names one id, so that its body may be that document, of any size.</param>
+    public async ValueTask<Problem?> RefuseIgnoredFilter(HttpContext context, bool mayBeDocument)
     {
         if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: true })
         {
@@ -41,9 +42,14 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
 
         var (json, problem) = await bodies.ReadBytes(context.Request, QueryBody.MaxBytes, mediaTypes: null);
         context.Features.Set<RequestBody>(null);
-        if (problem is not null || await work.Run(context, json.Length, () => QueryBody.FindFilter(json)) is not { } field)
+        if (problem is not null)
         {
-            return problem;
+            return mayBeDocument && problem.Status == StatusCodes.Status413PayloadTooLarge ? null : problem;
+        }
+
+        if (await work.Run(context, json.Length, () => QueryBody.FindFilter(json, mayBeDocument)) is not { } field)
+        {
+            return null;
         }
 
         return Problems.InvalidRequest(

@@ -102,6 +102,17 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
         Assert.Equal("1", (await Node.Send("DELETE", $"/v1/{_c}?n=1", WebNode.Content("where", "text/plain"))).Field("deleted"));
     }
 
+    [Theory]
+    [InlineData("""{"what":"Lunch","where":"Room 4"}""")]
+    [InlineData("""{"where":{},"filters":{"paid":false}}""")]
+    [InlineData("""{"where":[{"room":4}],"filters":"paid=false"}""")]
+    public async Task A_DELETE_of_one_id_may_have_its_document_as_the_body(string document)
+    {
+        (await Node.Send("DELETE", $"/v1/{_c}/d0000", WebNode.Content(document))).Is(204);
+
+        (await Node.Get($"/v1/{_c}/d0000")).Is(404);
+    }
+
     [Fact]
     public async Task A_stored_empty_string_does_not_hide_a_wrong_time()
     {
