@@ -22,7 +22,7 @@ internal sealed record IndexBody(string Json, string? Earlier = null)
             return new($"{{{fields}}}");
         }
 
-        var condition = where is null ? Condition.True : PredicateTranslator.Translate(where, document);
+        var condition = where is null ? Condition.True : PredicateTranslator.Translate(where, document with { IsInUniqueIndex = true });
         if (condition.IsFalse)
         {
             throw Unsupported.Because(where!, "It holds for no document, so the index would refuse nothing.");

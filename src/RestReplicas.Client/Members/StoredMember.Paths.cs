@@ -27,6 +27,12 @@ internal sealed partial record StoredMember
 
     public bool IsElement { get; init; }
 
+    /// <summary>
+    /// Whether the member is in the condition of a unique index. That condition must stay as released programs have stored it, because
+    /// the cluster refuses another one under the same name.
+    /// </summary>
+    public bool IsInUniqueIndex { get => field || Parent?.IsInUniqueIndex == true; init; }
+
     public bool IsDocument => Parent is null && !IsElement;
 
     /// <summary>After a cast to a derived type, the condition that the value has that type; otherwise null.</summary>
@@ -53,8 +59,13 @@ internal sealed partial record StoredMember
     public string PathOf(string name) => FieldPath.Join(Path, EscapeForPath(name));
 
     /// <summary>Returns any element of this array, as the beginning of further paths.</summary>
-    public StoredMember Element(Type type) =>
-        new(Options, type) { Contract = ContractOf(type, Options), NumberHandling = NumberHandling, IsElement = true };
+    public StoredMember Element(Type type) => new(Options, type)
+    {
+        Contract = ContractOf(type, Options),
+        NumberHandling = NumberHandling,
+        IsElement = true,
+        IsInUniqueIndex = IsInUniqueIndex,
+    };
 
     /// <summary>Returns one element of this array, or an entry of this dictionary.</summary>
     public StoredMember Item(Type type, string name) =>

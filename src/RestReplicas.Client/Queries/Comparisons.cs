@@ -56,7 +56,7 @@ internal static class Comparisons
         bool Holds(object? other) => other is not null && relation.Holds(Compare(other, bound.Value));
         if (member.HasFewValues && (!member.IsOrdered || member.OmitsDefault))
         {
-            return Equal(source, member, member.AllValues.Where(Holds));
+            return Equal(source, member, member.AllValues.Concat(UnsetEnum.ValuesOf(member)).Where(Holds));
         }
 
         if (!member.IsOrdered)

@@ -31,9 +31,10 @@ internal static partial class FormGuard
 
     private static IEnumerable<(Condition Documents, string Reason)> FindOtherForm(StoredMember member) =>
         from value in member.AllValues.Take(1)
-        let other = member.Write(value) is ['"', ..] ? "number" : "string"
+        let writesNames = member.Write(value) is ['"', ..]
+        let other = writesNames ? "number" : "string"
         select (
-            (Condition)FieldTest.HasType(member.Path, other),
+            writesNames ? UnsetEnum.HasOtherNumber(member) : FieldTest.HasType(member.Path, other),
             $"Matches store a {member.ValueType.Name} as a {other}, but this program writes it as {member.Write(value)}. "
             + "Use the same JsonConverter as the program that has stored them.");
 

@@ -37,8 +37,7 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
         _ when Values is [null] => False,
         { IsPlainNumber: true } => FieldTest.HasType(member.Path, "string"),
         { IsNumberAsText: true, HasOwnConverter: false } => FieldTest.HasType(member.Path, "number"),
-        { HasFewValues: true } when member.AllValues.All(value => member.Write(value) is ['"', ..]) =>
-            FieldTest.HasType(member.Path, "number"),
+        { HasFewValues: true } when member.AllValues.All(value => member.Write(value) is ['"', ..]) => UnsetEnum.HasOtherNumber(member),
         _ => False,
     };
 
