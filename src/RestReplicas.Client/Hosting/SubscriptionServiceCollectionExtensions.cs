@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using RestReplicas.Client;
 using RestReplicas.Client.Hosting;
 
@@ -63,7 +64,7 @@ public static class RestReplicasSubscriptionExtensions
         ArgumentNullException.ThrowIfNull(handler);
 
         var registration = new object();
-        services.TryAddSingleton(_ => new SubscriptionRegistry());
+        services.TryAddSingleton(provider => new SubscriptionRegistry(provider.GetService<ILogger<ReplicaStore>>()));
 
         // Use AddSingleton, because AddHostedService would keep only the first service of a type.
         return services.AddSingleton<IHostedService>(provider => new SubscriptionService(() => Subscribe(provider)));

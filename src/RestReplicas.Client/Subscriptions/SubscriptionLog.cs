@@ -21,4 +21,11 @@ internal static partial class SubscriptionLog
 
     [LoggerMessage(64, LogLevel.Error, "OnError of the subscription '{Subscription}' to '{Collection}' has failed, so it skips nothing.")]
     public static partial void SubscriptionCallbackFailed(this ILogger log, string subscription, string collection, Exception error);
+
+    [LoggerMessage(
+        65,
+        LogLevel.Error,
+        "The subscription '{Subscription}' to '{Collection}' is added again with another handler, which will never run. "
+        + "Give each handler a name of its own.")]
+    public static partial void SubscriptionIsIgnored(this ILogger log, string subscription, string collection);
 }

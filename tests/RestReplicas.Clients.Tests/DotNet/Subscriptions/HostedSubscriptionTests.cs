@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using RestReplicas.Client;
 
 namespace RestReplicas.Clients.Tests.DotNet.Subscriptions;
@@ -71,6 +72,27 @@ public sealed class HostedSubscriptionTests(KeyedNode node) : SubscriptionTest(n
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(Cancelled));
 
         Assert.StartsWith($"The subscription 'journal' to '{Items.Name}' is added twice", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_second_closure_under_one_name_is_logged_as_an_error_but_the_same_handler_is_not()
+    {
+        using var logs = new RecordingLogs();
+        using var host = BuildHost(services =>
+        {
+            services.AddLogging(logging => logging.AddProvider(logs).SetMinimumLevel(LogLevel.Error));
+            foreach (var target in (string[])["mail", "ledger"])
+            {
+                services.AddSubscription<Item>("notify", Items.Name, (_, _) => Task.FromResult(target));
+                services.AddSubscription<Item>("journal", Items.Name, AddToJournal);
+            }
+        });
+
+        await host.StartAsync(Cancelled);
+        await host.StopAsync(Cancelled);
+
+        Assert.Contains($"'notify' to '{Items.Name}' is added again", logs.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain($"'journal' to '{Items.Name}' is added again", logs.Text, StringComparison.Ordinal);
     }
 
     [Fact]
