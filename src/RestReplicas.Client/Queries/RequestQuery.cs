@@ -15,10 +15,10 @@ internal sealed record RequestQuery(params IReadOnlyList<QueryParameter> Paramet
     /// <summary>Whether one of the parameters matches the documents that lack its field.</summary>
     public bool HasFilterForMissing => Parameters.Any(parameter => parameter.HoldsIfMissing);
 
-    /// <inheritdoc cref="Parse"/>
-    public static implicit operator RequestQuery(string text) => Parse(text);
+    /// <summary>Takes a query string that is sent as it is, for the requests of the command-line tool.</summary>
+    public static implicit operator RequestQuery(string text) => new(QueryParameter.ParseAll(text));
 
-    /// <summary>Reads a query string that was written outside the client.</summary>
+    /// <summary>Reads a program's query string.</summary>
     /// <exception cref="ArgumentException">It has a <c>.where</c> that no query's <c>ToString()</c> has written.</exception>
     public static RequestQuery Parse(string text)
     {

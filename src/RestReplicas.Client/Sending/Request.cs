@@ -143,6 +143,11 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// </summary>
     private string QueryFor(string? minPosition, TimeSpan limit)
     {
+        if (Query.NeedsBody)
+        {
+            throw new UnreachableException("A URL would lose the query's conditions.");
+        }
+
         var consistency = IsWrite || IsPlain ? null : Consistency.ToParameter(minPosition);
         var needsTimeout = IsWrite || (!HasOwnTimeout && (IsQuery || consistency is not null));
         var timeout = (long)Math.Clamp(limit.TotalMilliseconds * (IsLong ? 0.95 : 0.8), 1, LongestTimeout.TotalMilliseconds);
