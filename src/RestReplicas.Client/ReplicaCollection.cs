@@ -222,40 +222,5 @@ public sealed partial class ReplicaCollection<T>
         return document is null ? null : Read(document, answer, unknown);
     }
 
-    private Document<T> Read(ListItem item, Response answer, List<JsonProperty>? unknown = null)
-    {
-        var json = item.Document.Of(answer.Body);
-        var value = Read(item.Id, item.Version, position: null, json);
-        if (unknown is not null)
-        {
-            RefuseToErase(item.Id, json, value);
-            unknown.Clear();
-            unknown.AddRange(Format.FindUnknown(value, json));
-        }
-
-        return new(item.Id, value, item.Version)
-        {
-            ExpiresAt = item.ExpiresAt,
-            UpdatedAt = item.UpdatedAt == default ? null : item.UpdatedAt,
-            Until = item.Until,
-            UpdatedBy = item.UpdatedBy,
-            DeletedBy = item.DeletedBy,
-        };
-    }
-
-    private T Read(string id, string version, string? position, ReadOnlySpan<byte> json)
-    {
-        try
-        {
-            var value = Format.Read(json);
-            ReportDroppedValues(id, json, value);
-            return value;
-        }
-        catch (Exception cause) when (cause is not OutOfMemoryException) // whatever the type's constructor or converter throws
-        {
-            throw new UnreadableDocumentException(Name, id, version, position, cause);
-        }
-    }
-
     private string PathOf(string id) => $"{_path}/{Names.Check(id)}";
 }

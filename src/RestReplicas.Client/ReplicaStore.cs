@@ -185,9 +185,7 @@ public sealed partial class ReplicaStore : IDisposable
 
     internal TypeLog TypeLog { get; }
 
-    internal bool ThrowsOnDroppedValues => _options.ThrowOnDroppedValues;
-
-    internal bool Discards(DroppedValue dropped) => _options.DiscardedProperties.Overlaps([dropped.Name, dropped.Property.Name]);
+    internal ReplicaStoreOptions Options => _options;
 
     internal CancellationToken Disposed { get; }
 

@@ -7,6 +7,13 @@ namespace RestReplicas.Client;
 /// <summary>How a <see cref="ReplicaStore"/> reaches its cluster.</summary>
 public sealed class ReplicaStoreOptions
 {
+    /// <summary>Creates the default options.</summary>
+    public ReplicaStoreOptions() => SerializerOptions = new(JsonSerializerDefaults.Web)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // no needless escapes: people read the stored documents, too
+        TypeInfoResolver = JsonSerializer.IsReflectionEnabledByDefault ? Reflection() : JsonTypeInfoResolver.Combine(),
+    };
+
     /// <summary>
     /// The addresses of one or more nodes, preferably all, separated by commas: <c>http://n1:8081,http://n2:8081</c>. The client discovers
     /// the other nodes.
@@ -52,14 +59,21 @@ public sealed class ReplicaStoreOptions
     public Action<UnreadableDocumentException>? OnUnreadable { get; set; }
 
     /// <summary>
+    /// Whether each stored value must come back as it was stored. Automatic get-only properties are then read, too, and
+    /// <see cref="DiscardedProperties"/> are not. If a value still differs, the read throws an <see cref="UnreadableDocumentException"/>
+    /// that names the property. Recommended for new programs. Set it before the store is used.
+    /// </summary>
+    public bool PreserveStoredValues { get; set; }
+
+    /// <summary>
     /// Whether a read throws an <see cref="UnreadableDocumentException"/> if the serializer drops a stored value, such as a get-only
-    /// list. By default, it logs a warning, once for each property.
+    /// list. By default, it logs a warning, once for each property. <see cref="PreserveStoredValues"/> includes this.
     /// </summary>
     public bool ThrowOnDroppedValues { get; set; }
 
     /// <summary>
     /// The properties whose stored values may be dropped and erased, by their names in C#: <c>DomainEvents</c> in all types, or
-    /// <c>Entity.DomainEvents</c> in the type that declares it.
+    /// <c>Entity.DomainEvents</c> in the type that declares it. With <see cref="PreserveStoredValues"/>, they are not read.
     /// </summary>
     public ISet<string> DiscardedProperties { get; } = new HashSet<string>();
 
@@ -68,11 +82,7 @@ public sealed class ReplicaStoreOptions
     /// (<c>TypeInfoResolverChain.Insert(0, MyContext.Default)</c>), or pass its types to
     /// <see cref="ReplicaStore.Collection{T}(string, JsonTypeInfo{T})"/>.
     /// </summary>
-    public JsonSerializerOptions SerializerOptions { get; } = new(JsonSerializerDefaults.Web)
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // no needless escapes: people read the stored documents, too
-        TypeInfoResolver = JsonSerializer.IsReflectionEnabledByDefault ? Reflection() : JsonTypeInfoResolver.Combine(),
-    };
+    public JsonSerializerOptions SerializerOptions { get; }
 
     /// <summary>The setting in which a connection string was looked for, for errors; null if none was.</summary>
     internal string? ConnectionSetting { get; set; }
@@ -84,5 +94,6 @@ public sealed class ReplicaStoreOptions
         "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
     [UnconditionalSuppressMessage(
         "AOT", "IL3050", Justification = "Only called where reflection is enabled, which it is not in native programs.")]
-    private static DefaultJsonTypeInfoResolver Reflection() => new() { Modifiers = { Members.PrivateSetters.Add } };
+    private DefaultJsonTypeInfoResolver Reflection() =>
+        new() { Modifiers = { contract => Members.PrivateSetters.Add(contract, PreserveStoredValues) } };
 }

@@ -10,7 +10,7 @@ internal static class ConfigurationReader
     [
         nameof(ReplicaStoreOptions.Nodes), nameof(ReplicaStoreOptions.ApiKey), nameof(ReplicaStoreOptions.Actor),
         nameof(ReplicaStoreOptions.Timeout), nameof(ReplicaStoreOptions.NodeTimeout), nameof(ReplicaStoreOptions.Consistency),
-        nameof(ReplicaStoreOptions.ThrowOnDroppedValues),
+        nameof(ReplicaStoreOptions.ThrowOnDroppedValues), nameof(ReplicaStoreOptions.PreserveStoredValues),
     ];
 
     /// <summary>Reads the store's section, and then its connection string, which wins as in Aspire's integrations.</summary>
@@ -33,13 +33,8 @@ internal static class ConfigurationReader
             options.Consistency = ReadConsistency.Parse(consistency, path);
         }
 
-        if (section.GetSection(nameof(options.ThrowOnDroppedValues)) is { Value.Length: > 0 } strictness)
-        {
-            options.ThrowOnDroppedValues = bool.TryParse(strictness.Value, out var throws)
-                ? throws
-                : throw new FormatException($"{strictness.Path} must be true or false.");
-        }
-
+        options.ThrowOnDroppedValues = ReadSwitch(section.GetSection(nameof(options.ThrowOnDroppedValues))) ?? options.ThrowOnDroppedValues;
+        options.PreserveStoredValues = ReadSwitch(section.GetSection(nameof(options.PreserveStoredValues))) ?? options.PreserveStoredValues;
         if (connectionName is null && !string.IsNullOrWhiteSpace(options.Nodes))
         {
             return;
@@ -111,6 +106,13 @@ internal static class ConfigurationReader
 
         return string.Join(',', elements.Select(element => element.Value));
     }
+
+    private static bool? ReadSwitch(IConfigurationSection setting) => setting.Value switch
+    {
+        null or "" => null,
+        var text when bool.TryParse(text, out var isOn) => isOn,
+        _ => throw new FormatException($"{setting.Path} must be true or false."),
+    };
 
     private static TimeSpan? ReadTime(IConfigurationSection setting)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
+using RestReplicas.Client.Reading;
 
 namespace RestReplicas.Client.Json;
 
@@ -66,27 +67,27 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         return all.WrittenMemory;
     }
 
-    public T Read(ReadOnlySpan<byte> json)
+    /// <returns>The document, and the stored values that it lacks.</returns>
+    public (T Value, IReadOnlyList<ChangedValue> Changes) Read(ReadOnlySpan<byte> json, ReplicaStoreOptions rules)
     {
         if (typeof(T) == typeof(byte[]))
         {
-            return (T)(object)json.ToArray();
+            return ((T)(object)json.ToArray(), []);
         }
 
         if (typeof(T) == typeof(ReadOnlyMemory<byte>))
         {
-            return (T)(object)new ReadOnlyMemory<byte>(json.ToArray());
+            return ((T)(object)new ReadOnlyMemory<byte>(json.ToArray()), []);
         }
 
         if (typeof(T) == typeof(JsonElement))
         {
-            return (T)(object)JsonText.Parse(json);
+            return ((T)(object)JsonText.Parse(json), []);
         }
 
-        return (T)WholeNumbers.Deserialize(json, type!)!;
+        var (value, changes) = TypedRead.Run(json, type!, rules);
+        return ((T)value, changes);
     }
-
-    public IEnumerable<DroppedValue> FindDropped(ReadOnlySpan<byte> json, T document) => DroppedValues.Find(json, document, type);
 
     /// <summary>
     /// Returns the members that the document's type neither has nor keeps as extension data: another version of the program may have
@@ -99,10 +100,9 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
             return [];
         }
 
-        var comparer = options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
-        var names = actual.Properties.Select(property => property.Name).ToHashSet(comparer);
-        var keepsOthers = actual.Properties.Any(property => property.IsExtensionData);
+        var known = ReadType.Of(actual);
+        var keepsOthers = actual.Properties.Any(property => property is { IsExtensionData: true, Set: not null });
         var stored = JsonText.Parse(json).EnumerateObject();
-        return stored.Where(member => !names.Contains(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
+        return stored.Where(member => !known.Knows(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
     }
 }

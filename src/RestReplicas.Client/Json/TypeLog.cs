@@ -1,17 +1,32 @@
 using Microsoft.Extensions.Logging;
+using RestReplicas.Client.Reading;
 
 namespace RestReplicas.Client.Json;
 
 /// <summary>Logs the warnings about a program's types, each once for a store.</summary>
 internal sealed partial class TypeLog(ILogger log)
 {
+    private const string Option = "The option PreserveStoredValues reads automatic properties, and throws if a value still differs.";
+
     private readonly ConcurrentDictionary<object, bool> _logged = [];
 
-    public void WarnOfDropped(string collection, string id, DroppedValue dropped)
+    /// <summary>Data may be lost, so a program that logs nothing at all is told on standard error.</summary>
+    public void WarnOfChanged(string collection, string id, ChangedValue change)
     {
-        if (_logged.TryAdd(dropped.Property, true))
+        if (!_logged.TryAdd((object?)change.Property.Declaration ?? change.Property, true))
         {
-            LogDropped(log, dropped.Path, id, collection, dropped.Advice);
+            return;
+        }
+
+        var target = log.IsEnabled(LogLevel.Warning) || log.IsEnabled(LogLevel.Critical) ? log : new StandardErrorLog();
+        var advice = $"{change.Advise(preserves: false)} {Option}";
+        if (change.IsDropped)
+        {
+            LogDropped(target, change.Path, id, collection, advice);
+        }
+        else
+        {
+            LogChanged(target, change.Path, id, collection, advice);
         }
     }
 
@@ -32,4 +47,23 @@ internal sealed partial class TypeLog(ILogger log)
         "Totals with '{Path}' download all matches in '{Collection}', because that property is computed. To let the cluster add them "
         + "up, keep the value in a property with a setter.")]
     private static partial void LogDownload(ILogger log, string path, string collection);
+
+    [LoggerMessage(112, LogLevel.Warning, "Reading has changed '{Path}' of '{Id}' in '{Collection}', and a put would store that. {Advice}")]
+    private static partial void LogChanged(ILogger log, string path, string id, string collection, string advice);
+
+    private sealed class StandardErrorLog : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        /// <summary>A path may have the key of a dictionary, which must not control the terminal.</summary>
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            var printable = formatter(state, exception).Select(letter => char.IsControl(letter) ? ' ' : letter);
+            Console.Error.WriteLine($"RestReplicas warning: {string.Concat(printable)}");
+        }
+    }
 }

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RestReplicas.Client.Members;
 
-/// <summary>Lets the serializer use non-public setters, and the field of a get-only property with <c>[JsonInclude]</c>.</summary>
+/// <summary>Lets the serializer use non-public setters, and the fields of get-only properties.</summary>
 [RequiresUnreferencedCode(WithReflection)]
 [RequiresDynamicCode(WithReflection)]
 internal static class PrivateSetters
@@ -15,37 +15,66 @@ internal static class PrivateSetters
     /// <summary>
     /// Adds the setters, except with <c>IgnoreReadOnlyProperties</c>: setters would store values that the program leaves out.
     /// </summary>
-    public static void Add(JsonTypeInfo contract)
+    /// <param name="preserves">Whether <see cref="ReplicaStoreOptions.PreserveStoredValues"/> is set.</param>
+    public static void Add(JsonTypeInfo contract, bool preserves)
     {
-        foreach (var property in contract.Properties.Where(property => property is { Set: null, Get: not null, IsExtensionData: false }))
+        foreach (var property in contract.Properties.Where(property => property.Get is not null))
         {
-            if (!contract.Options.IgnoreReadOnlyProperties
-                && PrivateState.DeclarationOf(contract, property) is PropertyInfo declared
-                && FindSetter(declared) is { } setter
+            if (PrivateState.DeclarationOf(contract, property) is not PropertyInfo declared)
+            {
+                continue;
+            }
+
+            // The serializer adds extension data to what the getter returns, which a hand-written getter may not keep.
+            if (property.Set is null
+                && !contract.Options.IgnoreReadOnlyProperties
+                && (!property.IsExtensionData || PrivateState.IsAutomatic(declared))
+                && FindSetter(declared, readsAutomatic: preserves || property.IsExtensionData) is { } setter
                 && (property.CustomConverter is not null || CanCreate(property.PropertyType, contract.Options)))
             {
                 property.Set = setter;
             }
+
+            // A hand-written setter or a callback may restore the order itself.
+            var hasOwnCode = contract.OnDeserialized is not null || (declared.CanWrite && !PrivateState.IsAutomatic(declared));
+            if (!hasOwnCode && (preserves || declared.GetSetMethod() is null))
+            {
+                KeepOrderOfStacks(property);
+            }
         }
     }
 
-    private static Action<object, object?>? FindSetter(PropertyInfo property)
+    /// <summary>Reads stacks a second time, which reverses them again.</summary>
+    private static void KeepOrderOfStacks(JsonPropertyInfo property)
+    {
+        if (property is { Set: { } set, CustomConverter: null, PropertyType: var type, Options: var options } && Stacks.HasStacks(type))
+        {
+            property.Set = (owner, value) => set(owner, JsonSerializer.SerializeToElement(value, type, options).Deserialize(type, options));
+        }
+    }
+
+    /// <param name="readsAutomatic">Whether an automatic get-only property needs no <c>[JsonInclude]</c>.</param>
+    private static Action<object, object?>? FindSetter(PropertyInfo property, bool readsAutomatic)
     {
         var field = PrivateState.FieldOf(property);
+        var hasOwnField = field is not null && !PrivateState.IsGenerated(field);
         if (property.SetMethod is { IsPublic: false } setter)
         {
             // An automatic property beside a field of the same name is a view of that field. A setter would detach the view.
-            var isView = PrivateState.IsGenerated(setter) && field is not null && !PrivateState.IsGenerated(field);
+            var isView = PrivateState.IsGenerated(setter) && hasOwnField;
             return isView ? null : (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
         }
 
-        return property.IsDefined(typeof(JsonIncludeAttribute)) && field is not null && Accepts(field.FieldType, property.PropertyType)
-            ? (owner, value) => field.SetValue(owner, Convert(value, field.FieldType, field.GetValue(owner)))
+        var isAutomatic = !property.CanWrite && PrivateState.IsAutomatic(property) && !hasOwnField;
+        var target = isAutomatic ? PrivateState.BackingFieldOf(property) : field;
+        var isWanted = property.IsDefined(typeof(JsonIncludeAttribute)) || (isAutomatic && readsAutomatic);
+        return isWanted && target is not null && Accepts(target.FieldType, property.PropertyType)
+            ? (owner, value) => target.SetValue(owner, Convert(value, target.FieldType, target.GetValue(owner)))
             : null;
     }
 
     /// <summary>
-    /// Whether the serializer can create the type. A setter for another type, such as an interface, would make the document unreadable.
+    /// Whether the serializer can create the type. A property of another type, such as an interface, counts as computed.
     /// </summary>
     private static bool CanCreate(Type type, JsonSerializerOptions options)
     {

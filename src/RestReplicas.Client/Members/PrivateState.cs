@@ -36,12 +36,29 @@ internal static class PrivateState
         || (!RuntimeFeature.IsDynamicCodeSupported && KindOf(property.PropertyType).IsCollection);
 
     /// <summary>Narrows <see cref="MayHoldValue"/> for a single value: the property must change when a candidate field changes.</summary>
-    /// <param name="owner">An object that was just read, and that the program does not have yet.</param>
+    /// <param name="owner">An object that the program never gets, because this changes it.</param>
     public static bool HoldsValue(MemberInfo member, object owner, object? stored) =>
         member is not PropertyInfo property
         || HasOwnStorage(property)
         || KindOf(property.PropertyType).IsCollection
         || SpareFieldsOf(property).Any(field => Follows(property, field, owner, stored));
+
+    /// <summary>Whether the member is an automatic property, or its getter returns a field as it is.</summary>
+    /// <param name="owner">An object that the program never gets, because this changes it.</param>
+    public static bool ShowsField(MemberInfo member, object owner, Func<object?> readStored)
+    {
+        if (member is not PropertyInfo property || IsGenerated(property.GetMethod!))
+        {
+            return true;
+        }
+
+        var shown = property.GetValue(owner);
+        return FieldOf(property) is { } named
+            ? Equals(named.GetValue(owner), shown)
+            : SpareFieldsOf(property).Any(field => Equals(field.GetValue(owner), shown) && Follows(property, field, owner, readStored()));
+    }
+
+    public static bool IsAutomatic(PropertyInfo property) => property.GetAccessors(nonPublic: true).All(IsGenerated);
 
     /// <summary>Whether a member's value can have changed since its object was created, so that the type cannot compute it again.</summary>
     public static bool IsMutable(MemberInfo member, JsonTypeInfoKind kind) =>
@@ -52,6 +69,10 @@ internal static class PrivateState
     public static FieldInfo? FieldOf(PropertyInfo property) => property.DeclaringType!.GetFields(OfInstance)
         .Where(field => field.Name.Split('_', '<', '>').Contains(property.Name, StringComparer.OrdinalIgnoreCase))
         .MinBy(IsGenerated);
+
+    /// <summary>Returns the field that the compiler has made for an automatic property; null if there is none.</summary>
+    public static FieldInfo? BackingFieldOf(PropertyInfo property) =>
+        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", OfInstance);
 
     public static bool IsGenerated(MemberInfo member) => member.IsDefined(typeof(CompilerGeneratedAttribute));
 

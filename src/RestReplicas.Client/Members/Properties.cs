@@ -79,7 +79,7 @@ internal static class Properties
         return property is { Get: not null, IsExtensionData: false } && !isIgnored;
     }
 
-    private static bool IsPopulated(JsonTypeInfo contract, JsonPropertyInfo property)
+    public static bool IsPopulated(JsonTypeInfo contract, JsonPropertyInfo property)
     {
         var handling = property.ObjectCreationHandling
             ?? contract.PreferredPropertyObjectCreationHandling
@@ -91,10 +91,10 @@ internal static class Properties
     }
 
 #if NET9_0_OR_GREATER
-    private static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
+    public static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
 #else
     /// <summary>Whether a constructor takes the member. If native AOT has kept no constructors, the property counts as stored.</summary>
-    private static bool IsParameter(JsonTypeInfo contract, MemberInfo member)
+    public static bool IsParameter(JsonTypeInfo contract, MemberInfo member)
     {
         var constructors = contract.Type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
         var names = constructors.SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.Name);

@@ -39,7 +39,7 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
         await orders.UpdateAsync("0", order => order, Cancelled);
 
         Assert.Equal(["""{"buyer":"ann","status":0,"lines":[],"units":0,"format":2}"""], await Stored());
-        Assert.Empty(Warnings);
+        Assert.Contains("Order.Format", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

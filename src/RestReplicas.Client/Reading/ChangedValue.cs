@@ -1,0 +1,42 @@
+using System.Reflection;
+using RestReplicas.Client.Members;
+
+namespace RestReplicas.Client.Reading;
+
+/// <summary>A stored value that did not come back, so that writing the object again would replace it.</summary>
+/// <param name="Path">The value's place in the document.</param>
+/// <param name="IsDropped">Whether it is certainly lost. Otherwise the program may mean to compute it anew.</param>
+internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsDropped)
+{
+    private const string Creatable =
+        "Each type in it needs a constructor with [JsonConstructor] whose parameters are named after its properties, or a public one "
+        + "without parameters. An interface or an abstract class needs [JsonDerivedType], and a list a type such as IReadOnlyList.";
+
+    private const string OwnContext = "With your own JSON context or resolver, it needs [JsonInclude] and an internal or public setter.";
+
+    /// <summary>Why the value could not be read; null if nothing has failed.</summary>
+    public Exception? Failure { get; init; }
+
+    /// <param name="preserves">Whether <see cref="ReplicaStoreOptions.PreserveStoredValues"/> is set.</param>
+    public string Advise(bool preserves) =>
+        $"{Explain(preserves)} If the value need not be kept, add [JsonIgnore], or put \"{Property.FullName}\" into the option "
+        + "DiscardedProperties.";
+
+    private string Explain(bool preserves)
+    {
+        var name = Property.FullName;
+        var unread = $"The serializer does not read {name}.";
+        return Property switch
+        {
+            _ when Failure is NotSupportedException or InvalidOperationException => $"Reading {name} fails: {Failure.Message} {Creatable}",
+            _ when Failure is not null => $"Reading {name} fails: {Failure.Message} Correct the stored value, or the property.",
+            { Member.Property.IsExtensionData: true } => $"{unread} Give it a public setter.",
+            _ when Stacks.HasStacks(Property.Member.Type) => $"The serializer reverses the stack in {name}. Store it as a list.",
+            { IsRead: true } => $"A constructor, a setter, an initializer or a callback changes {name}. Let it keep the stored value.",
+            { IsIncluded: true, IsAutomatic: false } => $"{unread} Name its field after it. {Creatable} {OwnContext}",
+            { IsIncluded: true } or { Declaration: PropertyInfo { CanWrite: true } } => $"{unread} {Creatable} {OwnContext}",
+            { IsAutomatic: true } when preserves => $"{unread} {Creatable} {OwnContext}",
+            _ => $"{unread} Add [JsonInclude] to read it into the field with its name. {OwnContext}",
+        };
+    }
+}

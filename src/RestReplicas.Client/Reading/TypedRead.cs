@@ -1,0 +1,59 @@
+using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Json;
+
+namespace RestReplicas.Client.Reading;
+
+/// <summary>Reads a document as an object, and finds the stored values that did not come back.</summary>
+internal static class TypedRead
+{
+    /// <returns>The object, which only the serializer has touched: a second object is read for the comparison.</returns>
+    public static (object Value, IReadOnlyList<ChangedValue> Changes) Run(
+        ReadOnlySpan<byte> stored, JsonTypeInfo contract, ReplicaStoreOptions options)
+    {
+        // The options are about the program's types, and not about the client's own documents.
+        var preserves = options.PreserveStoredValues && contract.Type.Assembly != typeof(TypedRead).Assembly;
+        var discarded = options.DiscardedProperties;
+        var discards = preserves && discarded.Count > 0 && ReadType.Of(contract).Reaches(discarded);
+        var json = discards ? FieldRemover.Without(discarded, stored, ReadType.Of(contract)) : stored;
+        Dictionary<ReadProperty, Exception>? failures = null;
+        object value;
+        try
+        {
+            value = WholeNumbers.Deserialize(json, contract)!;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        {
+            failures = [];
+            json = FieldRemover.WithoutFailing(json, ReadType.Of(contract), failures);
+            if (failures.Count == 0)
+            {
+                throw;
+            }
+
+            value = WholeNumbers.Deserialize(json, contract)!;
+        }
+
+        var needsComparison = preserves || failures is not null || ReadType.Of(contract).MayChangeValues;
+        if (!needsComparison || contract.Kind == JsonTypeInfoKind.None)
+        {
+            return (value, []);
+        }
+
+        var copy = WholeNumbers.Deserialize(json, contract)!;
+        var isUnchanged = preserves && IsWrittenAs(stored, copy, contract);
+        return (value, isUnchanged ? [] : new ReadComparison(discarded, failures ?? []).Run(JsonText.Parse(stored), copy, contract));
+    }
+
+    /// <summary>The usual case, which is quicker to see than by comparing each value.</summary>
+    private static bool IsWrittenAs(ReadOnlySpan<byte> stored, object copy, JsonTypeInfo contract)
+    {
+        try
+        {
+            return stored.SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(copy, contract));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // a getter may need a field that the query has omitted
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using RestReplicas.Client;
+using RestReplicas.Clients.Tests.DotNet.Queries;
+
+namespace RestReplicas.Clients.Tests.DotNet.Reading;
+
+/// <summary>The option <c>PreserveStoredValues</c>, and the warnings without it.</summary>
+[Collection(OutsideClients.Name)]
+public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDocumentTest(cluster)
+{
+    private const string Yen = """{"id":"7e9c1f0a-0000-4000-8000-000000000001","currency":"JPY"}""";
+
+    [Fact]
+    public async Task Get_only_values_stay_with_the_option_and_a_generated_context_names_them()
+    {
+        await Put("0", Yen);
+        using var store = Open(new() { PreserveStoredValues = true });
+
+        await store.Collection<Wallet>(Name).UpdateAsync("0", same => same, Cancelled);
+        var generated = store.Collection(Name, WalletJson.Default.Wallet);
+
+        Assert.Equal(Yen, (await Raw.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value.GetRawText());
+        Assert.Contains("Wallet.Id", await Refusal(generated), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Without_the_option_each_changed_property_is_reported_once()
+    {
+        var wallets = await Given<Wallet>(Yen, Yen);
+
+        Assert.Equal("0 1", await Ids(wallets.Query()));
+
+        Assert.Collection(
+            Warnings,
+            warning => Assert.Matches("Wallet.Id.*PreserveStoredValues", warning),
+            warning => Assert.Matches("Wallet.Currency.*PreserveStoredValues", warning));
+    }
+
+    [Fact]
+    public async Task The_warning_goes_to_standard_error_without_a_logger_and_never_throws()
+    {
+        await Put("0", Yen);
+        using var store = Open(new() { ThrowOnDroppedValues = true });
+        await using var said = new StringWriter();
+        var original = Console.Error;
+        Console.SetError(said);
+        try
+        {
+            Assert.Equal("EUR", (await store.Collection<Wallet>(Name).UpdateAsync("0", same => same, Cancelled)).Value.Currency);
+        }
+        finally
+        {
+            Console.SetError(original);
+        }
+
+        Assert.Contains($"'currency' of '0' in '{Name}'", said.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Discarded_properties_are_read_only_without_the_option()
+    {
+        var bills = await Given<Bill>("""{"events":["issued"],"parts":[{"events":["paid"]}]}""");
+        using var store = Open(new() { PreserveStoredValues = true, DiscardedProperties = { "Bill.Events" } });
+
+        var bill = await Get(store.Collection<Bill>(Name));
+
+        Assert.Empty(bill.Events.Concat(bill.Parts[0].Events));
+        Assert.Equal(["issued"], (await Get(bills)).Events);
+    }
+
+    [Theory]
+    [InlineData("""{"code":" a "}""", "Entry.Code")]
+    [InlineData("""{"roles":["user"]}""", "Entry.Roles")]
+    [InlineData("""{"key":5}""", "Entry.Key")]
+    public async Task A_value_that_the_type_changes_makes_the_read_throw(string json, string property)
+    {
+        await Put("0", json);
+        using var store = Open(new() { PreserveStoredValues = true });
+
+        Assert.Contains(property, await Refusal(store.Collection<Entry>(Name)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Other_spellings_unknown_fields_and_outdated_computed_values_are_no_changes()
+    {
+        await Put("0", """{"Count":"2","sizes":[3.0,1,1],"at":"2026-01-01T00:00:00.000Z","code":"\u0061","twice":9,"other":1}""");
+        using var store = Open(new() { PreserveStoredValues = true });
+
+        Assert.Equal(4, (await Get(store.Collection<Entry>(Name))).Twice);
+    }
+
+    private static async Task<T> Get<T>(ReplicaCollection<T> collection)
+        where T : notnull => (await collection.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
+
+    private static async Task<string> Refusal<T>(ReplicaCollection<T> collection)
+        where T : notnull => (await Assert.ThrowsAsync<UnreadableDocumentException>(() => Get(collection))).Message;
+
+    private ReplicaStore Open(ReplicaStoreOptions options)
+    {
+        options.Nodes = Nodes;
+        options.Timeout = Eventually.Limit;
+        return new(options);
+    }
+
+    internal sealed class Wallet
+    {
+        public Guid Id { get; } = Guid.NewGuid();
+
+        public string Currency { get; } = "EUR";
+    }
+
+    internal sealed class Bill
+    {
+        public List<string> Events { get; private set; } = [];
+
+        public List<Bill> Parts { get; set; } = [];
+    }
+
+    internal sealed class Entry
+    {
+        private readonly long _created = DateTime.UtcNow.Ticks;
+
+        public string? Code { get; set => field = value?.Trim(); }
+
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public List<string> Roles { get; } = ["user"];
+
+        public long Key => _created;
+
+        public int Count { get; set; }
+
+        public SortedSet<int> Sizes { get; set; } = [];
+
+        public DateTimeOffset At { get; set; }
+
+        public int Twice => Count * 2;
+    }
+
+    [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+    [JsonSerializable(typeof(Wallet))]
+    private sealed partial class WalletJson : JsonSerializerContext;
+}
