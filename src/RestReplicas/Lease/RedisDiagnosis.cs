@@ -8,7 +8,6 @@ internal static class RedisDiagnosis
 {
     private const byte TlsAlert = 0x15;
     private const int Silence = -1;
-    private const string Slow = "responds, but not within Lease:CallLimit. Check its load, or raise that limit.";
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
@@ -16,9 +15,14 @@ internal static class RedisDiagnosis
     /// <param name="isConnected">Whether the library has a connection, so that the address and TLS are right.</param>
     public static async Task<string> Explain(ConfigurationOptions options, bool isConnected)
     {
+        // The library's connection also seems to stand if the server lacks the database.
+        var responds = options.DefaultDatabase > 0
+            ? $"responds, but not for database {options.DefaultDatabase}. Name a database that it has in Lease:Redis, or none. "
+                + "If it has that one, check its load, or raise Lease:CallLimit."
+            : "responds, but not within Lease:CallLimit. Check its load, or raise that limit.";
         if (isConnected)
         {
-            return Slow;
+            return responds;
         }
 
         if (options.ServiceName is { } service)
@@ -31,9 +35,7 @@ internal static class RedisDiagnosis
             return await Ping(options.EndPoints[0]) switch
             {
                 '+' or '-' when options.Ssl => "does not use TLS. In Lease:Redis, write redis:// for rediss://, or leave out ssl=true.",
-                '+' or '-' when options.DefaultDatabase > 0 =>
-                    $"responds, but not for database {options.DefaultDatabase}. Name a database that it has in Lease:Redis, or none.",
-                '+' or '-' => Slow,
+                '+' or '-' => responds,
                 Silence => "accepts connections, but does not answer. Check its load. If it uses TLS, write rediss:// in Lease:Redis.",
                 null or TlsAlert when options.Ssl =>
                     "ends the TLS connection. If it demands a client certificate, configure it with 'tls-auth-clients no'. "
