@@ -32,41 +32,57 @@ internal static class PrivateSetters
                 && FindSetter(declared, readsAutomatic: preserves || property.IsExtensionData) is { } setter
                 && (property.CustomConverter is not null || CanCreate(property.PropertyType, contract.Options)))
             {
-                property.Set = setter;
+                property.Set = preserves ? SparingViews(setter, declared) : setter;
             }
 
             // A hand-written setter or a callback may restore the order itself.
             var hasOwnCode = contract.OnDeserialized is not null || (declared.CanWrite && !PrivateState.IsAutomatic(declared));
             if (!hasOwnCode && (preserves || declared.GetSetMethod() is null))
             {
-                KeepOrderOfStacks(property);
+                KeepOrderOfStack(property);
             }
         }
     }
 
-    /// <summary>Reads stacks a second time, which reverses them again.</summary>
-    private static void KeepOrderOfStacks(JsonPropertyInfo property)
+    /// <summary>Leaves a view attached to its collection. If it then lacks the stored items, the read throws.</summary>
+    private static Action<object, object?> SparingViews(Action<object, object?> set, PropertyInfo property)
     {
-        if (property is { Set: { } set, CustomConverter: null, PropertyType: var type, Options: var options } && Stacks.HasStacks(type))
+        var isView = PrivateState.FindViewTest(property);
+        return (owner, value) =>
         {
-            property.Set = (owner, value) => set(owner, JsonSerializer.SerializeToElement(value, type, options).Deserialize(type, options));
+            if (!isView(owner))
+            {
+                set(owner, value);
+            }
+        };
+    }
+
+    /// <summary>Copies a stack, which reverses it again.</summary>
+    private static void KeepOrderOfStack(JsonPropertyInfo property)
+    {
+        var type = property.PropertyType;
+        var isStack = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Stack<>);
+        if (isStack && property is { Set: { } set, CustomConverter: null } && !property.Options.Converters.Any(own => own.CanConvert(type)))
+        {
+            property.Set = (owner, value) => set(owner, value is null ? null : Activator.CreateInstance(type, [value]));
         }
     }
 
     /// <param name="readsAutomatic">Whether an automatic get-only property needs no <c>[JsonInclude]</c>.</param>
     private static Action<object, object?>? FindSetter(PropertyInfo property, bool readsAutomatic)
     {
-        var field = PrivateState.FieldOf(property);
-        var hasOwnField = field is not null && !PrivateState.IsGenerated(field);
-        if (property.SetMethod is { IsPublic: false } setter)
+        if (PrivateState.IsView(property))
         {
-            // An automatic property beside a field of the same name is a view of that field. A setter would detach the view.
-            var isView = PrivateState.IsGenerated(setter) && hasOwnField;
-            return isView ? null : (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+            return null;
         }
 
-        var isAutomatic = !property.CanWrite && PrivateState.IsAutomatic(property) && !hasOwnField;
-        var target = isAutomatic ? PrivateState.BackingFieldOf(property) : field;
+        if (property.SetMethod is { IsPublic: false } setter)
+        {
+            return (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+        }
+
+        var isAutomatic = !property.CanWrite && PrivateState.IsAutomatic(property);
+        var target = isAutomatic ? PrivateState.BackingFieldOf(property) : PrivateState.FieldOf(property);
         var isWanted = property.IsDefined(typeof(JsonIncludeAttribute)) || (isAutomatic && readsAutomatic);
         return isWanted && target is not null && Accepts(target.FieldType, property.PropertyType)
             ? (owner, value) => target.SetValue(owner, Convert(value, target.FieldType, target.GetValue(owner)))
@@ -115,11 +131,15 @@ internal static class PrivateSetters
     /// <summary>Converts a value to the field's type. A set or a dictionary keeps the comparer of the field's initial value.</summary>
     private static object? Convert(object? value, Type field, object? initial)
     {
-        if (value is IEnumerable && initial?.GetType().GetProperty("Comparer")?.GetValue(initial) is { } comparer)
+        if (value is IEnumerable && ComparerOf(initial) is { } comparer && !HasComparer(comparer))
         {
-            return Activator.CreateInstance(initial.GetType(), [value, comparer]);
+            return Activator.CreateInstance(initial!.GetType(), [value, comparer]);
         }
 
         return value is null || field.IsInstanceOfType(value) ? value : Activator.CreateInstance(field, [value]);
+
+        bool HasComparer(object wanted) => value.GetType() == initial!.GetType() && wanted.Equals(ComparerOf(value));
+
+        static object? ComparerOf(object? collection) => collection?.GetType().GetProperty("Comparer")?.GetValue(collection);
     }
 }

@@ -58,6 +58,24 @@ internal static class PrivateState
             : SpareFieldsOf(property).Any(field => Equals(field.GetValue(owner), shown) && Follows(property, field, owner, readStored()));
     }
 
+    /// <summary>Whether an automatic property has a field of its name beside it. A setter would detach it from that field.</summary>
+    public static bool IsView(PropertyInfo property) => IsAutomatic(property) && FieldOf(property) is { } field && !IsGenerated(field);
+
+    /// <summary>Returns a test of whether an automatic property shows a private collection of another name.</summary>
+    public static Predicate<object> FindViewTest(PropertyInfo property)
+    {
+        var own = BackingFieldOf(property);
+        var others = KindOf(property.PropertyType).IsCollection ? SpareFieldsOf(property).Where(field => field != own).ToList() : [];
+        return owner => others is not []
+            && own?.GetValue(owner) is { } shown
+            && (IsWrapper(shown.GetType()) || others.Exists(field => ReferenceEquals(field.GetValue(owner), shown)));
+
+        // Such as ReadOnlyCollection<T>, or the values of a dictionary.
+        static bool IsWrapper(Type type) => type.IsNested || type.Name.StartsWith("ReadOnly", StringComparison.Ordinal);
+    }
+
+    public static bool IsRecord(Type type) => type.GetMethod("<Clone>$") is not null;
+
     public static bool IsAutomatic(PropertyInfo property) => property.GetAccessors(nonPublic: true).All(IsGenerated);
 
     /// <summary>Whether a member's value can have changed since its object was created, so that the type cannot compute it again.</summary>

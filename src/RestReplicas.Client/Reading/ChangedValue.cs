@@ -12,6 +12,7 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
         "Each type in it needs a constructor with [JsonConstructor] whose parameters are named after its properties, or a public one "
         + "without parameters. An interface or an abstract class needs [JsonDerivedType], and a list a type such as IReadOnlyList.";
 
+    private const string AsView = "Write a view of a private list with [JsonInclude] and =>, and name the list after it.";
     private const string OwnContext = "With your own JSON context or resolver, it needs [JsonInclude] and an internal or public setter.";
 
     /// <summary>Why the value could not be read; null if nothing has failed.</summary>
@@ -32,11 +33,16 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
             _ when Failure is not null => $"Reading {name} fails: {Failure.Message} Correct the stored value, or the property.",
             { Member.Property.IsExtensionData: true } => $"{unread} Give it a public setter.",
             _ when Stacks.HasStacks(Property.Member.Type) => $"The serializer reverses the stack in {name}. Store it as a list.",
-            { IsRead: true } => $"A constructor, a setter, an initializer or a callback changes {name}. Let it keep the stored value.",
-            { IsIncluded: true, IsAutomatic: false } => $"{unread} Name its field after it. {Creatable} {OwnContext}",
-            { IsIncluded: true } or { Declaration: PropertyInfo { CanWrite: true } } => $"{unread} {Creatable} {OwnContext}",
-            { IsAutomatic: true } when preserves => $"{unread} {Creatable} {OwnContext}",
-            _ => $"{unread} Add [JsonInclude] to read it into the field with its name. {OwnContext}",
+            { IsRead: true } =>
+                $"A constructor, a setter, an initializer or a callback changes {name}. Let it keep the stored value, or correct that "
+                + $"value with a patch. {AsView}",
+            { HasOwnResolver: true } => $"{unread} {OwnContext}",
+            { Declaration: PropertyInfo declared } when PrivateState.IsView(declared) => $"{unread} {AsView}",
+            { IsIncluded: true, IsAutomatic: false } =>
+                $"{unread} It needs a field with its name and its type, or a private setter. {Creatable}",
+            { IsIncluded: true } or { Declaration: PropertyInfo { CanWrite: true } } => $"{unread} {Creatable}",
+            { IsAutomatic: true } when preserves => $"{unread} {Creatable}",
+            _ => $"{unread} Add [JsonInclude] to read it into the field with its name, unless it is a cached result or a list of events.",
         };
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Reading;
@@ -10,32 +11,47 @@ internal sealed record ItemPairs(IEnumerable<(string Name, JsonElement Stored, o
     public static ItemPairs Of(JsonElement stored, object container, StoredMember item)
     {
         var items = ItemsOf(stored, item.Options);
-        var values = StoredMember.ElementsOf(container is IDictionary entries ? entries.Values : container).ToList();
-        var inOrder = items.Zip(values, (each, value) => (each.Name, each.Json, value));
-        if (container is IList || (container is IDictionary dictionary && HasKeysInOrder(dictionary, items)))
+        if (container is IDictionary entries && ByKey(items, entries) is { } byKey)
         {
-            return new(inOrder, items.Count == values.Count);
+            return byKey;
         }
 
-        // Sets and dictionaries may have an order of their own, so find each item by its content.
-        var written = values.ConvertAll(item.Write);
-        var expected = items.ConvertAll(each => StoredValues.Respell(each.Json, item) ?? each.Json.GetRawText());
-        if (!written.ToHashSet().SetEquals(expected))
+        var values = StoredMember.ElementsOf((container as IDictionary)?.Values ?? container).ToList();
+        var inOrder = new ItemPairs(items.Zip(values, (each, value) => (each.Name, each.Json, value)), items.Count == values.Count);
+        if (container is IList)
         {
-            return new(inOrder, items.Count == values.Count);
+            return inOrder;
         }
 
-        var byContent = written.Zip(values).ToLookup(pair => pair.First, pair => pair.Second);
-        var isSame = container switch
+        // Other collections may have an order of their own, so compare each stored item with a new one.
+        var expected = items.ConvertAll(each => StoredValues.Respell(each.Json, item));
+        if (expected.Contains(null))
         {
-            IDictionary => items.Count == values.Count,
-            _ => !Stacks.IsStack(container.GetType()) || written.SequenceEqual(expected),
-        };
-        return new(items.Zip(expected, (each, text) => (each.Name, each.Json, byContent[text].First())), isSame);
+            return inOrder;
+        }
+
+        var anew = items.Select(each => (each.Name, each.Json, item.Read(each.Json.GetRawText())));
+        var written = values.ConvertAll<string?>(item.Write);
+        var hasSameItems = written.ToHashSet().SetEquals(expected);
+        if (Stacks.IsStack(container.GetType()))
+        {
+            return hasSameItems ? new(anew, written.SequenceEqual(expected)) : inOrder;
+        }
+
+        // The text of an object may differ each time, as with a computed age.
+        return new(anew, hasSameItems || (inOrder.IsSame && item.Kind != JsonTypeInfoKind.None));
     }
 
-    private static bool HasKeysInOrder(IDictionary entries, List<(string Name, JsonElement Json)> items) =>
-        entries.Keys.Cast<object>().SequenceEqual(items.Select(each => each.Name));
+    /// <summary>Returns null if the keys are no strings, and their stored form is not known.</summary>
+    private static ItemPairs? ByKey(List<(string Name, JsonElement Json)> items, IDictionary entries)
+    {
+        var keys = entries.Keys.Cast<object>().ToList();
+        var byName = keys.ToLookup(key => Convert.ToString(key, CultureInfo.InvariantCulture), key => entries[key]);
+        var found = items.FindAll(each => byName.Contains(each.Name));
+        var isSame = found.Count == items.Count && keys.Count == items.Count;
+        var pairs = found.Select(each => (each.Name, each.Json, byName[each.Name].First()));
+        return isSame || keys.TrueForAll(key => key is string) ? new(pairs, isSame) : null;
+    }
 
     private static List<(string Name, JsonElement Json)> ItemsOf(JsonElement stored, JsonSerializerOptions options)
     {

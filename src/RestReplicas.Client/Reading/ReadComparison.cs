@@ -38,6 +38,8 @@ internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProp
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, IEnumerable):
             case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object, IDictionary) when !stored.TryGetProperty("$ref", out _):
                 return ReadType.Of(member)!.Items is not { } items || CompareItems(stored, value, member.Element(items.Contract.Type));
+            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Object, _) when stored.TryGetProperty("$values", out var elements):
+                return Compare(elements, value, member);
             default:
                 return true; // such as a reference of ReferenceHandler.Preserve
         }
@@ -115,14 +117,16 @@ internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProp
             return;
         }
 
-        if (StoredValues.IsDropped(stored, owner, property))
+        if (property.MayHoldValue && StoredValues.IsDropped(stored, owner, property))
         {
             Record(property, isDropped: true);
         }
-        else if (PrivateState.ShowsField(property.Declaration!, owner, () => property.Member.Read(stored.GetRawText())))
+        else if (property.IsWanted || PrivateState.ShowsField(property.Declaration!, owner, ReadStored))
         {
             CompareWhole(stored, owner, property, isDropped: false);
         }
+
+        object? ReadStored() => property.Member.Read(stored.GetRawText());
     }
 
     /// <summary>Compares a value that was not read at all, so that a change inside it is one of the property.</summary>

@@ -15,14 +15,16 @@ internal sealed class ReadProperty
         Name = Declaration?.Name ?? property.Name;
         FullName = $"{(Declaration?.DeclaringType ?? owner.Type).Name.Split('`')[0]}.{Name}";
         IsRead = Properties.IsRead(owner, property, Declaration);
-        IsComputed = !IsRead && !PrivateState.MayHoldValue(Declaration!);
+        MayHoldValue = IsRead || PrivateState.MayHoldValue(Declaration!);
+        HasOwnResolver = owner.OriginatingResolver is not DefaultJsonTypeInfoResolver { Modifiers.Count: > 0 };
         IsAutomatic = Declaration is not PropertyInfo declared || PrivateState.IsAutomatic(declared);
         HasPublicSetter = Declaration is not PropertyInfo { SetMethod: null or { IsPublic: false } };
         IsIncluded = Declaration?.IsDefined(typeof(JsonIncludeAttribute)) == true;
 
         var isParameter = Declaration is not null && Properties.IsParameter(owner, Declaration);
         IsSet = property is { Set: not null, IsRequired: false } && !isParameter;
-        IsPlain = IsAutomatic && IsRead && (HasPublicSetter || !isParameter) && !Properties.IsPopulated(owner, property);
+        var isPositional = HasPublicSetter && PrivateState.IsRecord(owner.Type);
+        IsPlain = IsAutomatic && IsRead && (!isParameter || isPositional) && !Properties.IsPopulated(owner, property);
     }
 
     public StoredMember Member { get; }
@@ -39,8 +41,16 @@ internal sealed class ReadProperty
     /// <summary>Whether the serializer passes the stored value to the object.</summary>
     public bool IsRead { get; }
 
-    /// <summary>Whether the property is not read, and has no field that could hold its value.</summary>
-    public bool IsComputed { get; }
+    /// <summary>False if the property is not read, and has no field that could hold its value.</summary>
+    public bool MayHoldValue { get; }
+
+    /// <summary>Whether the program asks for the stored value. A non-public getter needs the attribute just to be written.</summary>
+    public bool IsWanted => IsIncluded && Declaration is PropertyInfo { GetMethod.IsPublic: true };
+
+    public bool IsComputed => !MayHoldValue && !IsWanted;
+
+    /// <summary>Whether the program's own context or resolver reads it, so that it lacks <see cref="PrivateSetters"/>.</summary>
+    public bool HasOwnResolver { get; }
 
     /// <summary>Whether it is set after the object's creation, so that the object can exist without the stored value.</summary>
     public bool IsSet { get; }

@@ -14,8 +14,9 @@ internal static class StoredValues
             return true;
         }
 
-        // A converter that encrypts writes another text each time, so that its texts prove no change.
-        return written != member.Write(value);
+        // A converter that encrypts writes another text each time, so only values that have an equality can be compared.
+        var hasEquality = value is string or ValueType;
+        return written != member.Write(value) && (!hasEquality || Equals(value, member.Read(stored.GetRawText())));
     }
 
     /// <summary>Returns the JSON that this program writes for a stored value; null if it cannot read the value.</summary>

@@ -49,7 +49,7 @@ internal sealed class ClassGenerator(Random random)
         new("Dictionary<string, int>", "new() { [\"b\"] = 1, [\"a\"] = 2 }", "[]"),
         new("ConcurrentDictionary<int, int>", "new() { [75] = 1, [1] = 2, [38] = 3 }", "new()"),
         new("Stack<int>", "new(new[] { 1, 2, 3 })", "new()"),
-        new("List<Stack<int>>", "[new(new[] { 1, 2 })]", "[]"),
+        new("List<Stack<int>>", "[new(new[] { 1, 2 })]", "[]", IsReadable: false),
         new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false),
         new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false),
         new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false),

@@ -71,6 +71,9 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
     [InlineData("""{"code":" a "}""", "Entry.Code")]
     [InlineData("""{"roles":["user"]}""", "Entry.Roles")]
     [InlineData("""{"key":5}""", "Entry.Key")]
+    [InlineData("""{"stamp":"5"}""", "Entry.Stamp")]
+    [InlineData("""{"lines":[1]}""", "Entry.Lines")]
+    [InlineData("""{"shown":[1]}""", "Entry.Shown")]
     public async Task A_value_that_the_type_changes_makes_the_read_throw(string json, string property)
     {
         await Put("0", json);
@@ -86,6 +89,25 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
         using var store = Open(new() { PreserveStoredValues = true });
 
         Assert.Equal(4, (await Get(store.Collection<Entry>(Name))).Twice);
+    }
+
+    [Fact]
+    public async Task The_entries_of_a_dictionary_are_compared_by_key()
+    {
+        await Put("0", """{"wallets":{"b":{"currency":"JPY"},"a":{"currency":"USD"}}}""");
+        using var store = Open(new() { PreserveStoredValues = true });
+
+        Assert.Equal("USD", (await Get(store.Collection<Entry>(Name))).Wallets["a"].Currency);
+    }
+
+    [Fact]
+    public async Task An_included_view_is_not_erased_without_the_option()
+    {
+        var entries = await Given<Entry>("""{"lines":[1]}""");
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => entries.UpdateAsync("0", same => same, Cancelled));
+
+        Assert.Contains("with [JsonInclude] and =>", error.Message, StringComparison.Ordinal);
     }
 
     private static async Task<T> Get<T>(ReplicaCollection<T> collection)
@@ -118,6 +140,24 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
     internal sealed class Entry
     {
         private readonly long _created = DateTime.UtcNow.Ticks;
+        private readonly List<int> _lines = [];
+        private readonly List<int> _hidden = [];
+
+        public Entry()
+        {
+            Lines = _lines.AsReadOnly();
+            Shown = _hidden.AsReadOnly();
+        }
+
+        [JsonInclude]
+        public IReadOnlyList<int> Lines { get; }
+
+        public IReadOnlyList<int> Shown { get; }
+
+        [JsonInclude]
+        public string Stamp => $"{_created}";
+
+        public SortedDictionary<string, Wallet> Wallets { get; } = [];
 
         public string? Code { get; set => field = value?.Trim(); }
 
