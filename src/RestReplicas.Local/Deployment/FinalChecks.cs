@@ -16,6 +16,7 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
     private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(6);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly List<string> _lost = [];
     private ClusterViews? _views;
 
     public async Task Run()
@@ -37,7 +38,7 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
     private async Task<string?> FindUnfinished()
     {
         var statuses = new List<ClusterBody>();
-        foreach (var name in machines.Reached.Keys)
+        foreach (var name in machines.Reached.Keys.Except(_lost))
         {
             if (await ReadStatus(name) is { } status)
             {
@@ -64,9 +65,11 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
             var reply = await machines.Ask(name, new SessionRequest(SessionAction.ReadStatus), stop);
             return reply.Status;
         }
-        catch (UserErrorException)
+        catch (UserErrorException e)
         {
-            return null; // the other nodes report whether they reach this one
+            _lost.Add(name);
+            setup.Output.WriteLine($"{e.Message} The checks lack the view of {name}.");
+            return null;
         }
     }
 }

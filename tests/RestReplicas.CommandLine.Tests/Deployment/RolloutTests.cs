@@ -186,7 +186,8 @@ public sealed class RolloutTests : ClusterFolderTest
                 break;
             }
 
-            Assert.True(code != 0, $"Message {message} was lost, but the exit code is 0:\n{output}");
+            var isLostInChecks = output.Contains("The checks lack the view of", StringComparison.Ordinal);
+            Assert.True(isLostInChecks == (code == 0), $"Message {message} was lost, and the exit code is {code}:\n{output}");
             AssertStatesAreTrue(folder, site, output);
 
             var again = await Deploy(folder, site);
