@@ -26,9 +26,10 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
     public async Task A_restore_with_an_unusable_source_key_time_or_cluster_id_fails_with_advice_and_leaves_no_data()
     {
         var settings = Settings();
-        Assert.Matches("'restreplicas'.* --Cluster:Name .* --of NAME", await Refusal(settings));
+        Assert.Contains("Check that its disk is mounted", await Refusal(settings), StringComparison.Ordinal);
 
         var file = Path.Combine(settings[0].Value, await FirstBackupThenWrite(settings, "a"));
+        Assert.Matches("'other'.* --Cluster:Name .* --of NAME", await Refusal(settings, "--of", "other"));
         Assert.Contains("--Backups:KeyFile=FILE", await Refusal(settings[..1]), StringComparison.Ordinal);
         var wrong = $"--Backups:KeyFile={Write("other", "wrong horse battery staple")}";
         Assert.Contains("another key", await Refusal(settings[..1], wrong), StringComparison.Ordinal);
