@@ -18,6 +18,7 @@ public sealed class ReportTests
         foreach (var node in cluster.Nodes)
         {
             var report = node.Node.Report;
+            await Eventually.Holds(() => (report = node.Node.Report) is { Reach.Reached.Count: 2, Findings: [] });
             var others = node == leader ? cluster.Nodes.Where(other => other != node) : [];
             var expected = new PeerStatus(node.Name)
             {
@@ -43,6 +44,8 @@ public sealed class ReportTests
                 Voters = [.. disks.Select(disk => new PeerStatus.VoterStatus(disk.Key, disk.Value))],
                 Followers = [.. others.Select(AsFollower)],
                 KnownPeers = [.. cluster.Nodes.Except([node]).Select(peer => new PeerAddress(peer.Status.Name, cluster.Voters[peer.Name]))],
+                Findings = [],
+                Reach = new(Reached: [.. disks.Keys.Except([node.Name])], Blocked: []),
                 ClusterName = "restreplicas",
                 Version = ProductVersion.Version,
                 MaxLevel = ClusterLevel.Newest,
