@@ -10,7 +10,7 @@ internal sealed partial class TypeLog(ILogger log)
 
     private readonly ConcurrentDictionary<object, bool> _logged = [];
 
-    /// <summary>Data may be lost, so a program that logs nothing at all is told on standard error.</summary>
+    /// <summary>Data may be lost, so the warning goes to standard error if the program has no logger.</summary>
     public void WarnOfChanged(string collection, string id, ChangedValue change)
     {
         if (!_logged.TryAdd((object?)change.Property.Declaration ?? change.Property, true))

@@ -5,7 +5,7 @@ namespace RestReplicas.Client.Reading;
 
 /// <summary>A stored value that did not come back, so that writing the object again would replace it.</summary>
 /// <param name="Path">The value's place in the document.</param>
-/// <param name="IsDropped">Whether it is certainly lost. Otherwise the program may mean to compute it anew.</param>
+/// <param name="IsDropped">Whether it is certainly lost. Otherwise the program may mean to recompute it.</param>
 internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsDropped)
 {
     private const string Creatable =

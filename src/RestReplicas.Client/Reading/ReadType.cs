@@ -4,7 +4,7 @@ using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Reading;
 
-/// <summary>What the checks of a read need to know about a type.</summary>
+/// <summary>A type's cached metadata for the checks of a read.</summary>
 internal sealed class ReadType
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, ReadType> Known = [];

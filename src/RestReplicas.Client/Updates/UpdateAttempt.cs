@@ -16,7 +16,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
     private string? _version = update.IfVersion is "*" ? null : update.IfVersion;
     private Stage _stage = update.Upsert is { Seeds.Count: > 0 } ? Stage.Update : Stage.AsAsked;
 
-    /// <summary>What the next request does. An upsert with seeds needs one request to update, and another to create.</summary>
+    /// <summary>The purpose of the next request. An upsert with seeds needs one request to update, and another to create.</summary>
     private enum Stage
     {
         AsAsked,

@@ -3,7 +3,7 @@ namespace RestReplicas.Peers;
 /// <summary>A result of one of a node's own checks. A check that holds has none.</summary>
 /// <param name="Topic">The subject. For a warning, it is also the label of the metric.</param>
 /// <param name="State"><c>warning</c>, <c>note</c>, <c>unknown</c> or <c>pending</c>.</param>
-/// <param name="Detail">What was found, and what to do.</param>
+/// <param name="Detail">The problem and its remedy.</param>
 public sealed record Finding(string Topic, string State, string Detail);
 
 /// <summary>The states of findings and checks. They are strings, so that a node can pass on a later release's values.</summary>

@@ -9,7 +9,8 @@ public sealed partial class DotNetExampleTests
     [InlineData("docs/build/recipes.md", int.MaxValue)]
     public void The_first_examples_set_PreserveStoredValues(string page, int count)
     {
-        var examples = File.ReadAllText(ManualPage.InRepository(page)).Split("```").Where(block => ExampleWithStore().IsMatch(block)).ToList();
+        var blocks = File.ReadAllText(ManualPage.InRepository(page)).Split("```");
+        var examples = blocks.Where(block => ExampleWithStore().IsMatch(block)).ToList();
 
         Assert.NotEmpty(examples);
         Assert.All(examples.Take(count), example => Assert.Contains("PreserveStoredValues = true", example, StringComparison.Ordinal));

@@ -6,7 +6,7 @@ namespace RestReplicas.Api.Cluster;
 /// <c>ok</c>, <c>warning</c>, <c>note</c> (a risk that may be intended), <c>unknown</c>, <c>pending</c> (unknown for some seconds), or
 /// <c>off</c> (not configured).
 /// </param>
-/// <param name="Detail">What holds, or what is wrong and how to fix it.</param>
+/// <param name="Detail">The condition that holds, or the problem and its remedy.</param>
 /// <param name="Nodes">The nodes that the result is about; empty if it is about the cluster.</param>
 public sealed record CheckResult(string Name, string State, string Detail, IReadOnlyList<string> Nodes)
 {
