@@ -1,3 +1,5 @@
+using RestReplicas.Local.Verification;
+
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
@@ -194,6 +196,8 @@ public sealed class UpgradeTests : ClusterTest
     /// <summary>A cluster that starts with the earlier release, and clients that know nothing of it.</summary>
     private sealed class Upgrade(TestCluster cluster, Workload load) : IAsyncDisposable
     {
+        private readonly List<(string Node, TimeSpan From, TimeSpan To)> _stopsOfEarlier = [];
+
         public TestCluster Cluster => cluster;
 
         public static async Task<Upgrade> Start(TestCluster cluster)
@@ -213,7 +217,13 @@ public sealed class UpgradeTests : ClusterTest
 
         public async Task Replace(ReplicaProcess node, string program)
         {
+            var stopping = load.Now;
             await node.Process.Stop();
+            if (node.Program == Earlier)
+            {
+                _stopsOfEarlier.Add((node.Name, stopping, load.Now));
+            }
+
             Install(node, program);
             node.Start();
             await node.WaitUntilLive();
@@ -229,11 +239,15 @@ public sealed class UpgradeTests : ClusterTest
         public async Task End()
         {
             await load.StopAndVerify();
-            Assert.Empty(load.Failures);
+            Assert.All(load.Failures, failure => Assert.True(IsRefusalOfStoppingRelease(failure), failure.ToString()));
             Assert.DoesNotContain(Cluster.Nodes.SelectMany(node => node.Process.Output), BrokenDependencyTests.IsNewWarning);
         }
 
         public ValueTask DisposeAsync() => load.DisposeAsync();
+
+        /// <summary>Up to 1.0.2089, a stopping node responds with 503 once it has shut out the leader's heartbeats.</summary>
+        private bool IsRefusalOfStoppingRelease(Operation failure) => failure.Outcome == OperationOutcome.Never
+            && _stopsOfEarlier.Exists(stop => stop.Node == failure.Node && failure.Ended >= stop.From && failure.Sent <= stop.To);
     }
 
     /// <summary>Writes go on, and from when the leader holds the lease until this returns, nobody else has it on any server.</summary>

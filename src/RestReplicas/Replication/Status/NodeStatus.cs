@@ -24,6 +24,9 @@ public sealed record NodeStatus(
     /// </summary>
     internal static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(10);
 
+    /// <summary>A stopping node has closed its listeners, so the leader's silence means nothing for this long.</summary>
+    private static readonly TimeSpan SilenceWhileDraining = TimeSpan.FromSeconds(2);
+
     /// <summary>The digest of the state at <see cref="Applied"/>.</summary>
     public StateDigest Digest { get; init; }
 
@@ -59,6 +62,8 @@ public sealed record NodeStatus(
     public bool Leads => View is { Role: Role.Leader, Serving: true };
 
     /// <summary>The leader's address. Null if this node leads, if no leader is known, or if the leader's heartbeats are overdue.</summary>
-    public NodeAddress? LeaderElsewhere =>
-        View is { Role: not Role.Leader, LeaderHeard: true, LeaderOverdue: false } ? View.LeaderAddress : FoundLeader?.Address;
+    public NodeAddress? LeaderElsewhere => View.Role != Role.Leader && TrustsLeader ? View.LeaderAddress : FoundLeader?.Address;
+
+    private bool TrustsLeader => View is { LeaderHeard: true, LeaderOverdue: false }
+        || (Draining && View.LeaderAddress is not null && At - LeaderKnownAt < SilenceWhileDraining);
 }

@@ -74,6 +74,20 @@ public sealed class DrainingTests : FolderTest
         Assert.StartsWith(leader.Url, answer.Is(307)["Location"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_stopping_node_still_names_the_leader_whose_heartbeats_it_has_shut_out()
+    {
+        var own = (await StartNode()).Node.Status;
+        var leader = new NodeAddress("http://n2:8081", "http://n2:9081");
+        var view = own.View with { Role = Role.Follower, LeaderAddress = leader, LeaderHeard = false, LeaderOverdue = true };
+        var silent = own with { View = view, LeaderKnownAt = own.At - TimeSpan.FromSeconds(1) };
+        var stopping = silent with { Draining = true };
+
+        Assert.Null(silent.LeaderElsewhere);
+        Assert.Equal(leader, stopping.LeaderElsewhere);
+        Assert.Null((stopping with { LeaderKnownAt = own.At - TimeSpan.FromSeconds(3) }).LeaderElsewhere);
+    }
+
     /// <summary>HttpClient keeps such a connection if another one became free for the request that opened it.</summary>
     [Fact]
     public async Task A_draining_node_waits_for_the_first_request_of_a_new_connection_and_answers_it()
