@@ -90,7 +90,11 @@ dotnet() { nsenter --net=/proc/1/ns/net dotnet "$@"; }
 tests_pass() {
     local log summary='Total: ([0-9]+), Errors: 0, Failed: 0, Skipped: ([0-9]+), Not Run: ([0-9]+)'
     log=$(mktemp)
-    "$@" -noColor | tee "$log"
+    if ! "$@" -noColor | tee "$log"; then
+        # The nodes' logs follow each failure, and tests/release shows only the end.
+        grep --after-context 15 --fixed-strings '[FAIL]' "$log"
+        return 1
+    fi
     [[ $(<"$log") =~ $summary ]] && ((BASH_REMATCH[1] > BASH_REMATCH[2] + BASH_REMATCH[3])) && return
     echo "No test has passed: $*" && return 1
 }
