@@ -2,7 +2,7 @@
 # NOT IN CI
 # LIMIT 2700
 source tests/pages/lib.bash
-# docs/operate/scaling.md, "Nodes without a folder". slow.sh runs one short life.
+# docs/operate/scaling.md, "Nodes without a folder". slow-others.sh runs one short life.
 
 unset "${patience[@]%=*}" # the test sets its own timing
 for seed in 2 3; do
