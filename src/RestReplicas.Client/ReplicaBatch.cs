@@ -34,6 +34,11 @@ public sealed partial class ReplicaBatch
         _count = lent._count;
     }
 
+    /// <summary>
+    /// After <see cref="ExecuteAsync"/>, the name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null below cluster level 8.
+    /// </summary>
+    public string? Request { get; private set; }
+
     /// <summary>Whether the handler of a subscription has the batch, which only the subscription may send.</summary>
     internal bool IsWithHandler { get; init; }
 
@@ -129,6 +134,7 @@ public sealed partial class ReplicaBatch
         try
         {
             var answer = await PatchSender.Send(_store, Create, attempts, cancellationToken).ConfigureAwait(false);
+            Request = answer.RequestName;
 
             // Not from the header, which has the position of the last attempt.
             return answer.Read(WireFormat.Default.BatchResponse).Position;

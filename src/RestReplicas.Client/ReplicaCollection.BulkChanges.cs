@@ -8,17 +8,17 @@ namespace RestReplicas.Client;
 // Deletes and patches the documents that a query selects.
 public sealed partial class ReplicaCollection<T>
 {
-    internal async Task<long> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
+    internal async Task<UndoableDeletion> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
         var request = new Request(HttpMethod.Delete, _path) { IdempotencyKey = idempotencyKey };
         if (!await MayChange(query, all, written: [], cancelled).ConfigureAwait(false))
         {
-            return 0;
+            return new(Deleted: 0, Request: null);
         }
 
         await CheckComputed(query, cancelled).ConfigureAwait(false);
         var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
-        return result.Deleted;
+        return new(result.Deleted, result.Request);
     }
 
     internal async Task<PatchResult> Patch(
@@ -42,7 +42,7 @@ public sealed partial class ReplicaCollection<T>
 
         await ConvertAll(query, steps, cancelled).ConfigureAwait(false);
         var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit);
+        return new(result.Patched, result.Unfit) { Request = result.Request };
     }
 
     /// <summary>Converts documents of an earlier form. Lambdas still select the converted documents, but string filters may not.</summary>
@@ -126,6 +126,7 @@ public sealed partial class ReplicaCollection<T>
         {
             var answer = await send(next).ConfigureAwait(false);
             total = total.Add(answer.Read(WireFormat.Default.BulkChangeResponse));
+            total.Request = answer.RequestName;
         }
 
         return total;

@@ -80,7 +80,7 @@ public sealed partial class ReplicaCollection<T>
         var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
         var fit = query.Where(Condition.Not(forms.Unfit));
         var result = await ChangeAll(request, fit, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit + skipped);
+        return new(result.Patched, result.Unfit + skipped) { Request = result.Request };
     }
 
     private async Task<Response> SendUpdate(Request step, TypedUpdate update, CancellationToken cancelled)

@@ -55,49 +55,6 @@ public sealed partial class ReplicaCollection<T>
         List(DocumentIds.IsPossible(id) ? new(HttpMethod.Get, $"{PathOf(id)}/_versions") : null, id, cancellationToken);
 
     /// <summary>
-    /// Restores documents that existed at a time and were deleted later. They keep their ids. Without <paramref name="until"/>, nothing
-    /// else changes.
-    /// </summary>
-    /// <param name="time">A time before the mistake.</param>
-    /// <param name="query">
-    /// Filters that select documents by their content at that time: <c>"arrival[prefix]=2027-08"</c>. By default all.
-    /// </param>
-    /// <param name="until">
-    /// A time after the mistake, to undo changes too: only documents that were deleted before this time are restored, and documents whose
-    /// last change was before it get their earlier content back.
-    /// </param>
-    /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<RestoreResult> RestoreAsync(
-        DateTimeOffset time,
-        ListQuery query = default,
-        DateTimeOffset? until = null,
-        string? idempotencyKey = null,
-        CancellationToken cancellationToken = default)
-    {
-        var request = Restore(time, query, until) with { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var result = new RestoreResult(Restored: 0, Changed: 0);
-        for (var next = request; next is not null;)
-        {
-            var answer = await SendQuery(next, cancellationToken).ConfigureAwait(false);
-            var step = answer.Read(WireFormat.Default.RestoreResponse);
-            result = result.Add(step);
-            next = request.After(step.Next);
-        }
-
-        return result;
-    }
-
-    /// <summary>Returns the documents that <see cref="RestoreAsync"/> would restore, with their earlier content. Changes nothing.</summary>
-    /// <param name="time">A time before the mistake.</param>
-    /// <param name="query">As for <see cref="RestoreAsync"/>.</param>
-    /// <param name="until">As for <see cref="RestoreAsync"/>.</param>
-    /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public IAsyncEnumerable<Document<T>> PreviewRestoreAsync(
-        DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
-        List(Restore(time, query, until, isPreview: true) with { IsPlain = true }, id: null, cancellationToken);
-
-    /// <summary>
     /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it
     /// continues with another one. The documents of an emptied collection are returned as deleted within some seconds, possibly after later
     /// writes of others.
@@ -164,19 +121,6 @@ public sealed partial class ReplicaCollection<T>
         "deleted" => ChangeKind.Deleted,
         _ => ChangeKind.Replaced,
     };
-
-    private Request Restore(DateTimeOffset time, ListQuery query, DateTimeOffset? until, bool isPreview = false)
-    {
-        // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
-        var filters = Parse(query);
-        var skipsGuard = filters is { NeedsBody: true, HasFilterForMissing: false };
-        var whole = filters.Prepend(
-            ReadConsistency.AsOf(time).ToParameter(minPosition: null),
-            until is { } end ? QueryParameter.OfTime(".until", WireFormat.Write(end)) : null,
-            isPreview ? QueryParameter.Of("preview", "true") : null,
-            skipsGuard ? QueryParameter.All : null);
-        return new(HttpMethod.Post, $"{_path}/_restore") { Query = whole };
-    }
 
     /// <param name="unknown">Receives the members that the type does not have, for the write that follows; null if none follows.</param>
     private async Task<Document<T>?> Get(

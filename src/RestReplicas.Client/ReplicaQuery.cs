@@ -152,7 +152,13 @@ public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
     /// </param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public Task<long> DeleteAsync(bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+    public async Task<long> DeleteAsync(bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        (await DeleteUndoablyAsync(all, idempotencyKey, cancellationToken).ConfigureAwait(false)).Deleted;
+
+    /// <summary>Like <see cref="DeleteAsync"/>, and also returns the name for <see cref="ReplicaCollection{T}.UndoAsync"/>.</summary>
+    /// <inheritdoc cref="DeleteAsync"/>
+    public Task<UndoableDeletion> DeleteUndoablyAsync(
+        bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.Delete(_parts, all, idempotencyKey, cancellationToken);
 
     /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>

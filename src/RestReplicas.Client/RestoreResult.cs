@@ -21,6 +21,9 @@ public sealed record RestoreResult(long Restored, long Changed)
     /// <summary>The number of documents that were restored although they do not fit the collection's schema.</summary>
     public long Invalid { get; init; }
 
+    /// <inheritdoc cref="PatchResult.Request"/>
+    public string? Request { get; init; }
+
     /// <summary>Compares the three outcomes. <see cref="Conflicting"/> and <see cref="Invalid"/> only describe them further.</summary>
     /// <param name="other">Another result.</param>
     public bool Equals(RestoreResult? other) =>

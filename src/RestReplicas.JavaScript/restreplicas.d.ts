@@ -275,13 +275,19 @@ export interface Group {
   skipped: Record<string, number>;
 }
 
-/** `restore(at, query, { until })` undoes a change. Both are missing if nothing was changed; until needs level 5. */
-export interface Undo {
+/** `restore(result)` or `restore({ request })` undoes one change, and no other write. */
+export interface NamedRequest {
+  /** Missing if nothing was changed, or below level 8. It is not enumerable, so `{ ...result }` and JSON leave it out. */
+  request?: string;
+}
+
+/** `restore(at, query, { until })` undoes the change's period. Both are missing if nothing was changed; until needs level 5. */
+export interface Undo extends NamedRequest {
   at?: string;
   until?: string;
 }
 
-export interface RestoreResult {
+export interface RestoreResult extends NamedRequest {
   restored: number;
   /** The number of documents that were left as they are: they exist with other content, or their expiry time has passed. */
   skipped?: number;
@@ -534,12 +540,12 @@ export interface ReplicaCollection<T> {
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
   versions(id: Id, options?: CallOptions): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
-  restore<Q extends object>(at: string | Date, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
+  restore<Q extends object>(at: string | Date | NamedRequest, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
    * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'changed' counts those that differ.
    * @param query filters that select documents by their content at that time; by default all
    */
-  restore<Q extends object>(at: string | Date, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
+  restore<Q extends object>(at: string | Date | NamedRequest, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
   /**
    * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another. return() ends it at any time.
    * @param options since: the position of the last change that was processed; by default, the feed begins when the loop first asks for a change.
@@ -716,9 +722,9 @@ export interface ReplicaQuery<T> {
   /** Deletes all documents, in steps. The indexes stay. If it fails after a step, the error's outcome is 'unknown'. */
   delete(options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
-  restore(at: string | Date, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
+  restore(at: string | Date | NamedRequest, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
   /** Restores the documents that matched at a time, as ReplicaCollection.restore does. */
-  restore(at: string | Date, options?: RestoreOptions & { preview?: false }): Promise<RestoreCounts>;
+  restore(at: string | Date | NamedRequest, options?: RestoreOptions & { preview?: false }): Promise<RestoreCounts>;
 }
 
 export interface ListShape<T, F> {
@@ -935,11 +941,11 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   ): Promise<{ patched: number; unfit: number } & Undo>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(
-    at: string | Date, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions
+    at: string | Date | NamedRequest, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions
   ): Promise<RestorePreview<Stored<T>>>;
   /** Restores documents that existed at a time and were deleted since; with until, it also undoes changes. */
   restore(
-    at: string | Date, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
+    at: string | Date | NamedRequest, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
   ): Promise<RestoreCounts>;
   /** Creates an index. For a unique index, the call waits until the stored documents are checked. */
   putIndex(
@@ -1149,7 +1155,7 @@ type OpenEntries<Entry> = Entry extends [infer Path extends string, unknown]
 
 type UrlFiltersOf<All extends [string, unknown]> =
   & { [Entry in All as `${Entry[0]}${'' | '[eq]'}`]?: UrlValue<Entry[1]> }
-  & { [Entry in All as `${Entry[0]}[${'ne' | 'in'}]`]?: UrlValue<Entry[1]> | readonly UrlValue<Entry[1]>[] }
+  & { [Entry in All as `${Entry[0]}[${'ne' | 'in' | 'nin'}]`]?: UrlValue<Entry[1]> | readonly UrlValue<Entry[1]>[] }
   & { [Entry in All as `${Entry[0]}[${'gt' | 'gte' | 'lt' | 'lte'}]`]?: Bound<Entry[1]> }
   & { [Entry in All as `${Entry[0]}[contains]`]?: UrlPart<Entry[1]> | readonly UrlPart<Entry[1]>[] }
   & { [Path in PathTo<All, string | Date> as `${Path}[prefix]`]?: string }

@@ -15,6 +15,9 @@ internal sealed class LogRetention(LocalState local, Followers followers, OwnSna
     private readonly long _baseAtElection = local.Log.Base;
     private readonly long _inherited = local.KeptAfter ?? Nothing;
 
+    /// <summary>The learners that the leader has dropped lately; null if there are none.</summary>
+    public IReadOnlyList<NodeName>? AbsentLearners => _absentLearners.Count == 0 ? null : [.. _absentLearners.Keys];
+
     /// <summary>The index after which the log is needed, as of the last <see cref="Update"/>.</summary>
     public long KeepAfter { get; private set; } = local.Log.Base;
 

@@ -57,6 +57,7 @@ public sealed partial class Replica
         HeldWork: _leader?.HeldWork ?? IoWork.None,
         IsDiskLimit: _local.Machine.IsDiskLimit,
         SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble,
+        AbsentLearners: _leader?.Retention.AbsentLearners,
         Confirmation: confirmation,
         IsConfigurationCommitted: _local.Configurations.LastIndex <= _local.Commit);
 

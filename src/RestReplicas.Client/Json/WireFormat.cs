@@ -44,6 +44,10 @@ internal sealed record ConstraintResponse(string? Hint);
 /// <param name="Next">The cursor with which the deletion or the patch continues; null if it is complete.</param>
 internal sealed record BulkChangeResponse(long Deleted, long Patched, long Unfit, string? Next)
 {
+    /// <inheritdoc cref="Sending.Response.RequestName"/>
+    [JsonIgnore]
+    public string? Request { get; set; }
+
     public BulkChangeResponse Add(BulkChangeResponse step) =>
         new(Deleted + step.Deleted, Patched + step.Patched, Unfit + step.Unfit, step.Next);
 }

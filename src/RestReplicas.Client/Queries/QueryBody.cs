@@ -11,7 +11,9 @@ internal static class QueryBody
     /// <summary>The parameters that nodes of 1.0.1785 and earlier refuse.</summary>
     private static readonly string[] Newer = [".offset", ".omit", ".sort", ".limit"];
 
-    private static readonly string[] Fields = ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until", .. Newer];
+    private static readonly string[] Fields =
+        ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until", ".request", .. Newer];
+
     private static readonly string[] SummaryFields = [.. Fields, "group", "sum", "min", "max", ".avg", ".zone"];
 
     public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || request.Query.NeedsBody;

@@ -31,9 +31,10 @@ internal sealed record QueryParameter(string Name, string Value, string Text)
     /// <summary>Whether the filter matches the documents that lack its field.</summary>
     public bool HoldsIfMissing => PathsHoldingIfMissing.Any();
 
-    public IEnumerable<string> PathsHoldingIfMissing => (Operator, Value) is (FilterOperator.Ne, _) or (FilterOperator.Exists, "false")
-        ? Paths
-        : Inner.SelectMany(filter => filter.PathsHoldingIfMissing);
+    public IEnumerable<string> PathsHoldingIfMissing =>
+        (Operator, Value) is (FilterOperator.Ne or FilterOperator.Nin, _) or (FilterOperator.Exists, "false")
+            ? Paths
+            : Inner.SelectMany(filter => filter.PathsHoldingIfMissing);
 
     public bool HoldsForEveryString =>
         Operator is FilterOperator.Prefix or FilterOperator.Contains or FilterOperator.Gte && Value == "\"\"";

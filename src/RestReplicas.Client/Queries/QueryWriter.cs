@@ -58,6 +58,8 @@ internal sealed partial class QueryWriter(ValueFormat values)
 
     private static FilterOperator? OperatorOf(string filter) => QueryParameter.SplitName(filter).Operator;
 
+    private static bool TakesList(string filter) => OperatorOf(filter) is FilterOperator.In or FilterOperator.Nin;
+
     private static string? Formatted(object? value, string? format) =>
         format is not null && value is IFormattable formattable ? formattable.ToString(format, CultureInfo.InvariantCulture) : null;
 
@@ -67,7 +69,7 @@ internal sealed partial class QueryWriter(ValueFormat values)
     private static string? WithoutElements(string parameter) => parameter.Split('=', 2) switch
     {
         [var name, ""] when OperatorOf(name) is FilterOperator.In or FilterOperator.Eq => ListQuery.NoDocument,
-        [var name, ""] when OperatorOf(name) is FilterOperator.Ne => null,
+        [var name, ""] when OperatorOf(name) is FilterOperator.Ne or FilterOperator.Nin => null,
         _ => parameter,
     };
 
@@ -89,12 +91,12 @@ internal sealed partial class QueryWriter(ValueFormat values)
         }
 
         var @operator = OperatorOf(filter);
-        if (@operator == FilterOperator.In && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
+        if (TakesList(filter) && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
         {
             return "its commas and outer spaces would separate values";
         }
 
-        var beginsValue = before == "" || (@operator == FilterOperator.In && before.TrimEnd().EndsWith(','));
+        var beginsValue = before == "" || (TakesList(filter) && before.TrimEnd().EndsWith(','));
         if (beginsValue && text.StartsWith('"'))
         {
             return "its quotes would be removed";
@@ -117,7 +119,7 @@ internal sealed partial class QueryWriter(ValueFormat values)
         }
 
         var isOnOnePath = !filter.StartsWith('[');
-        var valuesPerFilter = OperatorOf(filter) == FilterOperator.In ? QueryParameter.MaxValues : 1;
+        var valuesPerFilter = TakesList(filter) ? QueryParameter.MaxValues : 1;
         if (!isOnOnePath && OperatorOf(filter) is FilterOperator.In or FilterOperator.Eq && elements.Count > valuesPerFilter)
         {
             throw new ArgumentException(

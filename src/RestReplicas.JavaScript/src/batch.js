@@ -4,6 +4,7 @@ import { nameText } from './arguments/names.js';
 import { CALL_OPTIONS, checkOptions, forModification, forNewDocument, WRITE_OPTIONS } from './arguments/options.js';
 import { explainBatchRefusal } from './documents/earlier-releases.js';
 import { incrementPatch } from './documents/increment.js';
+import { withRequest } from './documents/undo.js';
 import { writeRequest } from './documents/writing.js';
 import { fenceOf } from './lease/fence.js';
 import { filterText } from './queries/filters.js';
@@ -147,7 +148,8 @@ export class ReplicaBatch {
       const reply = await this.#connection.send({ ...request, explain: problem => explainBatchRefusal(own, problem) });
       const result = reply.json();
       this.#connection.reportHint(result);
-      return checked.undoable ? { position: result.position, ...reply.undo } : result.position;
+      const { position } = result;
+      return checked.undoable ? withRequest({ position, ...reply.undo }, reply.request) : position;
     } catch (error) {
       nameRefusedDocument(error, own);
       if (!hasStatus(error, 404, 409, 412, 422) || error.outcome !== 'notApplied') {

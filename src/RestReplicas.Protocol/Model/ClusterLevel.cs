@@ -68,6 +68,12 @@ public static class ClusterLevel
     /// <summary>The state has the hashes of revoked API keys.</summary>
     public const int Revocations = 7;
 
+    /// <summary>The steps of a bulk change name their request, so that it can be undone alone.</summary>
+    public const int RequestNames = 8;
+
+    /// <summary>All nodes can search their former versions for the leader, and one entry can erase those of several documents.</summary>
+    public const int ErasureByFilter = 8;
+
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
-    public const int Newest = 7;
+    public const int Newest = 8;
 }

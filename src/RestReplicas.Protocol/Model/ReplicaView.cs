@@ -44,6 +44,7 @@ public enum Role
 /// <param name="IsNetworkSlow">On the leader: writes have waited for the network for so long that an operator should look at it.</param>
 /// <param name="HoldsWrites">On the leader: it transfers leadership, or is about to. Proposals are refused, so keep them queued.</param>
 /// <param name="OutOfSpace">Entries cannot be saved or applied here until there is space, so writes that wait here get no outcome.</param>
+/// <param name="AbsentLearners">On the leader: the learners that it has dropped lately; null if there are none.</param>
 /// <param name="HeldWork">On the leader: the kinds of writes for which the disks have no budget. Keep them queued.</param>
 /// <param name="IsDiskLimit">This node's disk has limited clients' writes for so long that an operator should know it.</param>
 /// <param name="Confirmation">On a serving leader: when a majority last confirmed its leadership. Otherwise null.</param>
@@ -80,6 +81,7 @@ public sealed record ReplicaView(
     bool IsNetworkSlow = false,
     bool HoldsWrites = false,
     bool OutOfSpace = false,
+    IReadOnlyList<NodeName>? AbsentLearners = null,
     IoWork HeldWork = IoWork.None,
     bool IsDiskLimit = false,
     SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None,

@@ -5,6 +5,7 @@ using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.Erasures;
 using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Hosting;
@@ -13,11 +14,13 @@ using RestReplicas.Api.Indexes;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Peers;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Retries;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.Erasures;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Documents.History;
 using RestReplicas.Documents.Locks;
@@ -58,7 +61,7 @@ public static class ApiRegistration
             .AddSingleton<RepeatedWrites>()
             .AddSingleton<WriteCoordinator>()
             .AddSingleton<DocumentWriteHandler>()
-            .AddSingleton<NoMatchHints>()
+            .AddSingleton<WriteHints>()
             .AddSingleton<ChangeTail>()
             .AddSingleton<ChangeFeedHandler>()
             .AddSingleton<PatchBodyReader>()
@@ -68,6 +71,8 @@ public static class ApiRegistration
             .AddSingleton<HistoryHandler>()
             .AddSingleton<RestorePointFinder>()
             .AddSingleton<RestoreHandler>()
+            .AddSingleton<ErasureHandler>()
+            .AddSingleton<VersionSearchHandler>()
             .AddSingleton<BatchHandler>()
             .AddSingleton<FirstMatchHandler>()
             .AddSingleton<BulkChangeHandler>();
@@ -82,6 +87,8 @@ public static class ApiRegistration
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<FirstMatchWriter>()
             .AddSingleton<ClusterClock>()
+            .AddSingleton<VersionFinder>()
+            .AddSingleton<ErasureWriter>()
             .AddSingleton<RestorePointWaiter>()
             .AddSingleton<HistoryMonitor>()
             .AddHostedService(services => services.GetRequiredService<HistoryMonitor>())

@@ -4,6 +4,7 @@ using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Changes;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.Erasures;
 using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
@@ -31,6 +32,7 @@ public static class V1Endpoints
         ("/{collection}/_patch", "POST"),
         ("/{collection}/_update", "POST"),
         ("/{collection}/_restore", "POST"),
+        ("/{collection}/_erase", "POST"),
         ("/{collection}/_validate", "POST"),
     ];
 
@@ -104,10 +106,12 @@ public static class V1Endpoints
     {
         var restores = services.GetRequiredService<RestoreHandler>();
         var history = services.GetRequiredService<HistoryHandler>();
+        var erasures = services.GetRequiredService<ErasureHandler>();
 
         v1.MapPost("/{collection}/_restore", restores.Restore).WithMetadata(HistoryDocs.Restore, KeyRequirement.Write);
         v1.MapMethods("/{collection}/{id}/_versions", Read, history.Versions).WithMetadata(HistoryDocs.Versions, KeyRequirement.Read);
         v1.MapDelete("/{collection}/{id}/_versions", history.Forget).WithMetadata(HistoryDocs.Forget, KeyRequirement.Write);
+        v1.MapPost("/{collection}/_erase", erasures.Post).WithMetadata(ErasureDocs.Post, KeyRequirement.Write);
     }
 
     private static void MapIndexes(RouteGroupBuilder v1, IServiceProvider services)

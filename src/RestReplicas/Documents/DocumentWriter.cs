@@ -315,6 +315,11 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
             return command;
         }
 
-        return command with { Kind = attempt.Kind, Author = author is null ? default : Encoding.UTF8.GetBytes(author) };
+        return command with
+        {
+            Kind = attempt.Kind,
+            Author = author is null ? default : Encoding.UTF8.GetBytes(author),
+            FirstStep = node.Status.View.Level >= ClusterLevel.RequestNames ? attempt.FirstStep : null,
+        };
     }
 }

@@ -11,6 +11,9 @@ public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, A
 {
     /// <summary>Whether the write changes many documents.</summary>
     public CommandKind Kind { get; init; }
+
+    /// <inheritdoc cref="Command.FirstStep"/>
+    public Position? FirstStep { get; init; }
 }
 
 /// <summary>The client that sent a request.</summary>

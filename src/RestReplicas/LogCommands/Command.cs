@@ -21,6 +21,9 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
 
     public CommandKind Kind { get; init; }
 
+    /// <summary>For a later step of a bulk change, the position of its request's first step; otherwise null.</summary>
+    public Position? FirstStep { get; init; }
+
     /// <summary>The lowest level of the cluster at which all nodes can read the command.</summary>
     public int Level
     {
@@ -32,7 +35,7 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
                 level = Math.Max(level, LevelOf(Changes[i]));
             }
 
-            return level;
+            return FirstStep is null ? level : Math.Max(level, ClusterLevel.RequestNames);
         }
     }
 

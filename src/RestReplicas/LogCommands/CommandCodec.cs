@@ -9,6 +9,9 @@ public static class CommandCodec
     /// <summary>The format in which a command's kind and author follow, from <see cref="ClusterLevel.Authors"/> on.</summary>
     private const byte FormatWithAuthor = 2;
 
+    /// <summary>The format in which the first step follows the author, from <see cref="ClusterLevel.RequestNames"/> on.</summary>
+    private const byte FormatWithFirstStep = 3;
+
     private enum KeyTag : byte
     {
         None = 0,
@@ -48,7 +51,7 @@ public static class CommandCodec
     public static Command Decode(ReadOnlyMemory<byte> payload)
     {
         var reader = new ByteReader(payload);
-        var (kind, author) = ReadHead(reader);
+        var (kind, author, firstStep) = ReadHead(reader);
         var key = ReadKey(reader);
         var changes = new Change[reader.Count()];
         Ensure.That(changes.Length > 0, "a command changes or checks something");
@@ -58,7 +61,7 @@ public static class CommandCodec
         }
 
         Ensure.That(reader.AtEnd, "nothing follows a command");
-        return new(key, changes) { Kind = kind, Author = author };
+        return new(key, changes) { Kind = kind, Author = author, FirstStep = firstStep };
     }
 
     private static void WriteHead(ByteWriter writer, Command command)
@@ -70,25 +73,29 @@ public static class CommandCodec
         }
 
         Ensure.That(command.Author.Length <= Command.MaxAuthorBytes, "an author fits into a row");
-        writer.Byte(FormatWithAuthor);
+        writer.Byte(command.FirstStep is null ? FormatWithAuthor : FormatWithFirstStep);
         writer.Byte((byte)command.Kind);
         writer.Blob(command.Author.Span);
+        if (command.FirstStep is { } firstStep)
+        {
+            writer.Position(firstStep);
+        }
     }
 
-    private static (CommandKind Kind, ReadOnlyMemory<byte> Author) ReadHead(ByteReader reader)
+    private static (CommandKind Kind, ReadOnlyMemory<byte> Author, Position? FirstStep) ReadHead(ByteReader reader)
     {
         var format = reader.Byte();
         if (format == Format)
         {
-            return (CommandKind.Plain, default);
+            return (CommandKind.Plain, default, null);
         }
 
-        Ensure.That(format == FormatWithAuthor, "a command is of a known format");
+        Ensure.That(format is FormatWithAuthor or FormatWithFirstStep, "a command is of a known format");
         var kind = (CommandKind)reader.Byte();
         var author = reader.Blob();
         Ensure.That(kind <= CommandKind.BulkChange, "a command is of a known kind");
         Ensure.That(author.Length <= Command.MaxAuthorBytes, "an author fits into a row");
-        return (kind, author);
+        return (kind, author, format == FormatWithFirstStep ? reader.Position() : null);
     }
 
     private static void Write(ByteWriter writer, IdempotencyKey? key, bool hashesKey)

@@ -12,6 +12,7 @@ internal static class PeerRoutes
     public const string Status = "/peer/status";
     public const string Stream = "/peer/stream";
     public const string Revocations = "/peer/revocations";
+    public const string VersionSearch = "/peer/version-search";
 
     private const string Snapshots = "/peer/snapshots/";
     private const string Entries = "/peer/entries/";

@@ -43,6 +43,9 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>The point in time to read; null for the present.</summary>
     public PointInTime? At { get; init; }
 
+    /// <summary>If not null, the versions that this request has ended are listed. <see cref="At"/> is then its first entry.</summary>
+    public RequestName? EndedBy { get; init; }
+
     /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
     public string? VersionsOf { get; init; }
 
@@ -64,6 +67,9 @@ public sealed record QueryPosition(IReadOnlyList<byte[]> Keys, string Id)
 {
     /// <summary>Whether the position is of an order with <see cref="InstantForms.ShortOffsets"/>.</summary>
     public bool HasShortOffsets { get; init; }
+
+    /// <summary>In the cursor of a bulk change, the position of its first step; null if the next step begins a request.</summary>
+    public Position? FirstStep { get; init; }
 }
 
 public sealed record SortPath(FieldPath Path, bool Descending);

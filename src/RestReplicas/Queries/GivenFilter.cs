@@ -9,6 +9,8 @@ public sealed record GivenFilter(string Name, string Value, Filter Filter)
     public string Operator =>
         Name.EndsWith(']') && !Name.EndsWith("[]", StringComparison.Ordinal) ? Name[(Name.LastIndexOf('[') + 1)..^1] : "eq";
 
+    public bool ExcludesValues => Operator is "ne" or "nin";
+
     /// <summary>Whether the filter lists the values that it matches. "Missing" counts as a value.</summary>
     private bool ListsValues => Filter switch
     {

@@ -3,7 +3,7 @@ namespace RestReplicas.Queries;
 /// <summary>Parses the filters in a URL.</summary>
 public static class UrlFilter
 {
-    public const string Operators = "eq, ne, gt, gte, lt, lte, in, prefix, contains, like, exists";
+    public const string Operators = "eq, ne, gt, gte, lt, lte, in, nin, prefix, contains, like, exists";
 
     private const int MaxPaths = 16;
 
@@ -61,7 +61,7 @@ public static class UrlFilter
         {
             TriesElements = path.EndsWithEach || (test is ValueTest.Resembles && !path.IsMetadata),
         };
-        return NegatedIf((name[bracket..], value) is ("[ne]", _) or ("[exists]", "false"), field);
+        return NegatedIf((name[bracket..], value) is ("[ne]" or "[nin]", _) or ("[exists]", "false"), field);
     }
 
     private static ValueTest? ParseTest(FieldPath path, string relation, string value, out string error)
@@ -70,7 +70,7 @@ public static class UrlFilter
         {
             case "" or "[eq]" or "[ne]":
                 return OneOf(FilterValue.Read(path, value, out error));
-            case "[in]":
+            case "[in]" or "[nin]":
                 return OneOf(FilterValue.ReadList(path, value, out error));
             case "[gt]" or "[gte]" or "[lt]" or "[lte]":
                 return FilterValue.Read(path, value, out error) is [var bound, ..]

@@ -215,6 +215,16 @@ internal static class DatabaseFormat
 
         // To the seventh level: for ClusterLevel.Revocations.
         "CREATE TABLE revocations (number INTEGER PRIMARY KEY, key TEXT NOT NULL, hash BLOB NOT NULL) STRICT;",
+
+        // To the eighth level: for ClusterLevel.RequestNames.
+        """
+        CREATE TABLE steps (
+            first INTEGER NOT NULL,
+            first_term INTEGER NOT NULL,
+            idx INTEGER NOT NULL,
+            PRIMARY KEY (first, first_term, idx)
+        ) STRICT, WITHOUT ROWID;
+        """,
     ];
 
     /// <summary>Creates a database with a new disk id. It is synced when this returns.</summary>

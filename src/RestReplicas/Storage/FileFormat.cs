@@ -39,6 +39,8 @@ internal readonly record struct FileFormat(int Level)
 
     public bool HasRevocations => Level >= ClusterLevel.Revocations;
 
+    public bool HasRequestNames => Level >= ClusterLevel.RequestNames;
+
     /// <summary>The times that indexes store, and queries compare, as instants.</summary>
     public InstantForms Instants => InstantKey.FormsAt(Level);
 

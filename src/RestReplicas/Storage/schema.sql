@@ -250,6 +250,15 @@ CREATE INDEX brief_moments_by_time ON brief_moments (timestamp);
 -- the cluster is no longer quiet.
 CREATE TABLE activity (previous INTEGER NOT NULL, current INTEGER NOT NULL) STRICT;
 
+-- Replicated. The entry idx is a step of the bulk change whose first step is at first and first_term (RequestSteps). The rows of a
+-- request are trimmed with the restore point of its first step.
+CREATE TABLE steps (
+    first INTEGER NOT NULL,
+    first_term INTEGER NOT NULL,
+    idx INTEGER NOT NULL,
+    PRIMARY KEY (first, first_term, idx)
+) STRICT, WITHOUT ROWID;
+
 
 -- HISTORY
 

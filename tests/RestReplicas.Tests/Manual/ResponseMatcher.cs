@@ -12,7 +12,7 @@ internal sealed partial class ResponseMatcher
     private const string IdOrCursor = @"[\w-]{30,}";
 
     /// <summary>A position follows a quote, a space or an equals sign. A decimal in compact JSON, or an address, never does.</summary>
-    private const string LogPosition = """(?<=[" =])\d+\.\d+""";
+    private const string LogPosition = """(?<=[" =]s?)\d+\.\d+""";
 
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 

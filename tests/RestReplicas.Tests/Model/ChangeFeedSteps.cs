@@ -207,7 +207,7 @@ internal sealed class ChangeFeedSteps(World world, EventStreamClient open, strin
             world.Nodes.AssertTime(position, change.GetProperty("updatedAt").GetString());
             var at = new DocumentAt(change.GetProperty("collection").GetString()!, change.GetProperty("id").GetString()!);
             var left = Model.Events[ModelStore.IndexOf(position)].Changes.FirstOrDefault(made => made.At == at)?.Left;
-            Assert.Equal(Model.Events[ModelStore.IndexOf(position)].Author, AuthorOf(change));
+            Assert.Equal(Model.IsErased(at, position) ? null : Model.Events[ModelStore.IndexOf(position)].Author, AuthorOf(change));
             world.Nodes.AssertTime(left?.Expiry, change.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
             return $"{change.GetProperty("kind")} {at.Collection}/{at.Id} {(change.TryGetProperty("document", out var document) ? document.GetRawText() : "")}";
         }))}";

@@ -167,7 +167,9 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     }
 
     /// <summary>Whether the feed has lost the content of a change.</summary>
-    public bool IsErased(Changed change) => change.Left is { } left && IndexOf(left.Version) < _erased.GetValueOrDefault(change.At);
+    public bool IsErased(Changed change) => change.Left is { } left && IsErased(change.At, left.Version);
+
+    public bool IsErased(DocumentAt at, string position) => IndexOf(position) < _erased.GetValueOrDefault(at);
 
     /// <summary>Must be called when time has passed.</summary>
     public void NoteExpired()

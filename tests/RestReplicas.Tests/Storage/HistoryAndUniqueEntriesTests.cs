@@ -18,7 +18,7 @@ public sealed class HistoryAndUniqueEntriesTests : FolderTest
     private static readonly string[] Tables =
     [
         "documents", "collections", "removals", "rules", "claims",
-        "versions", "histories", "moments", "brief_moments", "activity", "emptied", "emptiers",
+        "versions", "histories", "moments", "brief_moments", "activity", "emptied", "emptiers", "steps",
     ];
 
     public static TheoryData<int> Seeds => [1, 2, 3];

@@ -152,7 +152,7 @@ function parametersOf(name, value) {
 
   const operator = operatorOf(name);
   if (!Array.isArray(value)) {
-    const isList = operator === 'in' && typeof value === 'string'; // 'open,paid', as in a URL
+    const isList = takesList(operator) && typeof value === 'string'; // 'open,paid', as in a URL
     return [[name, isList ? checkText(value, `The filter '${name}'`) : filterValue(name, operator, value)]];
   }
 
@@ -161,7 +161,7 @@ function parametersOf(name, value) {
   }
 
   const texts = Array.from(value, element => filterValue(name, operator, element));
-  if (operator === 'in') {
+  if (takesList(operator)) {
     return [[name, texts.join(',')]];
   }
 
@@ -193,12 +193,17 @@ function filterValue(name, operator, given) {
     throw invalid(subject, value, 'Pass a string, a finite number, true, false, null or a Date.');
   }
 
-  if (value === '' && !['eq', 'ne', 'in', 'gt'].includes(operator)) {
+  if (value === '' && !['eq', 'ne', 'in', 'nin', 'gt'].includes(operator)) {
     throw invalid(subject, value, `An empty string is no bound for '${operator}': leave the filter out.`);
   }
 
   wellFormed(value, subject);
   return needsQuotes(value, operator) && !isJsonString(value) ? JSON.stringify(value) : value;
+}
+
+/** @param {string} operator */
+function takesList(operator) {
+  return operator === 'in' || operator === 'nin';
 }
 
 /**
@@ -207,7 +212,7 @@ function filterValue(name, operator, given) {
  * @param {string} operator
  */
 function needsQuotes(text, operator) {
-  return text === '' || text.startsWith('"') || (operator === 'in' && /,|^ | $/.test(text));
+  return text === '' || text.startsWith('"') || (takesList(operator) && /,|^ | $/.test(text));
 }
 
 /**

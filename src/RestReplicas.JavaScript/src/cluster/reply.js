@@ -48,6 +48,11 @@ export class Reply {
     return { ...at && { at }, ...until && { until } };
   }
 
+  /** The name by which such a change is undone. */
+  get request() {
+    return this.header('replica-request');
+  }
+
   /** Whether the node cannot prove that its state is recent. */
   get isStale() {
     const staleness = this.header('replica-staleness');

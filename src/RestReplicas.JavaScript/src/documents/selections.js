@@ -1,6 +1,5 @@
 // Changes of all documents that match filters: deleting, patching and restoring them.
 
-import { checkMoment } from '../arguments/checks.js';
 import { createName, nameText } from '../arguments/names.js';
 import { changeQuery, replaceParameter, valueOf, withParameters } from '../arguments/query.js';
 import { isRecord } from '../arguments/values.js';
@@ -8,6 +7,7 @@ import { ReplicaStoreError } from '../shared/errors.js';
 import { PAGE_WORK } from './pages.js';
 import { documentOfItem, readDocument } from './reading.js';
 import { urlRoute } from './routes.js';
+import { restoreTarget, withRequest } from './undo.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
@@ -70,7 +70,7 @@ export function restoreParameters(at, query, options) {
   }
 
   return withParameters(withConfirmation(filters, options), {
-    '.at': checkMoment(at, 'The time to restore'),
+    ...restoreTarget(at),
     '.until': options.until,
     limit: options.limit,
     cursor: options.cursor,
@@ -115,7 +115,7 @@ function withConfirmation(filters, options) {
  * @param {Parameter[]} filters
  */
 function maySelectAll(filters) {
-  return filters.some(([name, value]) => name.endsWith('[ne]') || (name.endsWith('[exists]') && value === 'false'));
+  return filters.some(([name, value]) => /\[(ne|nin)]$/.test(name) || (name.endsWith('[exists]') && value === 'false'));
 }
 
 /**
@@ -140,6 +140,7 @@ export async function changeSelection(connection, route, parameters, options) {
 
     const { next, ...step } = reply.json();
     progress.add(step, reply.undo);
+    progress.request = reply.request;
     if (!next) {
       return progress;
     }
@@ -163,7 +164,8 @@ export async function deleteUndoably(connection, collectionPath, id, { ifVersion
 
   const version = ifVersion === '*' ? undefined : ifVersion;
   const filters = withParameters([], { '.id': JSON.stringify(nameText(id, 'The id')), '.version': version });
-  const { counts, undo } = await changeSelection(connection, urlRoute('DELETE', collectionPath), filters, options);
+  const route = urlRoute('DELETE', collectionPath);
+  const { counts, undo, request } = await changeSelection(connection, route, filters, options);
   if (counts.deleted === 0 && ifVersion !== undefined) {
     const how = { readsFromLeader: true, options: { signal: options.signal, timeout: options.timeout } };
     const { document } = await readDocument(connection, collectionPath, id, how);
@@ -171,7 +173,7 @@ export async function deleteUndoably(connection, collectionPath, id, { ifVersion
     throw new ReplicaStoreError(`'${id}' does not have the version ${ifVersion}, so it was not deleted.`, details);
   }
 
-  return { deleted: counts.deleted > 0, ...undo };
+  return withRequest({ deleted: counts.deleted > 0, ...undo }, request);
 }
 
 /**
@@ -198,6 +200,9 @@ class SelectionProgress {
   /** @type {api.Undo} */
   undo = {};
 
+  /** @type {string | undefined} */
+  request;
+
   /**
    * @param {any} step the body of a response
    * @param {api.Undo} undo the response's
@@ -219,23 +224,24 @@ class SelectionProgress {
   }
 
   ofDelete() {
-    return { deleted: this.counts.deleted, ...this.undo };
+    return withRequest({ deleted: this.counts.deleted, ...this.undo }, this.request);
   }
 
   ofPatch() {
-    return { patched: this.counts.patched, unfit: this.counts.unfit, ...this.undo };
+    return withRequest({ patched: this.counts.patched, unfit: this.counts.unfit, ...this.undo }, this.request);
   }
 
   /** @returns {api.RestoreResult} */
   ofRestore() {
     const { restored, skipped, conflicts, invalid } = this.counts;
-    return {
+    const result = {
       restored,
       skipped,
       changed: skipped,
       ...conflicts > 0 && { conflicts, conflicting: this.conflicting },
       ...invalid > 0 && { invalid },
     };
+    return withRequest(result, this.request);
   }
 
   /**
@@ -249,7 +255,8 @@ class SelectionProgress {
       return error;
     }
 
-    const message = `The call has stopped after it changed ${done} documents. `
+    const undo = this.request === undefined ? '' : `To undo that, call restore({ request: '${this.request}' }). `;
+    const message = `The call has stopped after it changed ${done} documents. ${undo}`
       + `To continue, repeat it with the same idempotencyKey. Its last request: ${error.message}`;
     return new ReplicaStoreError(message, { ...error, idempotencyKey, outcome: 'unknown' });
   }

@@ -1,4 +1,3 @@
-import { checkMoment } from '../arguments/checks.js';
 import { patchText } from '../arguments/json.js';
 import { CALL_OPTIONS, checkOptions, READ_OPTIONS, WRITE_OPTIONS } from '../arguments/options.js';
 import { withParameters } from '../arguments/query.js';
@@ -7,6 +6,7 @@ import { readAll, readPage } from '../documents/pages.js';
 import { bodyRoute } from '../documents/routes.js';
 import { changeSelection, previewRestore } from '../documents/selections.js';
 import { readSummary, summaryParameters } from '../documents/sums.js';
+import { restoreTarget } from '../documents/undo.js';
 import { bindMethods } from '../shared/binding.js';
 import { modifyFirstMatch } from '../updates/modifying.js';
 import { updateText } from '../updates/translation.js';
@@ -159,7 +159,7 @@ export class ReplicaQuery {
     const checked = checkOptions(options, QUERY_OPTIONS_OF.restore);
     const { until, limit, cursor } = checked;
     const parameters = this.#parameters(
-      { '.at': checkMoment(at, 'The time to restore'), '.until': until, limit, cursor, all: confirmation(checked) });
+      { ...restoreTarget(at), '.until': until, limit, cursor, all: confirmation(checked) });
     if (checked.preview) {
       return previewRestore(this.#connection, this.#route('_restore'), parameters, checked);
     }

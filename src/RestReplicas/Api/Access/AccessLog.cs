@@ -22,6 +22,14 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
         journal.Add(EventJournal.Access, new { key, request, status });
     }
 
+    /// <summary>Records a step of an erasure by a filter.</summary>
+    public void Erased(string key, string request, int status, IReadOnlyList<string> ids)
+    {
+        var withIds = $"{request} [{string.Join(' ', ids)}]";
+        LogDid(log, key, withIds, status);
+        journal.Add(EventJournal.Access, new { key, request, status, ids });
+    }
+
     /// <param name="key">The name of a valid key, <see cref="NoKey"/> or <see cref="WrongKey"/>.</param>
     public void Refused(string key) => _refusals.AddOrUpdate(key, 1, (_, count) => count + 1);
 

@@ -17,7 +17,7 @@ public static class BatchDocs
         "Runs operations on any collections: put, post, patch (an object is a merge patch, an array a JSON Patch), delete, and check, "
         + "which changes nothing. 'ifMatch' is a version, or * for any; put and check also take 'ifNoneMatch': *. "
         + "A field of an operation that is null counts as missing, but 'ifMatch' may be null only beside 'ifNoneMatch'. "
-        + "A patch may have an 'update' in place of 'patch', with 'where' and 'upsert'. "
+        + "A patch may have an 'update' in place of 'patch', with 'upsert'. A patch, delete or check takes a condition in 'where'. "
         + "Each document may occur only once. If one operation fails, nothing is changed. "
         + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
@@ -51,7 +51,8 @@ public static class BatchDocs
                 typeof(BatchBody),
                 SharedDocs.Preference,
                 SharedDocs.AtHeader,
-                SharedDocs.UntilHeader),
+                SharedDocs.UntilHeader,
+                SharedDocs.RequestHeader),
             SharedDocs.Accepted(
                 """{"position":"7.48213","results":[{"status":202,"collection":"books","id":"egil","version":"7.48213"}]}""",
                 SharedDocs.Preference) with
@@ -95,7 +96,7 @@ public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 /// <param name="IfNoneMatch">For put and check: *, if the document must not exist.</param>
 /// <param name="Expires">For put, post and patch: when the document expires, like the parameter of PUT.</param>
 /// <param name="Update">For patch, in place of 'patch': operators such as $set and $inc.</param>
-/// <param name="Where">For an update: a filter that the document must match. For an upsert, it can name the document.</param>
+/// <param name="Where">For patch, delete and check: a filter that the document must match. It can also name the document.</param>
 /// <param name="Upsert">For an update: creates a missing document.</param>
 /// <param name="ExpiresOnInsert">For an upsert: when a new document expires.</param>
 /// <param name="ArrayFilters">For an update: the elements that each $[name] in its paths stands for.</param>

@@ -2,6 +2,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
@@ -17,6 +18,7 @@ public sealed class BatchHandler(
     DocumentReader reader,
     RequestBodyReader bodies,
     RequestWork work,
+    Admission admission,
     DocumentPatcher patcher,
     DocumentOptions limits,
     WriteOptions options)
@@ -68,10 +70,10 @@ public sealed class BatchHandler(
     {
         var requirements = new ReadRequirements(
             ReadConsistency.Linearizable, MaxStaleness: null, MinPosition: null, write.Conditions.Timeout, OnlyIfCached: false);
-        return reads.Serve(context, requirements, () =>
+        return reads.Serve(context, requirements, async () =>
         {
-            var result = write.Batch.Check(reader);
-            return (result.Position, WriteResponse.Of(write, result));
+            var result = await write.Batch.Check(reader, admission.ClientOf(context), RequestDeadline.Of(context, requirements.Timeout));
+            return (result is WriteResult.Applied applied ? applied.Position : reader.Applied, WriteResponse.Of(write, result));
         });
     }
 

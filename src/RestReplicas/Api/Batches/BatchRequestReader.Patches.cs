@@ -7,12 +7,14 @@ using RestReplicas.Json;
 
 namespace RestReplicas.Api.Batches;
 
-// The operation "patch", which has a patch or an update.
+// The operation "patch", which has a patch or an update, and the filters of all operations.
 public sealed partial class BatchRequestReader
 {
     private const string NeedsPatch =
         "'patch' needs a 'patch': an object is a merge patch (RFC 7396), an array is a JSON Patch (RFC 6902). "
         + """Or send an 'update', such as {"$inc": {"total": 1}}.""";
+
+    private const string TooManyFilters = "The filters of this batch take too much work or memory. Split it here.";
 
     /// <summary>All filters of a batch together may take about as much work and memory as the largest single filter.</summary>
     private const long MaxFilterWork = 200_000_000;
@@ -36,8 +38,8 @@ public sealed partial class BatchRequestReader
         var isUpsert = upsert?.Kind == JsonValueKind.True;
         var patch = Optional(operation, "update") switch
         {
-            null when isUpsert || Optional(operation, "where") is not null =>
-                Refuse<TargetedPatch>("'where' and 'upsert' need an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
+            null when isUpsert =>
+                Refuse<TargetedPatch>("'upsert' needs an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
             null when HasOptionsOfUpdate(operation) => Refuse<TargetedPatch>(
                 "'arrayFilters' and 'expiresOnInsert' need an 'update' in place of 'patch'.", Whole(operation), $"{at}/update"),
             null => ReadPatch(put, operation, at),
@@ -64,7 +66,39 @@ public sealed partial class BatchRequestReader
 
         var (patch, fault) = Patch.Read(value.Text, $"{at}/patch", limits);
         _error ??= fault;
-        return patch is null ? null : new TargetedPatch(put, patch);
+        if (patch is null)
+        {
+            return null;
+        }
+
+        return Optional(operation, "where") is null ? new TargetedPatch(put, patch) : ReadConditional(put, patch, operation, at)?.Patch;
+    }
+
+    /// <summary>Reads the filter of a patch, a deletion or a check, as a condition on its document.</summary>
+    private BatchOperation? ReadConditional(Change change, Patch patch, JsonTree operation, string at)
+    {
+        var where = operation["where"]!.Value;
+        if (ReadFilter(where, at) is not { } parsed)
+        {
+            return null;
+        }
+
+        var filter = new DocumentFilter(change.Collection, parsed);
+        var named = change with { Id = filter.Id ?? change.Id };
+        var error = named switch
+        {
+            { Id: TargetedPatch.UnknownId } => "A batch does not search, so this operation needs an 'id'.",
+            { Condition: Condition.Absent } => "'where' requires that the document exists, so leave 'ifNoneMatch' out.",
+            _ => TryCount(parsed) ? UpdateFields.FindIdError(change.Id, filter.Id) : TooManyFilters,
+        };
+        if (error is not null)
+        {
+            return Refuse<BatchOperation>(error, where, $"{at}/where");
+        }
+
+        var target = named as Change.Put ?? new Change.Put(named.Collection, named.Id, named.Condition, Body: default);
+        var conditional = new TargetedPatch(target, patch) { Where = filter, Instead = named is Change.Put ? null : named };
+        return new BatchOperation(named, conditional);
     }
 
     private TargetedPatch? ReadUpdate(Change.Put put, JsonSlice update, JsonTree operation, bool isUpsert, string at)
@@ -87,7 +121,7 @@ public sealed partial class BatchRequestReader
 
         if (!TryCount(filter) || !parsed.Filters.All(TryCount))
         {
-            return Refuse<TargetedPatch>("The filters of this batch take too much work or memory. Split it here.", update, at);
+            return Refuse<TargetedPatch>(TooManyFilters, update, at);
         }
 
         if (expiryOnInsert is not null && !isUpsert)

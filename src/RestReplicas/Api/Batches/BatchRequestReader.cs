@@ -2,6 +2,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Locks;
+using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 
 namespace RestReplicas.Api.Batches;
@@ -15,7 +16,7 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
 {
     private const string Example = """{"operations": [{"op": "put", "collection": "books", "id": "edda", "document": {}}]}""";
 
-    private const string CheckNeedsCondition = "'check' needs a condition: 'ifMatch' or 'ifNoneMatch'.";
+    private const string CheckNeedsCondition = "'check' needs a condition: 'ifMatch', 'ifNoneMatch' or 'where'.";
 
     /// <summary>
     /// The JSON levels around a value in a JSON Patch: batch, operations, operation, patch, patch operation. Documents have three.
@@ -29,8 +30,8 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
         ["put"] = ["op", "collection", "id", "document", "ifMatch", "ifNoneMatch", "expires"],
         ["post"] = ["op", "collection", "document", "expires"],
         ["patch"] = ["op", "collection", "id", "patch", "update", "where", "upsert", "ifMatch", "expires", .. OnlyOfUpdates],
-        ["delete"] = ["op", "collection", "id", "ifMatch"],
-        ["check"] = ["op", "collection", "id", "ifMatch", "ifNoneMatch"],
+        ["delete"] = ["op", "collection", "id", "ifMatch", "where"],
+        ["check"] = ["op", "collection", "id", "ifMatch", "ifNoneMatch", "where"],
     };
 
     private static readonly string[] AllMembers = [.. MembersOf.Values.SelectMany(members => members).Distinct()];
@@ -131,7 +132,8 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
         // The id of a post is generated once, so that every retry of the command uses the same id.
         var collection = operation.FindString("collection") ?? "";
         var id = op == "post" ? Guid.CreateVersion7().ToString() : operation.FindString("id") ?? "";
-        var isNamedByFilter = Optional(operation, "id") is null && Optional(operation, "where") is not null;
+        var hasFilter = Optional(operation, "where") is not null;
+        var isNamedByFilter = hasFilter && Optional(operation, "id") is null;
         if ((NameRules.CheckCollection(collection) ?? (isNamedByFilter ? null : NameRules.CheckId(id))) is { } nameProblem)
         {
             return Refuse<BatchOperation>(
@@ -150,7 +152,10 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
         return op switch
         {
             "patch" => ReadPatchOrUpdate(new Change.Put(collection, id, condition, default, expiry), operation, at),
+            "delete" when hasFilter => ReadConditional(new Change.Delete(collection, id, condition), Patch.None, operation, at),
             "delete" => new(new Change.Delete(collection, id, condition)),
+            "check" when hasFilter =>
+                ReadConditional(new Change.Check(collection, id, condition ?? new Condition.Present()), Patch.None, operation, at),
             "check" => new(new Change.Check(collection, id, condition ?? Refuse<Condition>(CheckNeedsCondition, Whole(operation), at)!)),
             _ => new(new Change.Put(collection, id, condition, ReadDocument(operation, at), Expiry.Resolve(expiry))),
         };

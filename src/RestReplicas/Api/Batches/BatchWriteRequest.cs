@@ -27,6 +27,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         {
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
             Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
+            Request = result.Done is null ? null : RequestName.OfEntry(result.At),
             Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results, FindHint())),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };

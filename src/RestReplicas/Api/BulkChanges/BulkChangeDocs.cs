@@ -50,7 +50,13 @@ public static class BulkChangeDocs
                 """{"deleted":118,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
-        Headers = [SharedDocs.AtHeader with { On = [200] }, SharedDocs.UntilHeader with { On = [200] }, QueryDocs.Cost with { On = [200] }],
+        Headers =
+        [
+            SharedDocs.AtHeader with { On = [200] },
+            SharedDocs.UntilHeader with { On = [200] },
+            SharedDocs.RequestHeader with { On = [200] },
+            QueryDocs.Cost with { On = [200] },
+        ],
         Problems = [.. SharedDocs.WriteProblems],
     };
 

@@ -90,12 +90,12 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
 
     /// <summary>
     /// Explains a condition that holds only because stored values are of another kind. An exclusion beside a narrowing condition is exempt,
-    /// because it may name a marker that no document has yet.
+    /// because it may name a marker that no document has yet. A string that spells a value of the stored kind is no marker.
     /// </summary>
     private async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
     {
-        var excludesMarker = _isNarrowed && condition is { IsExclusion: true, HasCapitalBoolean: false };
-        if (excludesMarker || condition.HavingOtherKind is not { } havingOther)
+        var mayBeMarker = _isNarrowed && condition is { IsExclusion: true, HasCapitalBoolean: false };
+        if ((mayBeMarker ? condition.HavingSpeltKind : condition.HavingOtherKind) is not { } havingOther)
         {
             return null;
         }
@@ -111,7 +111,12 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
         }
 
         var stored = await sample.InTurn(() => condition.KindIn(other));
-        var format = stored == ValueKinds.Time ? " Write a time as 2026-12-22T18:27:00Z, or its beginning." : "";
+        var format = stored switch
+        {
+            ValueKinds.Time => " Write a time as 2026-12-22T18:27:00Z, or its beginning.",
+            _ when condition.Spelt.HasFlag(stored) && !condition.HasCapitalBoolean => " Write the value without quotes, and in small letters.",
+            _ => "",
+        };
         return $"The condition on '{condition.Field.Path}' is about {KindClassifier.Describe(condition.Kinds, stored)}, but none of the "
             + $"documents examined has one there: '{other.Id}' has {KindClassifier.Describe(stored, condition.Kinds)}.{format} "
             + "The condition holds only because the kinds differ";

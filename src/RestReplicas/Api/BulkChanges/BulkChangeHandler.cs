@@ -21,7 +21,7 @@ public sealed class BulkChangeHandler(
     QueryBodyReader bodies,
     PatchBodyReader patches,
     QueryCosts costs,
-    NoMatchHints hints,
+    WriteHints hints,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -78,6 +78,7 @@ public sealed class BulkChangeHandler(
     /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
     private static bool MaySelectAll(QueryStringReader query) => query.All.Any(given =>
         given.Key.EndsWith("[ne]", StringComparison.Ordinal)
+        || given.Key.EndsWith("[nin]", StringComparison.Ordinal)
         || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
 
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
@@ -182,7 +183,7 @@ public sealed class BulkChangeHandler(
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        return await FindHint(list, write.Progress, context) is { } hint
+        return StopHints.Join(ListHints.Of(list.Filters), await FindHint(list, write.Progress, context)) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }
@@ -190,7 +191,7 @@ public sealed class BulkChangeHandler(
     private async ValueTask<string?> FindHint(QueryRequest list, BulkChangeProgress progress, HttpContext context) => progress switch
     {
         { Changed: > 0, BulkChange.Operation: BulkPatch bulk } => OperatorHint.Of(bulk.Patch),
-        { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null => await hints.Find(list, progress.Search.Cost, context),
+        { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null => await hints.OfNoMatch(list, progress.Search.Cost, context),
         _ => null,
     };
 }
@@ -203,7 +204,12 @@ internal sealed record CollectionEmptyRequest(Change.DeleteAll Empty, WriteCondi
     public override WriteResponse Answer(WriteResponse result)
     {
         var body = new BulkChangeBody { Deleted = result.Done!.CountEmptied() };
-        var entries = new EntryRange(result.At, result.At);
-        return new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(body), Entries = entries, Replayed = result.Replayed };
+        return new(result.At, StatusCodes.Status200OK)
+        {
+            Body = WriteResponse.Json(body),
+            Entries = new EntryRange(result.At, result.At),
+            Request = RequestName.OfEntry(result.At),
+            Replayed = result.Replayed,
+        };
     }
 }

@@ -15,9 +15,17 @@ public sealed record BulkChangeRequest(
     BulkChangeWriter Writer, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
     : WriteRequest(Conditions)
 {
+    private const string NothingUndone =
+        "Nothing was left to undo. The request may be undone already, may have changed another collection, or may only have created "
+        + "documents, which an undo does not delete. Filters test the documents as they were before the request, and erased versions "
+        + "cannot be restored.";
+
     public override bool HasPatches => Progress.BulkChange.Operation.WritesDocuments;
 
     public override bool MayHaveWritten => Progress.Changed > 0;
+
+    private bool HasUndoneNothing =>
+        Progress is { Changed: 0, Next: null, Tally.IsEmpty: true, BulkChange.Query: { EndedBy: not null, After: null } };
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Progress, reserve);
@@ -26,12 +34,19 @@ public sealed record BulkChangeRequest(
     {
         var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
         var body = WriteResponse.Json(ToBody());
-        return new(result.At, StatusCodes.Status200OK) { Body = body, Entries = entries, Replayed = result.Replayed };
+        return new(result.At, StatusCodes.Status200OK)
+        {
+            Body = body,
+            Entries = entries,
+            Request = Progress.Name,
+            Replayed = result.Replayed,
+        };
     }
 
     public BulkChangeBody ToBody()
     {
-        var next = Progress.Next is { } position ? Cursor.After(position, QueryKey.Span) : null;
+        var firstStep = Writer.NamesRequests ? Progress.Name?.First : null;
+        var next = Progress.Next is { } position ? Cursor.After(position with { FirstStep = firstStep }, QueryKey.Span) : null;
         var tally = Progress.Tally;
         var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
         return Progress.BulkChange.Operation switch
@@ -47,6 +62,7 @@ public sealed record BulkChangeRequest(
                 Conflicting = tally.Conflicting,
                 Invalid = tally.Invalid,
                 Next = next,
+                Hint = HasUndoneNothing ? NothingUndone : null,
             },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };

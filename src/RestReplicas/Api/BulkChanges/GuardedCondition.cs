@@ -18,6 +18,14 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
     /// <summary>Whether it excludes the string that Python puts into a URL for a Boolean.</summary>
     public bool HasCapitalBoolean { get; private init; }
 
+    /// <summary>The kinds that its strings spell, as <c>"TRUE"</c> and <c>"1"</c> do.</summary>
+    public ValueKinds Spelt { get; private init; }
+
+    /// <summary>The filter for documents that have a value of such a kind; null if there is none.</summary>
+    public Filter? HavingSpeltKind => (Spelt & ~Kinds) == ValueKinds.None || Field.Path.IsMetadata
+        ? null
+        : KindClassifier.Having(Field, Spelt & ~Kinds);
+
     /// <summary>The filter for documents that have the field.</summary>
     public Filter.Field HavingField => Field with { Test = ValueTest.Exists, TriesElements = false };
 
@@ -90,6 +98,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
             select same.First() with
             {
                 Kinds = KindClassifier.Union(same.Select(condition => condition.Kinds)),
+                Spelt = KindClassifier.Union(same.Select(condition => condition.Spelt)),
                 HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
                 IsExclusion = same.All(condition => condition.IsExclusion),
             };
@@ -107,6 +116,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
         {
             IsExclusion = isNegated && (points is not null || field.Test is ValueTest.OneOfContainers),
+            Spelt = KindClassifier.Union(points?.Ranges.Select(KindClassifier.SpeltBy) ?? []),
             HasCapitalBoolean = points is not null && CapitalBooleans.Any(key => points.Include(key)),
         };
     }

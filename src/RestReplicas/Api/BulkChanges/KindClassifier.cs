@@ -25,6 +25,19 @@ internal static class KindClassifier
         _ => ValueKinds.String,
     };
 
+    /// <summary>Returns the kind of the number or Boolean that a string spells, in any letter case.</summary>
+    public static ValueKinds SpeltBy(KeyRange value)
+    {
+        var text = ValueKey.TextOf(value.From);
+        if (Ascii.EqualsIgnoreCase(text, "true"u8) || Ascii.EqualsIgnoreCase(text, "false"u8))
+        {
+            return ValueKinds.Boolean;
+        }
+
+        var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number);
+        return isNumber ? ValueKinds.Number : ValueKinds.None;
+    }
+
     public static ValueKinds Union(IEnumerable<ValueKinds> kinds) => kinds.Aggregate(ValueKinds.None, (all, kind) => all | kind);
 
     /// <summary>Returns the filter for documents that have one of the kinds in a field, or in an element of it.</summary>

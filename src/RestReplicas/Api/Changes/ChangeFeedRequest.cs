@@ -51,8 +51,7 @@ public sealed record ChangeFeedRequest(
     /// <summary>Returns those changes of a log entry that the request includes; null if there are none.</summary>
     public ChangeSet? Select(ChangeSet committed)
     {
-        // A client that asks for documents relies on getting one with each write. A later change of a forgotten version always follows.
-        var changes = committed.Changes.Where(change => Includes(change.Collection) && !(WithDocuments && change.IsErased)).ToList();
+        var changes = committed.Changes.Where(Includes).ToList();
         if (changes.Count == 0)
         {
             return null;
@@ -60,6 +59,12 @@ public sealed record ChangeFeedRequest(
 
         return changes.Count == committed.Changes.Count ? committed : committed with { Changes = changes };
     }
+
+    /// <summary>
+    /// A client that asks for documents relies on getting one with each write. A later change of a forgotten version always follows.
+    /// </summary>
+    private bool Includes(CommittedChange change) =>
+        Includes(change.Collection) && !(WithDocuments && change is { IsErased: true, Result: not ChangeResult.Deleted });
 
     /// <summary>Last-Event-ID takes precedence: it has the progress of a browser that reconnects with its original URL.</summary>
     private static Position? ReadSince(HttpRequest request, QueryStringReader query)

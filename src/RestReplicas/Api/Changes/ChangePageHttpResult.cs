@@ -94,8 +94,8 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
             time,
             change.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : null,
             withDocuments && change.Result != ChangeResult.Deleted ? new RawJson(change.Body) : null,
-            UpdatedBy: change.Result == ChangeResult.Deleted ? null : committed.Author,
-            DeletedBy: change.Result == ChangeResult.Deleted ? committed.Author : null)));
+            UpdatedBy: change is { Result: not ChangeResult.Deleted, IsErased: false } ? committed.Author : null,
+            DeletedBy: change is { Result: ChangeResult.Deleted, IsErased: false } ? committed.Author : null)));
     }
 
     private static string KindOf(ChangeResult result) => result switch

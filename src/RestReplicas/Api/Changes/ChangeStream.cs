@@ -18,6 +18,7 @@ internal sealed partial class ChangeStream(
     private int _next; // the index of the page's next event
     private FeedEvent? _event;
     private int _written; // how much of the text of _event was written
+    private (Position At, int Length) _begun; // that text, when its first part was written
     private IDisposable? _logPageTurn;
     private int? _left = request.Limit;
     private bool _caughtUp;
@@ -104,7 +105,14 @@ internal sealed partial class ChangeStream(
 
     private void WritePart(FeedEvent change)
     {
-        var rest = change.Text(request.WithDocuments)[_written..];
+        var text = change.Text(request.WithDocuments);
+        if (_written > 0 && _begun != (change.At, text.Length))
+        {
+            throw new TimeoutException("An erasure has changed an event that was sent in part.");
+        }
+
+        _begun = (change.At, text.Length);
+        var rest = text[_written..];
         var part = rest[..Math.Min(rest.Length, ServerSentEventWriter.BufferSize)];
         events.Write(part);
         _written += part.Length;

@@ -105,7 +105,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
         var answer = WriteResponse.Of(write, result);
         return answer switch
         {
-            WriteResponse { Entries: not null } ofMany => ofMany with { Level = node.Status.View.Level },
+            WriteResponse ofMany and ({ Entries: not null } or { Request: not null }) => ofMany with { Level = node.Status.View.Level },
             Problem problem => ApiKey.Disclose(context, problem),
             _ => answer,
         };

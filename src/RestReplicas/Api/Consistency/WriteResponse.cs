@@ -43,7 +43,10 @@ public sealed record WriteResponse(Position At, int Status) : IResult
     /// <summary>The entries of a change of many documents; null for other writes.</summary>
     public EntryRange? Entries { get; init; }
 
-    /// <summary>The level of the cluster, which decides what a client can do with <see cref="Entries"/>.</summary>
+    /// <summary>The name by which a change of many documents is undone; null for other writes.</summary>
+    public RequestName? Request { get; init; }
+
+    /// <summary>The level of the cluster, which decides what a client can do with the entries and the name.</summary>
     public int Level { get; init; }
 
     /// <summary>The value of Preference-Applied; null if the client has no preference, or it was not followed.</summary>
@@ -225,6 +228,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             response.Headers[ReplicaHeaders.Until] = Level >= ClusterLevel.ExactUndo ? $"{last with { Index = last.Index + 1 }}" : null;
         }
 
+        response.Headers[ReplicaHeaders.Request] = Level >= ClusterLevel.RequestNames ? Request?.ToString() : null;
         response.Headers["Idempotency-Replayed"] = Replayed ? "true" : null;
         if (Body.IsEmpty)
         {

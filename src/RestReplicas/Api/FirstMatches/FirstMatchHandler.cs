@@ -21,7 +21,7 @@ public sealed class FirstMatchHandler(
     QueryBodyReader bodies,
     PatchBodyReader patches,
     QueryCosts costs,
-    NoMatchHints hints,
+    WriteHints hints,
     DocumentOptions limits,
     WriteOptions options)
 {
@@ -67,14 +67,20 @@ public sealed class FirstMatchHandler(
             return problem;
         }
 
-        var response = await coordinator.Execute(context, new FirstMatchRequest(writer, update!, conditions with { Key = key }));
+        var request = new FirstMatchRequest(writer, update!, conditions with { Key = key });
+        var response = await coordinator.Execute(context, request);
         if (update!.Cost is { } cost && !context.Response.HasStarted)
         {
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
+        if (response is WriteResponse { Problem: null } done && update is { Match: { } match, Cost: { } searched })
+        {
+            return await hints.OfSort(list!, match, searched, context) is { } hint ? request.Answer(done, hint) : done;
+        }
+
         return response is Problem { Status: StatusCodes.Status404NotFound } noMatch
-            ? noMatch with { Hint = await hints.Find(list!, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
+            ? noMatch with { Hint = await hints.OfNoMatch(list!, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
             : response;
     }
 

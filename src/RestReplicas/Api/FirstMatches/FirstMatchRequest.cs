@@ -20,7 +20,9 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Update, reserve);
 
-    public override WriteResponse Answer(WriteResponse result)
+    public override WriteResponse Answer(WriteResponse result) => Answer(result, OperatorHint.Of(Update.Template.Patch));
+
+    public WriteResponse Answer(WriteResponse result, string? hint)
     {
         var collection = Update.Query.Collection;
         var id = result.Id!;
@@ -31,7 +33,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             UpdatedBy = written.UpdatedBy,
             ExpiresAt = written.ExpiresAt is { } time ? Rfc3339.Of(time) : null,
             Document = new RawJson(written.Body),
-            Hint = OperatorHint.Of(Update.Template.Patch),
+            Hint = hint,
         };
         return result.ForDocument(collection, id, Conditions, WriteResponse.Json(body));
     }

@@ -59,7 +59,8 @@ public static class HistoryDocs
         "Restore deleted documents",
         "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. "
         + "Filters select documents by their content at that time. Without filters, deleted plain indexes are defined again, too. "
-        + "The query is in the body or in the URL, never in both. It needs the time: `at` in the body, or `.at` in the URL.")
+        + "The query is in the body or in the URL, never in both. It needs the time: `at` in the body, or `.at` in the URL. "
+        + "To undo one bulk change, batch or restore, send its Replica-Request as `request` or `.request` in place of a time.")
     {
         Parameters =
         [
@@ -76,6 +77,7 @@ public static class HistoryDocs
             BulkChangeDocs.AllowsAll,
             Actor,
             QueryDocs.Filters with { Prefilled = null }, // the example is in the body
+            new(".request", "query", "In place of .at and .until: the Replica-Request of the one request to undo.", "s7.48213"),
         ],
         Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{BulkChangeDocs.WhereOfChange}}}""")],
         IsBodyOptional = true,
@@ -90,13 +92,13 @@ public static class HistoryDocs
                 + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
-        Headers = [AtHeader with { On = [200] }, UntilHeader with { On = [200] }, QueryDocs.Cost with { On = [200] }],
+        Headers = BulkChangeDocs.Delete.Headers,
         Problems = [.. WriteProblems, .. HistoryProblems, Problems.StorageFull(), .. QueryProblems],
     };
 }
 
 /// <summary>The documents to restore. Filters select them by their content at that time.</summary>
-/// <param name="At">A time before the mistake, or its Replica-At. Required, unless the query is in the URL.</param>
+/// <param name="At">A time before the mistake, or its Replica-At. Required, unless there is a 'request' or a query in the URL.</param>
 /// <param name="Until">A time after the mistake, or its Replica-Until, to undo changes too.</param>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
@@ -104,6 +106,7 @@ public static class HistoryDocs
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that the filter may select all documents.</param>
+/// <param name="Request">In place of 'at' and 'until': the Replica-Request of the one request to undo.</param>
 public sealed record RestoreQuery(
     string? At = null,
     string? Until = null,
@@ -112,7 +115,8 @@ public sealed record RestoreQuery(
     bool? Preview = null,
     int? Limit = null,
     string? Cursor = null,
-    bool? All = null);
+    bool? All = null,
+    string? Request = null);
 
 /// <summary>A page of the versions of a document.</summary>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>

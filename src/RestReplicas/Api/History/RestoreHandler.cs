@@ -5,6 +5,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
@@ -45,14 +46,15 @@ public sealed class RestoreHandler(
         }
 
         var conditions = WriteConditions.Read(query, options);
-        var at = query.TimeOrPosition(".at");
-        var until = query.TimeOrPosition(".until");
+        var scope = RestoreScopeReader.Read(query);
         var isLimited = query.Text("limit") is not null;
         var meansAll = BulkChangeHandler.MeansAll(query);
-        CheckPeriod(query, at, until);
+
+        // With the cursor of its preview, an undo would skip documents. Released programs may do that with a period.
+        var inCursor = scope?.Request is not null && isPreview ? "preview" : scope?.Until?.Text ?? "";
         var list = await bodies.Parse(
-            context, query, () => QueryRequest.Read(query, collection, limits, at, until?.Text ?? ""), parsed => parsed.Where);
-        if (list is null)
+            context, query, () => QueryRequest.Read(query, collection, limits, scope?.At, inCursor), parsed => parsed.Where);
+        if (list is null || scope is null)
         {
             return query.Finish()!;
         }
@@ -70,9 +72,9 @@ public sealed class RestoreHandler(
         }
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
-        var past = list.Query with { IncludesExpired = until is not null };
+        var past = list.Query with { IncludesExpired = scope.UndoesWrites, EndedBy = scope.Request };
         var guard = new BulkChangeGuard(list, meansAll, patch: null, reader);
-        var bulkChange = new BulkChange(past, new BulkRestore(at!, until, node, reader, restorePoints), maxDocuments)
+        var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
             CheckFilters = guard.Check,
             JudgeFilters = guard.Judge,
@@ -81,27 +83,8 @@ public sealed class RestoreHandler(
             ? await Preview(list, bulkChange, conditions.Timeout, context)
             : await Write(list, bulkChange, conditions with { Key = key }, context);
         return answer is Problem { Type: Problems.HistoryGoneType } gone
-            ? await finder.AddAdvice(gone, collection, at!, context.RequestAborted)
+            ? await finder.AddAdvice(gone, collection, scope.At, context.RequestAborted)
             : answer;
-    }
-
-    private static void CheckPeriod(QueryStringReader query, PointInTime? at, PointInTime? until)
-    {
-        if (at is null)
-        {
-            var example = query.IsFromBody ? "\"at\": \"2026-11-21T20:00\"" : ".at=2026-11-21T20:00";
-            query.Refuse(
-                ".at",
-                "Give a time before the mistake: the documents that existed then and are missing now are restored. "
-                + $"For example, {example}.");
-        }
-
-        var endsAtEarlierTime = until is { Position: null } && until.Time <= at?.Time;
-        var endsAtEarlierEntry = until?.Position?.Index <= at?.Position?.Index;
-        if (endsAtEarlierTime || endsAtEarlierEntry)
-        {
-            query.Refuse(".until", BulkRestore.ExplainBackwards(at!, until!));
-        }
     }
 
     private static Problem? Validate(QueryRequest list, WriteConditions conditions, HttpContext context)
@@ -122,10 +105,13 @@ public sealed class RestoreHandler(
     private async Task<IResult> Write(QueryRequest list, BulkChange bulkChange, WriteConditions conditions, HttpContext context)
     {
         var progress = new BulkChangeProgress(bulkChange);
-        var answer = await writes.Execute(context, new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions));
-        if (answer is WriteResponse { Problem: null })
+        var write = new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions);
+        var answer = await writes.Execute(context, write);
+        if (answer is WriteResponse { Problem: null } done)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
+            var hint = ListHints.Of(list.Filters);
+            return hint is null ? done : done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) };
         }
 
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)
@@ -175,6 +161,7 @@ public sealed class RestoreHandler(
     {
         WriteResult.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
         WriteResult.HistoryGone(var first) => Problems.RestorePointGone(first),
+        WriteResult.NeedsLevel(var level) => WriteResponse.NeedsLevel(level),
         _ => reads.Explain(refusal),
     };
 }

@@ -22,16 +22,18 @@ public sealed class QueryBody
 
     private readonly List<KeyValuePair<string, string>> _parameters = [];
 
-    private QueryBody(QueryRoute route, int length)
+    private QueryBody(QueryRoute route, byte[] json)
     {
         Route = route;
-        Length = length;
+        Text = json;
     }
 
     public QueryRoute Route { get; }
 
+    public ReadOnlyMemory<byte> Text { get; }
+
     /// <summary>The size of the body in bytes.</summary>
-    public int Length { get; }
+    public int Length => Text.Length;
 
     /// <summary>The fields that have no property of their own, by <see cref="QueryField.Parameter"/>.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Parameters => _parameters;
@@ -59,7 +61,7 @@ public sealed class QueryBody
 
     public static QueryBody Parse(QueryRoute route, byte[] json, DocumentOptions limits)
     {
-        var body = new QueryBody(route, json.Length);
+        var body = new QueryBody(route, json);
         body.Fault = DocumentValidator.FindFault(json, limits.MaxDepth + JsonLevelsOfQuery, anyRoot: true) is { } malformed
             ? Problems.InvalidQuery(malformed)
             : body.ReadFields(json);

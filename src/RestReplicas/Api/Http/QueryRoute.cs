@@ -43,10 +43,13 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
         OfWrites);
 
     public static readonly QueryRoute Restore = new(
-        "_restore", [.. Selecting, QueryField.At, QueryField.Until, QueryField.Preview, .. Changing], OfWrites)
+        "_restore", [.. Selecting, QueryField.At, QueryField.Until, QueryField.Preview, .. Changing, QueryField.Request], OfWrites)
     {
         IsBodyOptional = true,
     };
+
+    public static readonly QueryRoute Erase = new(
+        "_erase", [.. Selecting, QueryField.Preview, QueryField.ErasureCursor, QueryField.All], OfWrites);
 
     /// <summary>A body with the route's main field, for error messages.</summary>
     public string Example => $$"""{"{{Fields[0].Name}}": {{Fields[0].Example}}}""";

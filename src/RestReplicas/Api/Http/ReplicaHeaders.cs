@@ -30,6 +30,9 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     /// <summary>In the response to a change of many documents, the position after its last step.</summary>
     public const string Until = "Replica-Until";
 
+    /// <summary>In the response to a change of many documents, the name by which it is undone.</summary>
+    public const string Request = "Replica-Request";
+
     /// <summary>The author of a document's version, percent-encoded.</summary>
     public const string UpdatedBy = "Replica-Updated-By";
 
@@ -37,7 +40,7 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
     public const string Hint = "Replica-Hint";
 
     public static readonly IReadOnlyList<string> All =
-        [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy, Hint];
+        [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy, Hint, Request];
 
     private Position? _position;
     private string? _acks;

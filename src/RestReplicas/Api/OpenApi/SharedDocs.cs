@@ -179,8 +179,11 @@ internal static class SharedDocs
     public static readonly HeaderDocs UntilHeader = new(
         ReplicaHeaders.Until,
         "The position after the change. "
-        + "`_restore` with Replica-At as `.at` and this as `.until` undoes the change.",
+        + "`_restore` with Replica-At as `.at` and this as `.until` undoes the changes of all clients in that period.",
         "7.48214");
+
+    public static readonly HeaderDocs RequestHeader = new(
+        ReplicaHeaders.Request, "The name of the change. `_restore` with this as `.request` undoes it, and nothing else.", "s7.48213");
 
     public static readonly HeaderDocs UpdatedByHeader = new(
         ReplicaHeaders.UpdatedBy, "Who wrote the version, like `updatedBy` in lists, percent-encoded; missing if unknown.", "shop/ann");

@@ -28,7 +28,8 @@ internal sealed record UpdateFields(
         return (new TargetedPatch(put with { Id = filter?.Id ?? put.Id }, Update) { Where = filter, Upsert = upsert }, null);
     }
 
-    private ValidationError? CheckId(string given, string? named)
+    /// <summary>Returns the error in the id that a filter names; null if there is none.</summary>
+    public static string? FindIdError(string given, string? named)
     {
         if (named is null)
         {
@@ -36,9 +37,10 @@ internal sealed record UpdateFields(
         }
 
         var differs = given != TargetedPatch.UnknownId && given != named;
-        var detail = differs ? "'id' and the '.id' in 'where' differ. Send only one of them." : NameRules.CheckId(named)?.Detail;
-        return detail is null ? null : FaultInWhere(detail);
+        return differs ? "'id' and the '.id' in 'where' differ. Send only one of them." : NameRules.CheckId(named)?.Detail;
     }
+
+    private ValidationError? CheckId(string given, string? named) => FindIdError(given, named) is { } error ? FaultInWhere(error) : null;
 
     /// <summary>
     /// Refuses an upsert with a condition on the version, or one on the id that names no single id. A new document cannot meet such a

@@ -69,6 +69,10 @@ internal sealed class PeerRequestHandler(
         {
             await AddRevocations(context);
         }
+        else if (HttpMethods.IsPost(context.Request.Method) && path == PeerRoutes.VersionSearch)
+        {
+            await SearchVersions(context);
+        }
         else if (HttpMethods.IsPost(context.Request.Method)
             && path is PeerRoutes.Append or PeerRoutes.PreVote or PeerRoutes.Vote
                 or PeerRoutes.ReadIndex or PeerRoutes.Transfer or PeerRoutes.Announce)
@@ -86,6 +90,14 @@ internal sealed class PeerRequestHandler(
         context.Response.ContentType = "application/octet-stream";
         context.Response.ContentLength = bytes.Length;
         await context.Response.BodyWriter.WriteAsync(bytes, context.RequestAborted);
+    }
+
+    private async Task SearchVersions(HttpContext context)
+    {
+        if (await Read(context) is { } query)
+        {
+            await context.RequestServices.GetRequiredService<VersionSearchHandler>().Serve(context, query.ToArray());
+        }
     }
 
     private async Task AddRevocations(HttpContext context)

@@ -42,7 +42,7 @@ internal static class PageOutline
         new(
             "History and undo",
             "Earlier versions of documents, and the outcomes of writes.",
-            ["listVersions", "restoreDocuments", "forgetVersions", "getPosition"]),
+            ["listVersions", "restoreDocuments", "forgetVersions", "eraseVersions", "getPosition"]),
         new(
             "Monitoring",
             "The state of the nodes. This page shows the first two seconds of a stream.",

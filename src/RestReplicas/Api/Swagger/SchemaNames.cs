@@ -5,6 +5,7 @@ using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Constraints;
 using RestReplicas.Api.Documents;
+using RestReplicas.Api.Erasures;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.Health;
@@ -44,6 +45,8 @@ internal static class SchemaNames
         [typeof(DeleteQuery)] = "DeleteQuery",
         [typeof(NodeReport.DigestStatus)] = "DigestStatus",
         [typeof(DocumentChange)] = "DocumentChange",
+        [typeof(EraseQuery)] = "EraseQuery",
+        [typeof(ErasureBody)] = "Erasure",
         [typeof(ErrorBody)] = "Error",
         [typeof(EventHistoryBody)] = "EventHistory",
         [typeof(EventHistoryItem)] = "EventHistoryItem",

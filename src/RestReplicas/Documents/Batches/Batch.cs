@@ -1,7 +1,9 @@
+using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Scheduling;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents.Batches;
@@ -26,7 +28,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     public ReadOnlyMemory<byte>? WrittenDocument(int number, string id, Position at, bool isReplayed)
     {
         var operation = operations[number];
-        if (operation.Patch is null)
+        if (operation.Patch is not { Instead: null })
         {
             return (operation.Change as Change.Put)?.Body;
         }
@@ -35,20 +37,27 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     }
 
     /// <summary>Evaluates a batch that has only checks in the state of this node, without a log entry.</summary>
-    public WriteResult.Applied Check(DocumentReader reader)
+    /// <exception cref="NoTurnException">The deadline has passed before the filters could be tested.</exception>
+    public async ValueTask<WriteResult> Check(DocumentReader reader, ClientId client, Deadline deadline)
     {
-        var checks = Changes;
-        var (applied, versions) = reader.Versions(checks.Select(check => (check.Collection, check.Id)));
-        for (var i = 0; i < checks.Count; i++)
+        try
         {
-            if (!Condition.Holds(checks[i].Condition, versions[i]))
+            do
             {
-                return new(applied, new Outcome.PreconditionFailed(i, versions[i]), Acks: 0, Voters: 0);
+                var checks = HasPatches ? (await Compute(client, deadline)).Changes : Changes;
+                var (applied, versions) = reader.Versions(checks.Select(check => (check.Collection, check.Id)));
+                if (Evaluate(checks, versions) is not Outcome.Stale and var outcome)
+                {
+                    return new WriteResult.Applied(applied, outcome, Acks: 0, Voters: 0);
+                }
             }
+            while (!deadline.IsOver);
+            return new WriteResult.TooSlow();
         }
-
-        var done = new Outcome.Done([.. checks.Select(_ => ChangeResult.Checked)], [.. checks.Select(check => check.Id)]);
-        return new(applied, done, Acks: 0, Voters: 0);
+        catch (WorkBudgetException)
+        {
+            return new WriteResult.TooMuchWork();
+        }
     }
 
     /// <summary>Stops at the first refused change: the batch then fails as a whole, so later changes have no effect.</summary>
@@ -88,6 +97,25 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         return needsLocks ? Computation.Of(FindRepeatedTarget() ?? (WriteResult)new WriteResult.NeedsLocks()) : Computation.Of(changes);
     }
 
+    private static Outcome Evaluate(IReadOnlyList<Change> checks, IReadOnlyList<Position?> versions)
+    {
+        foreach (var (number, check) in checks.Index())
+        {
+            var holds = Condition.Holds(check.Condition, versions[number]);
+            if (!holds && check.Condition is Condition.Unchanged)
+            {
+                return new Outcome.Stale(number);
+            }
+
+            if (!holds || check is Change.Check { Refusal: not null })
+            {
+                return new Outcome.PreconditionFailed(number, versions[number]);
+            }
+        }
+
+        return new Outcome.Done([.. checks.Select(_ => ChangeResult.Checked)], [.. checks.Select(check => check.Id)]);
+    }
+
     private static Computation RefuseSize(Change.Put patched)
     {
         var tooLarge = new PatchError(PatchErrorKind.TooLarge, Operation: 0, Target: "");
@@ -116,7 +144,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
 
 /// <summary>A valid operation of a batch.</summary>
 /// <param name="Change">A put (also for a post, with a generated id), a delete or a check. For a patch, a put without a body.</param>
-/// <param name="Patch">Makes the body from the stored document; null if the change is complete.</param>
+/// <param name="Patch">Tests the stored document, and makes the body from it; null if the change is complete.</param>
 public sealed record BatchOperation(Change Change, TargetedPatch? Patch = null)
 {
     /// <summary>The document; for an upsert by a unique value, as far as it is known.</summary>

@@ -35,6 +35,9 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>The position of the last step of any attempt; null if there is none.</summary>
     public Position? Ended { get; private set; }
 
+    /// <summary>The name that covers all attempts, and the requests that this one continues; null before the first step.</summary>
+    public RequestName? Name => (bulkChange.Start.FirstStep ?? FirstStep) is { } first ? RequestName.OfSteps(first) : null;
+
     /// <summary>The number of steps that changed documents, including those of earlier attempts.</summary>
     public int Steps { get; private set; }
 

@@ -11,6 +11,9 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <summary>Changes the documents of a bulk change in the order of their ids, in atomic steps.</summary>
 public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChangeReader reader, DocumentOptions limits)
 {
+    /// <summary>Whether cursors may name their request, which nodes of earlier releases would refuse.</summary>
+    public bool NamesRequests => node.Status.View.Level >= ClusterLevel.RequestNames;
+
     /// <summary>
     /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
     /// <see cref="BulkChangeProgress.Next"/>.
@@ -82,6 +85,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         var bulkChange = progress.BulkChange;
         var start = progress.Next;
         var caller = attempt.Caller with { Client = attempt.Caller.Client.ForSteps() };
+        var ofSteps = attempt with { Caller = caller, Kind = CommandKind.BulkChange };
         var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
         var bounds = new StepBounds(bulkChange.Start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), attempt.Deadline)
         {
@@ -96,7 +100,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             var isFirst = progress.Steps == 0 && bulkChange.Query.After is null;
             bounds = bounds with { After = next, MaxDocuments = bulkChange.MaxDocuments - progress.Changed, IsFirst = isFirst };
             var write = new StepWrite(node, steps, progress, bounds);
-            var stepAttempt = attempt with { Caller = caller, Key = progress.StepKey, Kind = CommandKind.BulkChange };
+            var stepAttempt = ofSteps with { Key = progress.StepKey, FirstStep = progress.Name?.First };
             var result = await writer.ComputeAndWrite(stepAttempt, write, reserve);
             if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
             {

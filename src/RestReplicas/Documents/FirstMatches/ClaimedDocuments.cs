@@ -1,40 +1,42 @@
+using RestReplicas.Storage.Rows;
+
 namespace RestReplicas.Documents.FirstMatches;
 
 /// <summary>
-/// The documents that updates of a first match have chosen on this node, and not written yet. Other searches skip them. This only saves
-/// work: each update tests its document again under that document's lock.
+/// The documents that updates of a first match have chosen on this node, as these updates will leave them. Other searches judge by that
+/// whether to skip them. Each update tests its document again under that document's lock.
 /// </summary>
 internal sealed class ClaimedDocuments
 {
-    private readonly Dictionary<string, HashSet<string>> _ids = [];
+    private readonly Dictionary<string, Dictionary<string, StoredDocument>> _collections = [];
 
-    public string[] In(string collection)
+    public StoredDocument[] In(string collection)
     {
-        lock (_ids)
+        lock (_collections)
         {
-            return [.. _ids.GetValueOrDefault(collection) ?? []];
+            return _collections.TryGetValue(collection, out var claims) ? [.. claims.Values] : [];
         }
     }
 
-    /// <summary>Returns false if the document is claimed already.</summary>
-    public bool TryClaim(string collection, string id)
+    /// <summary>Returns null if the claim holds; otherwise the document as the earlier claim will leave it.</summary>
+    public StoredDocument? Claim(string collection, StoredDocument updated)
     {
-        lock (_ids)
+        lock (_collections)
         {
-            var ids = CollectionsMarshal.GetValueRefOrAddDefault(_ids, collection, out _) ??= [];
-            return ids.Add(id);
+            var claims = CollectionsMarshal.GetValueRefOrAddDefault(_collections, collection, out _) ??= [];
+            return claims.TryAdd(updated.Id, updated) ? null : claims[updated.Id];
         }
     }
 
     public void Release(string collection, string id)
     {
-        lock (_ids)
+        lock (_collections)
         {
-            var ids = _ids[collection];
-            ids.Remove(id);
-            if (ids.Count == 0)
+            var claims = _collections[collection];
+            claims.Remove(id);
+            if (claims.Count == 0)
             {
-                _ids.Remove(collection);
+                _collections.Remove(collection);
             }
         }
     }

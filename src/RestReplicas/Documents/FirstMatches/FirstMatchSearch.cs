@@ -17,6 +17,9 @@ internal sealed class FirstMatchSearch(
     /// <summary>The part of a request's time that searches may take. The rest is for the write.</summary>
     private const double TimeShare = 0.9;
 
+    /// <summary>The first place of a skipped document that still matches after its update; null if there is none.</summary>
+    private OrderBound? _firstSkipped;
+
     private DocumentQuery Query => update.Query;
 
     /// <summary>Searches for candidates. A claim takes its first document here, before the next search can begin on this thread.</summary>
@@ -25,12 +28,14 @@ internal sealed class FirstMatchSearch(
     {
         var skipped = claimed.In(Query.Collection);
         var free = List(skipped is [] ? Query.Filters : [IsNotAmong(skipped), .. Query.Filters], candidates, pause);
-        if (free is QueryResult.Page { Items: [var first, ..] } matches && IsClaimOf(first))
+        _firstSkipped = null;
+        Array.ForEach(skipped, Skip);
+        if (free is QueryResult.Page { Items: [var first, ..] } matches && IsAheadOfSkipped(first) && IsClaimOf(first))
         {
-            var unclaimed = CandidatesOf(matches, hasAll: skipped is []).SkipWhile(each => !claimed.TryClaim(Query.Collection, each.Id));
-            return new([.. unclaimed]) { IsClaim = true };
+            return Choose([.. CandidatesOf(matches, hasAll: skipped is [])], isClaim: true);
         }
 
+        _firstSkipped = null;
         return (skipped is [] ? free : List(Query.Filters, candidates, pause)) switch
         {
             QueryResult.Page { Items: [_, ..] } all => new([.. CandidatesOf(all, hasAll: true)]),
@@ -40,38 +45,77 @@ internal sealed class FirstMatchSearch(
         };
     }
 
-    private static Filter.Negation IsNotAmong(string[] ids)
+    /// <summary>Continues after the first candidate has proved to be changed.</summary>
+    public Found SkipFirst(Found found)
     {
-        var ranges = Array.ConvertAll(ids, id => KeyRange.Of(ValueKey.OfString(Encoding.UTF8.GetBytes(id))));
+        Skip(reader.Get(Query.Collection, found.Candidates[0].Document.Id).Document);
+        return Choose(found.Candidates[1..], found.IsClaim);
+    }
+
+    private static Filter.Negation IsNotAmong(StoredDocument[] documents)
+    {
+        var ranges = Array.ConvertAll(documents, document => KeyRange.Of(ValueKey.OfString(Encoding.UTF8.GetBytes(document.Id))));
         return new(new Filter.Field(FieldPath.Id, new ValueTest.InRanges(ranges)));
     }
+
+    /// <summary>Finds the first candidate that may be tried. There is none if a skipped document stays ahead of it.</summary>
+    private Found Choose(List<Candidate> candidates, bool isClaim)
+    {
+        for (var i = 0; i < candidates.Count && IsAheadOfSkipped(candidates[i].Document); i++)
+        {
+            var (document, bound) = candidates[i];
+            if (!isClaim || claimed.Claim(Query.Collection, Predict(document)) is not { } ofOther)
+            {
+                return new([new Candidate(document, OrderBound.Min(bound, _firstSkipped)), .. candidates[(i + 1)..]]) { IsClaim = isClaim };
+            }
+
+            Skip(ofOther);
+        }
+
+        return new([]);
+    }
+
+    /// <param name="updated">A document as another request leaves it; null if it was deleted.</param>
+    private void Skip(StoredDocument? updated)
+    {
+        if (updated is not null && Matches(updated))
+        {
+            _firstSkipped = OrderBound.Min(_firstSkipped, BoundAt(updated));
+        }
+    }
+
+    private bool IsAheadOfSkipped(StoredDocument candidate) => _firstSkipped?.Includes(candidate) != false;
 
     /// <summary>Whether the update takes the document out of the matches, or moves it back in their order.</summary>
     private bool IsClaimOf(StoredDocument before)
     {
-        var work = WorkBudget.OfBytes(limits.MaxPatchWork);
-        if (update.Template.Patch.Apply(before.Body, limits, work).Body is not { } body)
+        var after = Predict(before);
+        return !Matches(after) || !BoundAt(before).Includes(after);
+    }
+
+    /// <summary>Returns a document as the update will leave it.</summary>
+    private StoredDocument Predict(StoredDocument before)
+    {
+        if (update.Template.Patch.Apply(before.Body, limits, WorkBudget.OfBytes(limits.MaxPatchWork)).Body is not { } body)
         {
-            return false;
+            return before;
         }
 
         var later = new Position(new Term(long.MaxValue), long.MaxValue);
-        var after = before with { Body = body, Version = later, UpdatedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
-        return !update.Template.Where!.Matches(after, reader, work)
-            || !BoundAt(before).Includes(after);
+        return before with { Body = body, Version = later, UpdatedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
     }
 
+    private bool Matches(StoredDocument document) =>
+        update.Template.Where!.Matches(document, reader, WorkBudget.OfBytes(limits.MaxPatchWork));
+
     /// <summary>
-    /// Returns the matches with the places that they must keep. The first match may move back as far as the second, so that updates of one
-    /// document do not all search again.
+    /// Returns the matches with the places that they must keep. Each may move back as far as the next, so that updates of one document do
+    /// not all search again.
     /// </summary>
     /// <param name="hasAll">False if the search has left out claimed documents.</param>
-    private IEnumerable<Candidate> CandidatesOf(QueryResult.Page page, bool hasAll) => page.Items.Select((match, number) => page switch
-    {
-        { Items: [_], Next: null } when hasAll => new Candidate(match.Id, Bound: null),
-        { Items: [_, var second, ..] } when number == 0 => new Candidate(match.Id, BoundAt(second)),
-        _ => new Candidate(match.Id, BoundAt(match)),
-    });
+    private IEnumerable<Candidate> CandidatesOf(QueryResult.Page page, bool hasAll) => page is { Items: [var only], Next: null } && hasAll
+        ? [new Candidate(only, Bound: null)]
+        : page.Items.Select((match, number) => new Candidate(match, BoundAt(page.Items.ElementAtOrDefault(number + 1) ?? match)));
 
     private OrderBound BoundAt(StoredDocument document)
     {
@@ -91,7 +135,7 @@ internal sealed class FirstMatchSearch(
 }
 
 /// <param name="Bound">Null if the document is the first match wherever it sorts.</param>
-internal sealed record Candidate(string Id, OrderBound? Bound);
+internal sealed record Candidate(StoredDocument Document, OrderBound? Bound);
 
 /// <param name="Candidates">The matches to try, in order.</param>
 /// <param name="End">The result of the write if the search has found nothing; otherwise null.</param>

@@ -1,5 +1,6 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.FirstMatches;
 
@@ -18,6 +19,15 @@ public sealed class FirstMatchUpdate(DocumentQuery query, TargetedPatch template
     public QueryCost? Cost { get; private set; }
 
     public TimeSpan SearchTime { get; private set; }
+
+    /// <summary>The match that was tried last, as the search found it; null if there was no search.</summary>
+    public StoredDocument? Match { get; private set; }
+
+    internal DocumentPatch Try(Candidate candidate)
+    {
+        Match = candidate.Document;
+        return Try(Match.Id, candidate.Bound);
+    }
 
     internal DocumentPatch Try(string id, OrderBound? bound)
     {

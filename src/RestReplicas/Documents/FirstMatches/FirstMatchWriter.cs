@@ -104,7 +104,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
 
             var found = await runner.Run(
                 attempt.Caller.Client, attempt.Deadline, pause => search.Run(candidates, pause), attempt.Caller.Revoked);
-            var written = found.End ?? await WriteFound(attempt, update, found, reserve);
+            var written = found.End ?? await WriteFound(attempt, update, search, found, reserve);
             return written is null && attempt.Deadline.IsOver ? new WriteResult.TooSlow() : written;
         }
     }
@@ -137,19 +137,14 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
     }
 
     /// <summary>Tries the candidates in order. Returns null if other requests have taken or changed all that was found.</summary>
-    private async ValueTask<WriteResult?> WriteFound(WriteAttempt attempt, FirstMatchUpdate update, Found found, MemoryReserver reserve)
+    private async ValueTask<WriteResult?> WriteFound(
+        WriteAttempt attempt, FirstMatchUpdate update, FirstMatchSearch search, Found found, MemoryReserver reserve)
     {
-        var collection = update.Query.Collection;
-        foreach (var (id, bound) in found.Candidates)
+        while (found.Candidates is [var candidate, ..])
         {
-            if (found.IsClaim && id != found.Candidates[0].Id && !_claimed.TryClaim(collection, id))
-            {
-                continue;
-            }
-
             try
             {
-                if (await writer.Patch(attempt, update.Try(id, bound), reserve) is not WriteResult.NoMatch and var result)
+                if (await writer.Patch(attempt, update.Try(candidate), reserve) is not WriteResult.NoMatch and var result)
                 {
                     return result;
                 }
@@ -158,9 +153,16 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
             {
                 if (found.IsClaim)
                 {
-                    _claimed.Release(collection, id);
+                    _claimed.Release(update.Query.Collection, candidate.Document.Id);
                 }
             }
+
+            if (found.Candidates is [_])
+            {
+                break;
+            }
+
+            found = await runner.RunOnce(attempt.Caller.Client, attempt.Deadline, _ => search.SkipFirst(found));
         }
 
         return null;

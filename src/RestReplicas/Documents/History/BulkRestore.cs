@@ -11,13 +11,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.History;
 
 /// <summary>Writes documents of the history again, and skips those that exist with other content or would expire immediately.</summary>
-/// <param name="at">The restore point whose documents are restored.</param>
-/// <param name="until">
-/// The end of the period to undo: documents that were deleted or last written before it get their earlier version back. If null, all
-/// missing documents are restored, and nothing else changes.
-/// </param>
-public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, DocumentReader reader, RestorePointWaiter restorePoints)
-    : BulkOperation
+public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
 {
     /// <summary>Null if there is no period.</summary>
     private UndonePeriod? _period;
@@ -30,14 +24,20 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
     /// <summary>Losing such a document would be worse.</summary>
     public override bool WritesInvalidDocuments => true;
 
-    /// <summary>Without a period, that is of no use: a holder exists, and so is not changed.</summary>
-    public override bool CanChangeInAnyOrder => until is not null;
+    /// <summary>If only deletions are undone, that is of no use: a holder exists, and so is not changed.</summary>
+    public override bool CanChangeInAnyOrder => scope.UndoesWrites;
 
     private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
 
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
     public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
     {
+        var (at, until, request) = scope;
+        if (request is not null && node.Status is { Leads: true, View.Level: < ClusterLevel.RequestNames })
+        {
+            return new WriteResult.NeedsLevel(ClusterLevel.RequestNames);
+        }
+
         if (await restorePoints.WaitFor(at, deadline) is { } notFinal)
         {
             return notFinal;
@@ -53,7 +53,7 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
             _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
             var point = reader.FindRestorePoint(collection: "", at);
-            return RefuseBackwards(point) ?? RefuseOtherRestorePoint(point);
+            return request is null ? RefuseBackwards(point) ?? RefuseOtherRestorePoint(point) : RefuseUnrecorded(request);
         }
         catch (HistoryGoneException e)
         {
@@ -75,8 +75,7 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
             return Decision.NothingToDo;
         }
 
-        var isChangedInPeriod = _period?.Includes(new LastChange(present.Version.Index, present.UpdatedAt)) == true;
-        if (isChangedInPeriod && !HasExpired(document))
+        if (Undoes(new LastChange(present.Version.Index, present.UpdatedAt), document) && !HasExpired(document))
         {
             return Decision.Write(PutOf(collection, document, present.Version), present);
         }
@@ -92,23 +91,31 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
             return [];
         }
 
-        var period = IsExact ? _period : null;
+        var takesAll = !IsExact || !scope.UndoesWrites;
         return
-            from index in reader.FormerIndexes(query.Collection, at)
-            where period is null || period.Includes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
+            from index in reader.FormerIndexes(query.Collection, scope.At)
+            where takesAll || Undoes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
             select new Change.PutIndex(query.Collection, index.Id, Encoding.UTF8.GetString(index.Body));
     }
+
+    private bool Undoes(LastChange change) => scope.Request is { } request
+        ? change.Index is { } index && reader.IsStepOf(request, index)
+        : _period?.Includes(change) == true;
+
+    /// <summary>Saves a read if the change has ended the version: the query has found the version for that reason.</summary>
+    private bool Undoes(LastChange change, StoredDocument former) =>
+        (scope.Request is not null && change.Index == former.End!.Value.Index) || Undoes(change);
 
     /// <summary>Such a version is never restored: it would vanish immediately, and take a living document with it.</summary>
     private bool HasExpired(StoredDocument former) => former.ExpiresAt <= _now;
 
     private Decision DecideAboutMissing(string collection, StoredDocument former)
     {
-        var end = _period is null ? null : reader.FindEnd(collection, former.Id, former.Version);
+        var end = scope.UndoesWrites ? reader.FindEnd(collection, former.Id, former.Version) : null;
         if (end?.LastChange is { } last)
         {
             var hasExpiredUnchanged = last.Index == former.Version.Index;
-            if (hasExpiredUnchanged || !_period!.Includes(last))
+            if (hasExpiredUnchanged || !Undoes(last, former))
             {
                 return Decision.NothingToDo;
             }
@@ -124,9 +131,18 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
         return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
     }
 
+    /// <summary>Refuses a bulk change that began before the cluster recorded steps, because only a part of it would be undone.</summary>
+    private WriteResult.Unclear? RefuseUnrecorded(RequestName request) => reader.IsStepOf(request, request.First.Index)
+        ? null
+        : new(
+            scope.At.Parameter,
+            $"No request is known as {request}, so nothing was changed. If it began below cluster level {ClusterLevel.RequestNames}, "
+            + "undo its period: send its filter, its Replica-At as .at, and its Replica-Until as .until.");
+
     /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
     private WriteResult.Unclear? RefuseBackwards(RestorePoint point)
     {
+        var (at, until, _) = scope;
         var isBackwards = until?.Position is { } end ? end.Index < point.Before.Index : until?.Time <= point.Time;
         return isBackwards ? new(until!.Parameter, ExplainBackwards(at, until)) : null;
     }
@@ -139,6 +155,7 @@ public sealed class BulkRestore(PointInTime at, PointInTime? until, Node node, D
     /// </summary>
     private WriteResult.Unclear? RefuseOtherRestorePoint(RestorePoint point)
     {
+        var at = scope.At;
         if (!IsExact || at.Position is not { } position || position.Index == point.Before.Index)
         {
             return null;

@@ -119,13 +119,18 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return RefuseMismatch(patch, basis);
         }
 
+        var unchanged = new Condition.Unchanged(document.Version);
+        if (patch.Instead is { } other)
+        {
+            return Computation.Of([other with { Condition = unchanged }]);
+        }
+
         var (body, fault) = patch.Patch.Apply(document.Body, limits, work);
         if (fault is not null)
         {
             return Refuse(put, document.Version, new Refusal.PatchFailed(fault));
         }
 
-        var unchanged = new Condition.Unchanged(document.Version);
         return Computation.Of([new Change.Put(put.Collection, put.Id, unchanged, body, Expiry.Resolve(put.Expiry, basis.Expiry))]);
     }
 

@@ -7,6 +7,9 @@ namespace RestReplicas.Documents.Patches;
 /// <summary>A valid merge patch, JSON Patch or update.</summary>
 public abstract record Patch
 {
+    /// <summary>The patch that changes nothing.</summary>
+    public static readonly Patch None = new Operations([]);
+
     public sealed record Merge(EditableValue Value) : Patch;
 
     public sealed record Operations(IReadOnlyList<PatchOperation> Made) : Patch;

@@ -19,6 +19,9 @@ public sealed class TargetedPatch(Change.Put put, Patch patch)
     /// <summary>The conditions that the document must meet; null if there are none.</summary>
     public DocumentFilter? Where { get; init; }
 
+    /// <summary>The deletion or check that takes the patch's place if the document meets the conditions; null for a patch.</summary>
+    public Change? Instead { get; init; }
+
     /// <summary>The upsert that creates a missing document; null if the document must exist.</summary>
     public Upsert? Upsert { get; init; }
 
@@ -37,7 +40,8 @@ public sealed class TargetedPatch(Change.Put put, Patch patch)
     internal string NextId { get; private set; } = put.Id;
 
     /// <summary>Whether the write may be computed from queued puts. Otherwise it holds its locks until it is applied.</summary>
-    internal bool CanFollowQueued => !_waitsForQueued && Where?.NeedsCommitted != true && Bound?.NeedsCommitted != true;
+    internal bool CanFollowQueued =>
+        Instead is null && !_waitsForQueued && Where?.NeedsCommitted != true && Bound?.NeedsCommitted != true;
 
     /// <summary>Ends a computation that has found another target, or that needs the outcome of the target's queued puts.</summary>
     internal Computation TryAgainAt(string id, bool waitsForQueued)

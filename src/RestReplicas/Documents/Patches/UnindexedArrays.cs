@@ -48,8 +48,9 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
         var needed = candidates.First(path => FilterEvaluator.Holds([HasArray(path)], document.ToListed()));
         return new WriteResult.Unclear(
             "upsert",
-            $"Documents have an array in '{needed.Array}', which the unique index '{index.Row.Name}' does not look into. So the upsert "
-            + $"could create a second match, and nothing was changed. Create one with the path '{needed}', and delete the old index.");
+            $"The document '{document.Id}' has an array in '{needed.Array}', which the unique index '{index.Row.Name}' does not look into. "
+            + "So the upsert could create a second match, and nothing was changed. "
+            + $"Correct such documents, or create an index with the path '{needed}', and delete the old index.");
     }
 
     /// <summary>Returns the path with <c>[]</c> after each name that no position follows.</summary>
@@ -57,7 +58,13 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
         .Where(names => names == path.Names.Count || path.PositionAt(names) is null)
         .Select(path.WithArrayAt);
 
-    private static Filter HasArray(FieldPath path) => new Filter.Field(path.Array, IsArray);
+    /// <summary>An array without a value at the path matches no upsert. PHP writes <c>[]</c> for an empty object.</summary>
+    private static Filter HasArray(FieldPath path) => Filter.All(
+    [
+        new Filter.Field(path.Array, IsArray),
+        new Filter.Negation(new Filter.Field(path.Array, new ValueTest.Size(0))),
+        new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true },
+    ]);
 
     private QueryResult.Page? Search(IReadOnlyList<Filter> filters, WorkBudget work)
     {

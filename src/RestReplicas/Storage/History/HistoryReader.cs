@@ -45,20 +45,26 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
     {
         foreach (var address in FindLastVersions(from, to, isDescending))
         {
-            yield return LastShown(view, _rows.Read(address)) is { } last
-                ? Seek(last, view.RestorePoint!.Before.Index)
-                : _rows.Read(address);
+            yield return LastShown(view, _rows.Read(address)) switch
+            {
+                null => _rows.Read(address),
+                { } last when view.Steps is { } steps => SeekEnded(last, steps),
+                { } last => Seek(last, view.RestorePoint!.Before.Index),
+            };
         }
     }
 
-    /// <summary>Returns the versions of a document that were written before the entry with this index, the newest first.</summary>
-    public IEnumerable<DocumentRow> VersionsOf(HistoryView view, string id, long before)
-    {
-        if (FindLast(id) is not { } stored || LastShown(view, stored) is not { } last)
-        {
-            yield break;
-        }
+    /// <summary>Returns the last stored version of each present, hidden or deleted document, from an id on.</summary>
+    public IEnumerable<DocumentRow> LastVersionsFrom(string id) =>
+        FindLastVersions(id is "" ? [0] : Encoding.UTF8.GetBytes(id), to: [byte.MaxValue], isDescending: false).Select(_rows.Read);
 
+    /// <summary>Returns the versions of a document that were written before the entry with this index, the newest first.</summary>
+    public IEnumerable<DocumentRow> VersionsOf(HistoryView view, string id, long before) =>
+        FindLast(id) is { } stored && LastShown(view, stored) is { } last ? VersionsBefore(last, before) : [];
+
+    /// <summary>Like <see cref="VersionsOf"/>, from a document's last version.</summary>
+    public IEnumerable<DocumentRow> VersionsBefore(DocumentRow last, long before)
+    {
         for (DocumentRow? next = Seek(last, before); next is { } row; next = Previous(row))
         {
             if (row.Version.Index < before)
@@ -126,6 +132,27 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
     {
         var number = VersionTrail.Last(row.Meta.Trail);
         return number == 0 ? null : _rows.Find(RowAddress.OfFormer(number));
+    }
+
+    /// <summary>
+    /// Returns the newest version that a request has ended and has not written itself: a continuation that is sent twice changes its
+    /// documents twice. If the request has ended no version, returns another one.
+    /// </summary>
+    private DocumentRow SeekEnded(DocumentRow last, RequestSteps steps)
+    {
+        var row = Seek(last, steps.Last);
+        while (row.Version.Index >= steps.First && (!steps.HaveEnded(row) || steps.Include(row.Version.Index)))
+        {
+            var address = row.Address;
+            if (Previous(row) is not { } older)
+            {
+                return _rows.Read(address);
+            }
+
+            row = older;
+        }
+
+        return row;
     }
 
     /// <summary>Follows the trail from a version to the one that existed before an entry. If there was none, returns a later one.</summary>

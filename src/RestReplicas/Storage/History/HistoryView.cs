@@ -8,6 +8,9 @@ namespace RestReplicas.Storage.History;
 /// <param name="Expiry">Which versions are hidden because of an expiry.</param>
 internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryRule Expiry)
 {
+    /// <summary>If not null, the view shows the versions that these entries have ended, in place of the restore point.</summary>
+    public RequestSteps? Steps { get; private init; }
+
     /// <summary>Returns the view for a query; null if it reads only present documents.</summary>
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
     public static HistoryView? Of(SqliteConnection connection, DocumentQuery query, long now)
@@ -23,7 +26,10 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
             return new(point, now, ExpiryRule.HideExpiredVersions);
         }
 
-        return new(point, now, query.IncludesExpired ? ExpiryRule.HideNothing : ExpiryRule.HideExpiredDocuments);
+        return new(point, now, query.IncludesExpired ? ExpiryRule.HideNothing : ExpiryRule.HideExpiredDocuments)
+        {
+            Steps = query.EndedBy is { } request ? new RequestSteps(connection, request) : null,
+        };
     }
 
     /// <summary>Whether a version and all earlier ones of its life are hidden (<see cref="EarlierLife"/>).</summary>
@@ -31,6 +37,11 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
 
     public bool Shows(DocumentRow row)
     {
+        if (Steps is not null)
+        {
+            return Steps.HaveEnded(row);
+        }
+
         var isHidden = Expiry == ExpiryRule.HideExpiredVersions ? row.Meta.ExpiresAt <= Now : HidesLife(row);
         return !isHidden && (RestorePoint is null || row.ExistedBefore(RestorePoint.Before.Index));
     }

@@ -141,6 +141,11 @@ internal sealed partial class HistoryWriter
             connection.Execute("DELETE FROM emptiers WHERE idx < @firstPoint", new { firstPoint });
         }
 
+        if (_format.HasRequestNames)
+        {
+            RequestSteps.Trim(connection, firstPoint);
+        }
+
         var versions = ReadOldest(from: 0, to: VersionTrail.FirstNumber(firstPoint));
         foreach (var version in RemovalStep.Take(versions, version => version.Bytes))
         {

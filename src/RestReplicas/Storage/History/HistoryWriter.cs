@@ -61,6 +61,11 @@ internal sealed partial class HistoryWriter(
         {
             _sizes.Settle();
         }
+
+        if (_kind == CommandKind.BulkChange && _format.HasRequestNames)
+        {
+            RequestSteps.Add(connection, entry.Position, command!.FirstStep);
+        }
     }
 
     /// <summary>Writes what is written once per transaction.</summary>

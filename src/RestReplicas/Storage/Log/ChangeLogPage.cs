@@ -42,6 +42,6 @@ public sealed record ChangeSet(Position At, long UpdatedAt, IReadOnlyList<Commit
 /// <param name="ExpiresAt">When the document expires, in Unix milliseconds; null if never.</param>
 public sealed record CommittedChange(string Collection, string Id, ChangeResult Result, ReadOnlyMemory<byte> Body, long? ExpiresAt)
 {
-    /// <summary>Whether the version was forgotten. Its body is then empty.</summary>
+    /// <summary>Whether the version that was written or deleted is forgotten. The change then has no body and no author.</summary>
     public bool IsErased { get; init; }
 }

@@ -40,6 +40,16 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
         return Read(since, applied, last, maxBytes);
     }
 
+    /// <summary>Reads the changes after an index, as far as the log has them.</summary>
+    public ChangeLogPage.Held ReadAfter(long index, int most, int maxBytes)
+    {
+        var (applied, oldest, term) = LogEnds.Read(_ends, index);
+        var since = index < oldest.Index ? oldest : new Position(term, index);
+        return since.Index >= applied.Index
+            ? new(applied, Changes: [], Through: applied)
+            : Read(since, applied, Math.Min(applied.Index, since.Index + most), maxBytes);
+    }
+
     private ChangeLogPage.Held Read(Position since, Position applied, long last, int maxBytes)
     {
         var read = entries.Read(since.Index + 1, last, maxBytes);
@@ -95,7 +105,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
             if (IsReported(change, done, i))
             {
                 var put = change as Change.Put;
-                var isErased = put is not null && _erasures.Contains(put.Collection, put.Id, entry.Index);
+                var isErased = _erasures.Contains(change.Collection, change.Id, entry.Index);
                 var body = put is null || isErased ? default : put.Body;
                 var expiresAt = put?.Expiry?.From(entry.Timestamp);
                 made.Add(new CommittedChange(change.Collection, change.Id, done.Results[i], body, expiresAt) { IsErased = isErased });
@@ -103,7 +113,7 @@ internal sealed class ChangeLogReader(SqliteConnection connection, EntryReader e
         }
 
         // Report no author for a Forget: it removes the row of a hidden document, but did not delete the document.
-        var hasAuthor = !command.Author.IsEmpty && command.Changes is not [Change.Forget];
+        var hasAuthor = !command.Author.IsEmpty && command.Changes is not [Change.Forget, ..];
         return new(entry.Position, entry.Timestamp, made) { Author = hasAuthor ? Encoding.UTF8.GetString(command.Author.Span) : null };
     }
 

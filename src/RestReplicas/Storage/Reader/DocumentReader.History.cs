@@ -33,6 +33,18 @@ public sealed partial class DocumentReader
     public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, state) =>
         state.Format.HasHistory && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
 
+    /// <summary>Whether the entry at an index is known to belong to a request.</summary>
+    public bool IsStepOf(RequestName request, long index) =>
+        Read((reader, _) => new RequestSteps(reader.Connection, request).Include(index));
+
+    /// <inheritdoc cref="VersionSearch.Read"/>
+    public VersionPage SearchVersions(DocumentQuery query, VersionPosition after) => Read((reader, state) =>
+    {
+        var prepared = WithSchema(reader.Connection, query.WithInstants(state.Format.Instants));
+        using var search = new VersionSearch(reader.Connection, reader.Changes, state.Hidden, prepared);
+        return search.Read(after);
+    });
+
     /// <inheritdoc cref="HistoryStatus.Read"/>
     public HistoryStatus ReadHistoryStatus(long since) =>
         Read((reader, state) => HistoryStatus.Read(reader.Connection, since, lastEntry: state.Hidden.Now));

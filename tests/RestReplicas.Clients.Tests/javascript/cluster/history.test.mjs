@@ -15,6 +15,19 @@ test('restore previews and undoes a patchWhere, and keeps later changes', async 
   same((await toArray(rooms.list())).map(({ value }) => value.price), [90, 75]);
 });
 
+test('restore undoes a call by its result, whose name does not change comparisons', async () => {
+  const store = connect();
+  const rooms = newCollection(store);
+  await store.batch().put(rooms, 'a', { price: 90 }).put(rooms, 'b', { price: 70 }).execute();
+  const mistake = await rooms.patchWhere({ 'price[nin]': [70, 80] }, { price: 0 });
+  same(Object.keys(mistake), ['patched', 'unfit', 'at', 'until']);
+  same((await rooms.restore(mistake, {}, { preview: true })).items.map(({ id }) => id), ['a']);
+  const undo = await rooms.restore(mistake);
+  same([undo, (await rooms.get('a'))?.value.price], [{ restored: 1, skipped: 0, changed: 0 }, 90]);
+  await rooms.restore(undo.request ?? '');
+  same((await rooms.get('a'))?.value.price, 0);
+});
+
 test('A deleted document is read at an earlier time, is restored once, and then has two versions', async () => {
   const store = connect();
   const bookings = newCollection(store);

@@ -56,6 +56,7 @@ public sealed class KeyTableTests : IDisposable
         ("POST /v1/{collection}/_delete", "both", "/v1/books/_delete", Query),
         ("POST /v1/{collection}/_patch", "both", "/v1/books/_patch", """{"where":{"title":"Edda"},"patch":{}}"""),
         ("POST /v1/{collection}/_update", "both", "/v1/books/_update", """{"where":{"title":"Edda"},"update":{"$inc":{"n":1}}}"""),
+        ("POST /v1/{collection}/_erase", "both", "/v1/books/_erase", """{"where":{"n":-1}}"""),
         ("POST /v1/{collection}/_restore", "both", "/v1/books/_restore", """{"at":"2026-12-22"}"""),
         ("GET /v1/{collection}/_schema", "read", "/v1/books/_schema", null),
         ("PUT /v1/{collection}/_schema", "write", "/v1/books/_schema", "{}"),

@@ -93,7 +93,7 @@ internal static class ConstraintRequests
         var moment = PointInTime.Parse(at, isTerm: _ => true)!;
         var end = until is null ? null : PointInTime.Parse(until, isTerm: _ => true);
         var query = new DocumentQuery(collection, [], new([]), After: null) { At = moment, Limits = new(1000, 1000, long.MaxValue) };
-        var restore = new BulkRestore(moment, end, node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
+        var restore = new BulkRestore(new(moment, end), node.Node, node.Reader, node.Services.GetRequiredService<RestorePointWaiter>());
         var progress = new BulkChangeProgress(new BulkChange(query, restore, int.MaxValue));
         var key = Storage.StoreWorld.Key(collection);
         var attempt = new WriteAttempt(Caller: default, key, Acks.Majority, Deadline.After(Eventually.Limit));

@@ -85,7 +85,7 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Theory]
-    [InlineData("""{"id":"a","patch":{},"upsert":true}""", "need an 'update'")]
+    [InlineData("""{"id":"a","patch":{},"upsert":true}""", "needs an 'update'")]
     [InlineData("""{"id":"a","patch":{},"update":{"$inc":{"n":1}}}""", "not both")]
     [InlineData("""{"id":"a","update":{"$inc":{"n":1}},"upsert":"yes"}""", "true or false")]
     [InlineData("""{"id":"a","update":{"$inc":{"n":1}},"upsert":true,"ifMatch":"*"}""", "'ifMatch'")]

@@ -31,6 +31,9 @@ internal static class HistoryRequests
         this WebNode node, string collection, TestResponse change, params (string Name, string Value)[] headers) =>
         node.Send("POST", $"/v1/{collection}/_restore?.at={change["Replica-At"]}&.until={change["Replica-Until"]}", headers);
 
+    public static Task<TestResponse> UndoRequest(this WebNode node, string collection, TestResponse change, string more = "") =>
+        node.Send("POST", $"/v1/{collection}/_restore?.request={change.Is(200)["Replica-Request"]}{more}");
+
     /// <summary>Returns a member of each item of a page, separated by commas; a dash where it is missing.</summary>
     public static string JoinItemField(this TestResponse page, string member) => string.Join(
         ',',

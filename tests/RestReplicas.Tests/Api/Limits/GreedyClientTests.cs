@@ -42,6 +42,7 @@ public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : I
         new("POST /v1/{collection}/_update", "/v1/OWN/_update", """{"where":{"name":"Ida"},"update":{"$set":{"n":2}}}"""),
         new("POST /v1/{collection}/_restore", "/v1/OWN/_restore?.at=THEN&name=Ida"),
         new("POST /v1/{collection}/_restore", "/v1/OWN/_restore?.at=THEN&name=Ida&preview=true") { Case = "preview" },
+        new("POST /v1/{collection}/_erase", "/v1/OWN/_erase", """{"where":{"name":"Nobody"}}"""),
         new("GET /v1/{collection}/_schema", "/v1/OWN-described/_schema"),
         new("PUT /v1/{collection}/_schema", "/v1/OWN-new/_schema", """{"type":"object"}"""),
         new("PUT /v1/{collection}/_indexes/{name}", "/v1/OWN-new/_indexes/a", """{"path":"a"}""".PadRight(Large.Length)),

@@ -58,7 +58,7 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
 
     [Theory]
     [InlineData("total[$gt]=1", "A comparison is written total[gt]=….")]
-    [InlineData("status[nin]=a,b", """{"where": {"status": {"$nin": …}}}.""")]
+    [InlineData("status[$nin]=a,b", "status[nin]=….")]
     [InlineData("status[ieq]=OPEN", """{"where": {"status": {"$ieq": …}}}.""")]
     [InlineData("tags[$size]=1", """{"where": {"tags": {"$size": …}}}.""")]
     [InlineData("shirt[size]=1", "is written shirt.size.")]

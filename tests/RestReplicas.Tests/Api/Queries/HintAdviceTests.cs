@@ -12,7 +12,7 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
 
     private readonly string _books = $"/v1/books{Guid.NewGuid():N}";
 
-    public static TheoryData<string> Operators => [.. UrlFilter.Operators.Split(", ").Where(name => name != "ne")];
+    public static TheoryData<string> Operators => [.. UrlFilter.Operators.Split(", ").Where(name => name is not ("ne" or "nin"))];
 
     private WebNode Node => fixture.Node;
 

@@ -14,7 +14,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         "POST /v1/{collection}", "PATCH /v1/{collection}", "DELETE /v1/{collection}", "GET /v1/{collection}/{id}", "HEAD /v1/{collection}/{id}", "PUT /v1/{collection}/{id}", "DELETE /v1/{collection}/{id}",
         "PATCH /v1/{collection}/{id}", "GET /v1/{collection}/{id}/_versions", "HEAD /v1/{collection}/{id}/_versions", "DELETE /v1/{collection}/{id}/_versions", "POST /v1/{collection}/_restore",
         "POST /v1/{collection}/_find", "POST /v1/{collection}/_summary", "POST /v1/{collection}/_delete", "POST /v1/{collection}/_patch",
-        "POST /v1/{collection}/_validate", "POST /v1/{collection}/_update",
+        "POST /v1/{collection}/_validate", "POST /v1/{collection}/_erase", "POST /v1/{collection}/_update",
         "GET /v1/{collection}/_schema", "HEAD /v1/{collection}/_schema", "PUT /v1/{collection}/_schema", "DELETE /v1/{collection}/_schema",
         "GET /cluster/revocations", "HEAD /cluster/revocations", "POST /cluster/revocations", "POST /cluster/compact/{name}",
         "GET /cluster", "HEAD /cluster", "GET /cluster/events", "HEAD /cluster/events", "GET /cluster/history", "HEAD /cluster/history", "POST /cluster/transfer", "POST /cluster/level", "PUT /cluster/voters/{name}", "DELETE /cluster/voters/{name}", "GET /cluster/backup", "GET /cluster/rolled-back", "HEAD /cluster/rolled-back",
@@ -49,7 +49,9 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("GET /v1/{collection}/_changes", "collection,since,Last-Event-ID,lastEventId,limit,include,wait,Accept")]
     [InlineData("DELETE /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,all,keep,Replica-Actor,filters")]
     [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters")]
-    [InlineData("POST /v1/{collection}/_restore", "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters")]
+    [InlineData(
+        "POST /v1/{collection}/_restore",
+        "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters,.request")]
     [InlineData("POST /v1/{collection}/_delete", "collection,acks,timeout,Idempotency-Key,Content-Encoding,Replica-Actor")]
     [InlineData("POST /v1/{collection}/_summary", "collection,consistency,maxStaleness,minPosition,timeout,Cache-Control,Content-Encoding")]
     [InlineData("GET /health/follower", "maxStaleness")]

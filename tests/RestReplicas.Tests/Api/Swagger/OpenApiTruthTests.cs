@@ -147,6 +147,7 @@ public class OpenApiTruthTests
             ("_find", """{"limit":1}"""),
             ("_summary", $"{{{Where}}}"),
             ("_validate", """{"schema":{"required":["isbn"]}}"""),
+            ("_erase", $"{{{Where}}}"),
             ("_delete", $"{{{Where}}}"),
             ("_patch", $$$"""{{{{Where}}},"patch":{}}"""),
             ("_restore", $$"""{{{Where}},"at":"{{at}}"}"""),

@@ -23,7 +23,8 @@ internal static class AggregationHints
     {
         const string Effect = "Continue with 'next', and add up the pages. These totals cover only some documents";
         var ofStop = page.Stop is { } stop ? StopHints.Of(Effect, stop, request.List.Query, reader) : null;
-        return StopHints.Join(ofStop, OfGroups(request, page, reader, context));
+        var ofMistakes = StopHints.Join(ListHints.Of(request.List.Filters), OfGroups(request, page, reader, context));
+        return StopHints.Join(ofStop, ofMistakes);
     }
 
     private static string? OfGroups(
@@ -47,7 +48,7 @@ internal static class AggregationHints
         var withoutNumbers = request.Numbers.Where((_, i) => groups.All(group => group.Numbers[i].Count == 0));
         var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
             .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
-            .Concat(list.Filters.Where(given => given.Operator == "ne").Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
+            .Concat(list.Filters.Where(given => given.ExcludesValues).Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
         return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
     }
 

@@ -27,7 +27,7 @@ internal static class ExcludedValues
     }
 
     private static IEnumerable<Filter.Field> FieldsOf(GivenFilter given) =>
-        given.Operator == "ne" ? given.Filter.Leaves.OfType<Filter.Field>().Where(field => !field.Path.IsMetadata) : [];
+        given.ExcludesValues ? given.Filter.Leaves.OfType<Filter.Field>().Where(field => !field.Path.IsMetadata) : [];
 
     private static Filter InArray(Filter.Field field) =>
         Filter.All([new Filter.Negation(field), field with { Path = field.Path.Plain, TriesElements = true, CrossesArrays = true }]);
@@ -35,11 +35,13 @@ internal static class ExcludedValues
     private static string Hint(GivenFilter given, FieldPath path, DocumentSample having)
     {
         var each = having.IntoArray(path);
-        var excludesAll = each is not null && having.Matching(UrlFilter.Parse($"{each}[ne]", given.Value, out _)!).Count == 0;
+        var ofElements = $"{each}[{given.Operator}]";
+        var excludesAll = each is not null && having.Matching(UrlFilter.Parse(ofElements, given.Value, out _)!).Count == 0;
         var remedy = excludesAll
-            ? $"write {each}[ne]={given.Value}"
-            : $$$"""send the filter in a body, with "where": {"{{{path.Plain}}}": {"$ne": …}}""";
-        return $"The document '{having.FirstId}' has {given.Value} inside an array, where {given.Name} does not look, so it matches. "
+            ? $"write {ofElements}={given.Value}"
+            : $$$"""send the filter in a body, with "where": {"{{{path.Plain}}}": {"${{{given.Operator}}}": …}}""";
+        var value = given.Operator == "nin" ? $"one of {given.Value}" : given.Value;
+        return $"The document '{having.FirstId}' has {value} inside an array, where {given.Name} does not look, so it matches. "
             + $"To leave such documents out, {remedy}.";
     }
 }

@@ -50,7 +50,7 @@ internal static partial class OperatorHints
         ? $"If '{nested.Groups[2]}' is a field or a position, its path is written {nested.Groups[1]}.{nested.Groups[2]}."
         : null;
 
-    private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|in|i?like|i?contains|starts_?with|prefix|exists)";
+    private const string Operators = @"(?<operator>gte?|lte?|neq?|eq|not|n?in|i?like|i?contains|starts_?with|prefix|exists)";
 
     [GeneratedRegex(
         $@"^(?<member>.+?)(_{{1,2}}{Operators}|\[\$?{Operators}\]|(?<operator>[<>!~])(?<value>[^<>!~]*))$",
@@ -61,7 +61,7 @@ internal static partial class OperatorHints
     private static partial Regex Between();
 
     /// <summary>Without a $, <c>size</c>, <c>type</c> and <c>all</c> are more likely names.</summary>
-    [GeneratedRegex(@"^([^\[\]]+)\[(?:\$|(?!size|type|all))(nin|ieq|regex|elemMatch|size|type|all)\]$")]
+    [GeneratedRegex(@"^([^\[\]]+)\[(?:\$|(?!size|type|all))(ieq|regex|elemMatch|size|type|all)\]$")]
     private static partial Regex OnlyInJson();
 
     [GeneratedRegex(@"^([^\[\]]+)\[([A-Za-z0-9_-]+)\]$")]

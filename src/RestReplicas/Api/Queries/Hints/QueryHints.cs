@@ -3,6 +3,7 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Queries.Hints;
 
@@ -24,7 +25,7 @@ internal static class QueryHints
     {
         var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : null;
         var ofMistake = page.Items is [] ? OfEmpty(list, page, ForeignParameters.ForList, reader, context) : OfItems(list, page, reader);
-        return StopHints.Join(ofStop, ofMistake);
+        return StopHints.Join(ofStop, StopHints.Join(ListHints.Of(list.Filters), ofMistake));
     }
 
     /// <param name="advise">Returns what this route takes in place of a parameter of another API.</param>
@@ -41,6 +42,10 @@ internal static class QueryHints
         var mayBeEmpty = cost.Rows == 0 && isComplete && list.Query.After is null;
         return ofFilters ?? (mayBeEmpty ? OfCollection(list, reader, context) : null);
     }
+
+    /// <summary>Returns the hint about the sort by which a document was the first match.</summary>
+    public static string? OfSort(QueryRequest list, StoredDocument first, QueryCost cost, DocumentReader reader) =>
+        OfSortAndFields(list, new DocumentSample([first]), new(() => DocumentSample.Read(reader, list.Query, cost)));
 
     private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
         page.Next is null || page.Items.Count == list.Query.Limits.Documents

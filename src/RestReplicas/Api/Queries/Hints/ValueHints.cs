@@ -14,7 +14,7 @@ internal static partial class ValueHints
     {
         var path = given.Field!.Path;
         var value = given.Value;
-        if (value.Length > MaxLength || given.Operator is "ne" or "exists")
+        if (value.Length > MaxLength || given.Operator is "ne" or "nin" or "exists")
         {
             return null;
         }

@@ -31,11 +31,23 @@ public static class Cursor
         }
 
         packed.Text(position.Id);
-        return Base64Url.EncodeToString([.. Checksum(packed.Written.Span, queryKey), .. packed.Written.Span]);
+        if (position.FirstStep is { } firstStep)
+        {
+            packed.Position(firstStep);
+        }
+
+        return Seal(packed, queryKey);
     }
 
     /// <summary>Returns null if the text is not a cursor of this query.</summary>
-    public static QueryPosition? Read(string text, ReadOnlySpan<byte> queryKey)
+    public static QueryPosition? Read(string text, ReadOnlySpan<byte> queryKey) => Open(text, queryKey, ReadPosition);
+
+    internal static string Seal(ByteWriter packed, ReadOnlySpan<byte> queryKey) =>
+        Base64Url.EncodeToString([.. Checksum(packed.Written.Span, queryKey), .. packed.Written.Span]);
+
+    /// <summary>Reads the content of <see cref="Seal"/>. Returns null if the text is not a cursor of this query.</summary>
+    internal static T? Open<T>(string text, ReadOnlySpan<byte> queryKey, Func<ByteReader, T?> read)
+        where T : class
     {
         if (text.Length > MaxLength || !Base64Url.IsValid(text) || Base64Url.DecodeFromChars(text) is not { Length: > ChecksumLength } bytes
             || !bytes.AsSpan(0, ChecksumLength).SequenceEqual(Checksum(bytes.AsSpan(ChecksumLength), queryKey)))
@@ -46,28 +58,35 @@ public static class Cursor
         try
         {
             var packed = new ByteReader(bytes.AsMemory(ChecksumLength));
-            var format = packed.Byte();
-            if (format is not (Format or FormatWithShortOffsets))
-            {
-                return null;
-            }
-
-            var keys = new byte[packed.Count()][];
-            for (var i = 0; i < keys.Length; i++)
-            {
-                keys[i] = packed.Blob().ToArray();
-            }
-
-            var id = packed.Text();
-            return packed.AtEnd && keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
-                ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets }
-                : null;
+            var content = read(packed);
+            return packed.AtEnd ? content : null;
         }
         catch (InvariantBrokenException)
         {
             // The checksum matches, but the content is malformed: a client has computed the checksum itself.
             return null;
         }
+    }
+
+    private static QueryPosition? ReadPosition(ByteReader packed)
+    {
+        var format = packed.Byte();
+        if (format is not (Format or FormatWithShortOffsets))
+        {
+            return null;
+        }
+
+        var keys = new byte[packed.Count()][];
+        for (var i = 0; i < keys.Length; i++)
+        {
+            keys[i] = packed.Blob().ToArray();
+        }
+
+        var id = packed.Text();
+        Position? firstStep = packed.AtEnd ? null : packed.Position();
+        return keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
+            ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets, FirstStep = firstStep }
+            : null;
     }
 
     private static byte[] Checksum(ReadOnlySpan<byte> position, ReadOnlySpan<byte> queryKey) =>

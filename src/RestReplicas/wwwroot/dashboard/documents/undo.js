@@ -79,12 +79,13 @@ async function putBack(page, { text, expires }, deletion) {
  * @param {Page} page
  * @param {Period} deletion
  */
-async function restore({ collection, id }, { before, until }) {
+async function restore({ collection, id }, { before, until, request }) {
   if (!before || !until) {
     return false;
   }
 
-  const query = new URLSearchParams({ '.at': before, '.until': until, '.id': id });
+  const query = new URLSearchParams(request ? { '.request': request } : { '.at': before, '.until': until });
+  query.set('.id', id);
   const response = await call(`${pathTo(collection, '_restore')}?${query}`, { method: 'POST' });
   const { restored } = await response.json();
   return restored === 1;

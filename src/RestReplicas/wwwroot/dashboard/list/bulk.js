@@ -16,6 +16,7 @@ import { make } from '../shared/dom.js';
  * @typedef {object} Period
  * @property {string} [before] the moment before a change; missing below level 4
  * @property {string} [until] the position after it; missing below level 5
+ * @property {string} [request] the name that undoes it alone; missing below level 8
  */
 
 /**
@@ -51,7 +52,8 @@ export async function changeAll(kind, collection, selection, show) {
       show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
       const response = await callWithQuery(pathTo(collection, ...route), query, { method });
       const answer = await response.json();
-      const { before, until } = periodOf(response);
+      const { before, until, request } = periodOf(response);
+      result.request = request;
       result.before ??= before;
       result.until = until ?? result.until;
       result.number += answer[kind];
@@ -73,7 +75,11 @@ export async function changeAll(kind, collection, selection, show) {
  * @returns {Period}
  */
 export function periodOf({ headers }) {
-  return { before: headers.get('Replica-At') ?? undefined, until: headers.get('Replica-Until') ?? undefined };
+  return {
+    before: headers.get('Replica-At') ?? undefined,
+    until: headers.get('Replica-Until') ?? undefined,
+    request: headers.get('Replica-Request') ?? undefined,
+  };
 }
 
 /**

@@ -49,7 +49,7 @@ export function offerUndo(message, text, undo, trouble) {
  * @param {Content} [trouble]
  */
 export function reportDeletion(message, deletion, trouble) {
-  const { collection, selection, number, before, until } = deletion;
+  const { collection, selection, number, before, until, request } = deletion;
   const text = `Deleted ${documents(number)} of ${collection}.`;
   if (!before) {
     message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
@@ -61,7 +61,7 @@ export function reportDeletion(message, deletion, trouble) {
   const undo = async () => {
     message.show(busy('Restoring …'));
     takenIds = await existingAmong(collection, takenIds); // a second undo must not find what the first has restored
-    const query = await undoQuery(deletion, before);
+    const query = request ? requestQuery(request, deletion.ids) : await undoQuery(deletion, before);
     const result = await changeAll('restored', collection, query, progress => message.show(progress));
     restored += result.number;
     const back = `${documentsAre(restored)} back.`;
@@ -70,9 +70,10 @@ export function reportDeletion(message, deletion, trouble) {
       return;
     }
 
-    const hasAllFilters = [...selection.keys()].every(name => query.has(name)); // or other documents were skipped, too
+    // Otherwise, other documents were skipped, too.
+    const isOnlyOwn = request !== undefined || [...selection.keys()].every(name => query.has(name));
     const rest = number - restored - result.conflicts;
-    const account = [text, back, ...describeRest(rest, takenIds, hasAllFilters ? result.skipped : 0)].join(' ');
+    const account = [text, back, ...describeRest(rest, takenIds, isOnlyOwn ? result.skipped : 0)].join(' ');
     if (result.conflicts) {
       offerUndo(message, account, undo, await conflictNotice(collection, before, result));
     } else if (rest > 0) {
@@ -155,7 +156,16 @@ export async function schemaVersionFor(collection, selection) {
 }
 
 /**
- * Returns the query that undoes a deletion. With .until, what others have deleted since stays deleted. But .until
+ * Returns the query that undoes one request. The ids spare the node a search of the whole collection.
+ * @param {string} request
+ * @param {string[] | undefined} ids
+ */
+function requestQuery(request, ids) {
+  return new URLSearchParams({ '.request': request, ...ids && { '.id[in]': ids.join(',') } });
+}
+
+/**
+ * Returns the query that undoes a period. With .until, what others have deleted since stays deleted. But .until
  * also overwrites what they have written between the steps of a deletion, so it is only for one that took one step.
  * Nodes judge .valid by today's schema, so that filter stays only if it is needed and still means the same.
  * @param {Deletion} deletion

@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Rows;
 
-namespace RestReplicas.Documents.BulkChanges;
+namespace RestReplicas.Documents.History;
 
 /// <summary>The end of the period whose changes a restore undoes. The end itself is not part of the period.</summary>
 /// <param name="Time">In Unix milliseconds.</param>

@@ -1,0 +1,95 @@
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Queries;
+using RestReplicas.Client.Sending;
+
+namespace RestReplicas.Client;
+
+// Undoes requests and periods.
+public sealed partial class ReplicaCollection<T>
+{
+    /// <summary>
+    /// Undoes one bulk change, batch or restore in this collection. Documents that were written or deleted since stay as they are, and so
+    /// do documents that the request created. Needs cluster level 8.
+    /// </summary>
+    /// <param name="request">The request's name, such as <see cref="PatchResult.Request"/>.</param>
+    /// <param name="query">Filters that select documents by their content before the request. By default all.</param>
+    /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<RestoreResult> UndoAsync(
+        string request, ListQuery query = default, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
+        Restore(RestoreRequest(query, Named(request)), idempotencyKey, cancellationToken);
+
+    /// <summary>Returns the documents that <see cref="UndoAsync"/> would restore, with their earlier content. Changes nothing.</summary>
+    /// <inheritdoc cref="UndoAsync"/>
+    public IAsyncEnumerable<Document<T>> PreviewUndoAsync(
+        string request, ListQuery query = default, CancellationToken cancellationToken = default) =>
+        Preview(query, Named(request), cancellationToken);
+
+    /// <summary>
+    /// Restores documents that existed at a time and were deleted later. They keep their ids. Without <paramref name="until"/>, nothing
+    /// else changes.
+    /// </summary>
+    /// <param name="time">A time before the mistake.</param>
+    /// <param name="query">
+    /// Filters that select documents by their content at that time: <c>"arrival[prefix]=2027-08"</c>. By default all.
+    /// </param>
+    /// <param name="until">
+    /// A time after the mistake, to undo changes too: only documents that were deleted before this time are restored, and documents whose
+    /// last change was before it get their earlier content back.
+    /// </param>
+    /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<RestoreResult> RestoreAsync(
+        DateTimeOffset time,
+        ListQuery query = default,
+        DateTimeOffset? until = null,
+        string? idempotencyKey = null,
+        CancellationToken cancellationToken = default) =>
+        await Restore(RestoreRequest(query, Period(time, until)), idempotencyKey, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Returns the documents that <see cref="RestoreAsync"/> would restore, with their earlier content. Changes nothing.</summary>
+    /// <param name="time">A time before the mistake.</param>
+    /// <param name="query">As for <see cref="RestoreAsync"/>.</param>
+    /// <param name="until">As for <see cref="RestoreAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    public IAsyncEnumerable<Document<T>> PreviewRestoreAsync(
+        DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
+        Preview(query, Period(time, until), cancellationToken);
+
+    private static QueryParameter?[] Named(string request) => string.IsNullOrEmpty(request)
+        ? throw new ArgumentException("The request has no name: it has changed nothing, or the cluster is below level 8.", nameof(request))
+        : [QueryParameter.Of(".request", request)];
+
+    private static QueryParameter?[] Period(DateTimeOffset time, DateTimeOffset? until) =>
+    [
+        ReadConsistency.AsOf(time).ToParameter(minPosition: null),
+        until is { } end ? QueryParameter.OfTime(".until", WireFormat.Write(end)) : null,
+    ];
+
+    private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled) =>
+        List(RestoreRequest(query, [.. scope, QueryParameter.Of("preview", "true")]) with { IsPlain = true }, id: null, cancelled);
+
+    private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
+    {
+        var first = request with { IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var result = new RestoreResult(Restored: 0, Changed: 0);
+        for (var next = first; next is not null;)
+        {
+            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var step = answer.Read(WireFormat.Default.RestoreResponse);
+            result = result.Add(step) with { Request = answer.RequestName };
+            next = first.After(step.Next);
+        }
+
+        return result;
+    }
+
+    private Request RestoreRequest(ListQuery query, QueryParameter?[] parameters)
+    {
+        // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
+        var filters = Parse(query);
+        var skipsGuard = filters is { NeedsBody: true, HasFilterForMissing: false };
+        var whole = filters.Prepend([.. parameters, skipsGuard ? QueryParameter.All : null]);
+        return new(HttpMethod.Post, $"{_path}/_restore") { Query = whole };
+    }
+}

@@ -1,0 +1,46 @@
+using RestReplicas.Api.BulkChanges;
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Http;
+using RestReplicas.Api.OpenApi;
+
+namespace RestReplicas.Api.Erasures;
+
+/// <summary>OpenAPI documentation of the route of <see cref="ErasureHandler"/>.</summary>
+public static class ErasureDocs
+{
+    public static readonly RouteDocs Post = new(
+        "eraseVersions",
+        "Erase the history of matching documents",
+        "Erases all earlier versions of each document that has a matching version on any node, also of deleted documents. "
+        + "Current documents stay, so delete them first. This cannot be undone: try it with `preview`.")
+    {
+        Parameters =
+        [
+            .. BulkChangeDocs.DeleteWhere.Parameters.Where(each => each != SharedDocs.Actor && each.Name != IdempotencyKeyHeader.Name),
+        ],
+        Bodies = [SharedDocs.Query(typeof(EraseQuery), $$"""{"preview":true,{{BulkChangeDocs.WhereOfChange}}}""")],
+        Responses =
+        [
+            new(
+                200,
+                "If 'next' is not null, repeat the request with it as cursor. If 'unsearched' names nodes, start again later.",
+                """{"erased":40,"current":0,"unsearched":[],"next":null}""",
+                typeof(ErasureBody)),
+        ],
+        Problems =
+        [
+            .. SharedDocs.UnconditionalProblems.Where(problem => problem.Status != StatusCodes.Status422UnprocessableEntity),
+            .. SharedDocs.QueryProblems,
+            WriteResponse.NeedsLevel(ClusterLevel.ErasureByFilter),
+        ],
+    };
+}
+
+/// <summary>The documents whose history is erased. One version must match all filters.</summary>
+/// <param name="Where">The filter, in MongoDB's language.</param>
+/// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
+/// <param name="Preview">Only lists the ids of the documents.</param>
+/// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
+/// <param name="All">Confirms that the filter may select all documents.</param>
+public sealed record EraseQuery(
+    object? Where = null, string? Filters = null, bool? Preview = null, string? Cursor = null, bool? All = null);

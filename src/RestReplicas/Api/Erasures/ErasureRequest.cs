@@ -1,0 +1,78 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Queries.Hints;
+using RestReplicas.Documents;
+using RestReplicas.Documents.Erasures;
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Api.Erasures;
+
+/// <summary>An erasure by a filter, or its preview, which the leader runs, too.</summary>
+internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, ErasureParameters Parameters, WriteConditions Conditions)
+    : WriteRequest(Conditions)
+{
+    /// <summary>An erasure holds stored versions in memory, as a patch does.</summary>
+    public override bool HasPatches => true;
+
+    public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
+        Writer.Write(attempt, Erasure);
+
+    public override WriteResponse Answer(WriteResponse result) =>
+        new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(ToBody(ofFilter: null)) };
+
+    /// <param name="ofFilter">A hint at a mistake in the filter; null if there is none.</param>
+    public ErasureBody ToBody(string? ofFilter)
+    {
+        var hint = string.Join(' ', Advise().Append(ofFilter).OfType<string>());
+        var cursor = new ErasureCursor(Erasure.Position, Erasure.HasMatched, Erasure.Unsearched);
+        return new ErasureBody(
+            Erased: Erasure.IsPreview ? 0 : Erasure.Ids.Count,
+            Erasure.Current,
+            Unsearched: [.. Erasure.Unsearched],
+            Next: Erasure.IsComplete ? null : cursor.Write(Parameters.QueryKey))
+        {
+            Ids = Erasure.IsPreview ? [.. Erasure.Ids] : null,
+            Hint = hint is "" ? null : hint,
+        };
+    }
+
+    private IEnumerable<string?> Advise()
+    {
+        yield return ListHints.Of(Parameters.List.Filters);
+        if (Erasure is { IsPreview: true, Ids.Count: > 0 })
+        {
+            yield return "All earlier versions of these documents would be erased, also those that do not match. That cannot be undone.";
+        }
+
+        if (Erasure is { IsComplete: true, HasMatched: false })
+        {
+            yield return "No version matches. Unless they were erased before, check the spelling of the filter's fields and values.";
+        }
+
+        if (Erasure.Current > 0)
+        {
+            yield return "Some current documents match, and stay. Delete or change them, and erase afterwards.";
+        }
+
+        if (Erasure.Unsearched.Count > 0)
+        {
+            yield return $"Versions may remain on {string.Join(", ", Erasure.Unsearched)}, which could not be searched. "
+                + "When all nodes are up to date, repeat the request without a cursor. A busy node needs a longer timeout.";
+        }
+    }
+}
+
+/// <summary>The response to an erasure by a filter. It is complete if 'next' is null and 'unsearched' is empty.</summary>
+/// <param name="Erased">The number of documents whose earlier versions were erased; 0 in a preview.</param>
+/// <param name="Current">The number of documents whose current version matches. That version stays.</param>
+/// <param name="Unsearched">The nodes that could not be searched, also in the requests before the cursor.</param>
+/// <param name="Next">Null at the end of the search. Otherwise, send the same request with this <c>cursor</c>.</param>
+public sealed record ErasureBody(int Erased, int Current, IReadOnlyList<string> Unsearched, string? Next)
+{
+    /// <summary>In a preview, the documents whose earlier versions would be erased. A later page may repeat an id.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Ids { get; init; }
+
+    /// <summary>The steps that remain, or a possible mistake in the filter.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Hint { get; init; }
+}

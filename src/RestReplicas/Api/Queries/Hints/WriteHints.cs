@@ -1,0 +1,40 @@
+using RestReplicas.Api.Http;
+using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Scheduling;
+using RestReplicas.Storage;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Api.Queries.Hints;
+
+/// <summary>
+/// Gives a write the hints that a list with its query has. A hint is null if it cannot be found now, because the write has its outcome.
+/// </summary>
+public sealed class WriteHints(RequestWork work, DocumentReader reader)
+{
+    internal ValueTask<string?> OfNoMatch(QueryRequest list, QueryCost cost, HttpContext context) =>
+        TryFind(context, () => QueryHints.OfEmpty(list, cost, isComplete: true, Advise, reader, context));
+
+    /// <summary>A usual update, whose match has a plain value at each path of the sort, waits for no turn.</summary>
+    internal ValueTask<string?> OfSort(QueryRequest list, StoredDocument first, QueryCost cost, HttpContext context) =>
+        list.Query.Order.ValuePaths.Any(path => first.ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Missing or (byte)ValueKey.Kind.Array])
+            ? TryFind(context, () => QueryHints.OfSort(list, first, cost, reader))
+            : default;
+
+    private async ValueTask<string?> TryFind(HttpContext context, Func<string?> find)
+    {
+        try
+        {
+            return await work.Run(context, find);
+        }
+        catch (Exception e) when (e is NoTurnException or DamagedStateException or CostlyDocumentException)
+        {
+            return null;
+        }
+    }
+
+    private static string? Advise(string parameter) => parameter == "all"
+        ? """Here it is a filter. To patch every document, POST {"all": true, "patch": …} to _patch."""
+        : null;
+}

@@ -1,0 +1,13 @@
+using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.Rows;
+
+namespace RestReplicas.Documents.Erasures;
+
+/// <summary>The query of an erasure, with its guard. Each node guards its own matches, because their content never leaves it.</summary>
+/// <param name="Check">See <see cref="BulkChange.CheckFilters"/>.</param>
+/// <param name="Judge">See <see cref="BulkChange.JudgeFilters"/>.</param>
+public sealed record GuardedQuery(
+    DocumentQuery Query,
+    Func<IReadOnlyList<StoredDocument>, WriteResult.Unclear?> Check,
+    Func<GuardSample, ValueTask<WriteResult.Unclear?>> Judge);

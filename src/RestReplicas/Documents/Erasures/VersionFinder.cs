@@ -1,0 +1,84 @@
+using RestReplicas.Common;
+using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Peers;
+using RestReplicas.Replication;
+using RestReplicas.Scheduling;
+using RestReplicas.Storage;
+using RestReplicas.Storage.History;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Reader;
+
+namespace RestReplicas.Documents.Erasures;
+
+/// <summary>Searches the versions of all nodes, because each node trims its own history and log.</summary>
+public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader reader, QueryRunner queries)
+{
+    internal const int StepDocuments = 200;
+
+    private static readonly QueryLimits PageLimits =
+        new(StepDocuments, Rows: null, Bytes: null, PageBytes: 1 << 20) { Time = TimeSpan.FromMilliseconds(200) };
+
+    private static readonly TimeSpan MinPeerTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns null if this node has found damage.</summary>
+    /// <exception cref="NoTurnException">The deadline has passed before the search could begin.</exception>
+    public async Task<VersionPage?> SearchHere(ClientId client, GuardedQuery search, VersionQuestion question, Deadline deadline)
+    {
+        try
+        {
+            var page = await queries.RunOnce(client, deadline, pause =>
+                reader.SearchVersions(search.Query with { Limits = PageLimits with { Pause = pause } }, question.After));
+            return page.Matches is [] ? page : page with { Refusal = await Guard(client, search, page, question.IsFirst, deadline) };
+        }
+        catch (CostlyDocumentException e)
+        {
+            return new VersionPage(Matches: [], question.After) { Refusal = new RefusedFilter(e.Parameter, e.Message) };
+        }
+        catch (DamagedStateException e)
+        {
+            node.ReportDamage(e.Damage);
+        }
+        catch (DamagedEntryException e)
+        {
+            node.RepairEntry(e.Index);
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the next matches, as far as all nodes have searched. A node that fails is recorded, and left out.</summary>
+    internal async Task<VersionPage> SearchAll(ClientId client, Erasure erasure, Deadline deadline)
+    {
+        var status = node.Status;
+        var voters = status.View.Configuration!.Voters.Select(voter => voter.Name);
+        var all = voters.Union(status.View.Followers.Select(follower => follower.Name)).Union(status.View.AbsentLearners ?? []);
+        var names = all.Where(name => !erasure.Unsearched.Contains(name.Value)).ToList();
+        var question = new VersionQuestion(erasure.Collection, erasure.Position, status.Applied.Index, IsFirst: !erasure.HasMatched);
+        var peerTime = TimeSpan.FromTicks(Math.Max(MinPeerTime.Ticks, deadline.Limit.Ticks / 3));
+        var responses = await Task.WhenAll(names.Select(name => name == status.Name
+            ? SearchHere(client, erasure.Search, question, deadline)
+            : peers.SearchVersions(name, question, erasure.Text, peerTime)));
+        erasure.Unsearched.UnionWith(names.Where((_, number) => responses[number] is null).Select(name => name.Value));
+        return Merge([.. responses.OfType<VersionPage>()]);
+    }
+
+    private static VersionPage Merge(List<VersionPage> pages)
+    {
+        var through = pages.Select(page => page.Through).Min(VersionPosition.Order) ?? VersionPosition.End;
+        var matches = pages.SelectMany(page => page.Matches).Where(match => VersionPosition.Order.Compare(match.At, through) <= 0);
+        return new VersionPage([.. matches.DistinctBy(match => match.Id)], through)
+        {
+            Refusal = pages.Find(page => page.Refusal is not null)?.Refusal,
+        };
+    }
+
+    /// <summary>Judges the filters by the matching versions and the current documents.</summary>
+    private async ValueTask<RefusedFilter?> Guard(ClientId client, GuardedQuery search, VersionPage page, bool isFirst, Deadline deadline)
+    {
+        var matches = new QueryResult.Page(page.Versions, Next: new QueryPosition([], ""), new QueryCost(Rows: 0, Index: null));
+        var sample = new GuardSample(reader, queries, client, search.Query, matches, deadline);
+        var refusal = isFirst ? await search.Judge(sample) : null;
+        refusal ??= await sample.InTurn(() => search.Check(page.Versions));
+        return refusal is var (parameter, why) ? new RefusedFilter(parameter, why) : null;
+    }
+}
