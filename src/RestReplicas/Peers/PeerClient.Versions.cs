@@ -1,5 +1,3 @@
-using RestReplicas.Storage.History;
-
 namespace RestReplicas.Peers;
 
 /// <summary>Has peers search their versions, from <see cref="ClusterLevel.ErasureByFilter"/> on.</summary>

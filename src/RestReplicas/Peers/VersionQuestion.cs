@@ -1,5 +1,3 @@
-using RestReplicas.Storage.History;
-
 namespace RestReplicas.Peers;
 
 /// <summary>Asks a peer for one <see cref="VersionPage"/>. It is a header in JSON; the request's body is that of the client.</summary>

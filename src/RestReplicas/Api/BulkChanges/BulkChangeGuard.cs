@@ -114,7 +114,8 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
         var format = stored switch
         {
             ValueKinds.Time => " Write a time as 2026-12-22T18:27:00Z, or its beginning.",
-            _ when condition.Spelt.HasFlag(stored) && !condition.HasCapitalBoolean => " Write the value without quotes, and in small letters.",
+            _ when condition.Spelt.HasFlag(stored) && !condition.HasCapitalBoolean =>
+                " Write the value without quotes, and in small letters.",
             _ => "",
         };
         return $"The condition on '{condition.Field.Path}' is about {KindClassifier.Describe(condition.Kinds, stored)}, but none of the "

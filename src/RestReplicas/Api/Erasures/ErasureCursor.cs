@@ -1,5 +1,4 @@
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Storage.History;
 
 namespace RestReplicas.Api.Erasures;
 

@@ -5,7 +5,6 @@ using RestReplicas.Documents.Erasures;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Scheduling;
-using RestReplicas.Storage.History;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Peers;

@@ -1,5 +1,4 @@
 using RestReplicas.Replication.Pending;
-using RestReplicas.Storage.History;
 
 namespace RestReplicas.Documents.Erasures;
 

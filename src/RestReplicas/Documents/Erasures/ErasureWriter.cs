@@ -2,7 +2,6 @@ using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
-using RestReplicas.Storage.History;
 
 namespace RestReplicas.Documents.Erasures;
 

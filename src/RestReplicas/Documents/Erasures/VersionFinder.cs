@@ -4,9 +4,9 @@ using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
-using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
+using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.Erasures;
 
@@ -26,9 +26,9 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
     {
         try
         {
-            var page = await queries.RunOnce(client, deadline, pause =>
+            var (page, versions) = await queries.RunOnce(client, deadline, pause =>
                 reader.SearchVersions(search.Query with { Limits = PageLimits with { Pause = pause } }, question.After));
-            return page.Matches is [] ? page : page with { Refusal = await Guard(client, search, page, question.IsFirst, deadline) };
+            return page.Matches is [] ? page : page with { Refusal = await Guard(client, search, versions, question.IsFirst, deadline) };
         }
         catch (CostlyDocumentException e)
         {
@@ -73,12 +73,13 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
     }
 
     /// <summary>Judges the filters by the matching versions and the current documents.</summary>
-    private async ValueTask<RefusedFilter?> Guard(ClientId client, GuardedQuery search, VersionPage page, bool isFirst, Deadline deadline)
+    private async ValueTask<RefusedFilter?> Guard(
+        ClientId client, GuardedQuery search, IReadOnlyList<StoredDocument> versions, bool isFirst, Deadline deadline)
     {
-        var matches = new QueryResult.Page(page.Versions, Next: new QueryPosition([], ""), new QueryCost(Rows: 0, Index: null));
+        var matches = new QueryResult.Page(versions, Next: new QueryPosition([], ""), new QueryCost(Rows: 0, Index: null));
         var sample = new GuardSample(reader, queries, client, search.Query, matches, deadline);
         var refusal = isFirst ? await search.Judge(sample) : null;
-        refusal ??= await sample.InTurn(() => search.Check(page.Versions));
+        refusal ??= await sample.InTurn(() => search.Check(versions));
         return refusal is var (parameter, why) ? new RefusedFilter(parameter, why) : null;
     }
 }

@@ -29,10 +29,10 @@ internal sealed class VersionSearch(SqliteConnection connection, ChangeLogReader
 
     /// <summary>Searches the versions after a position. The page always ends at a later position.</summary>
     /// <exception cref="CostlyDocumentException">The filters take too much work for one version.</exception>
-    public VersionPage Read(VersionPosition after)
+    public (VersionPage Page, IReadOnlyList<StoredDocument> Versions) Read(VersionPosition after)
     {
         var through = after.Id is null ? SearchLog(after.Index) : SearchRows(after);
-        return new VersionPage(_matches, through) { Versions = _versions };
+        return (new VersionPage(_matches, through), _versions);
     }
 
     public void Dispose() => _evaluator.Dispose();

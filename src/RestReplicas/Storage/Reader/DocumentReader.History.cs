@@ -38,12 +38,13 @@ public sealed partial class DocumentReader
         Read((reader, _) => new RequestSteps(reader.Connection, request).Include(index));
 
     /// <inheritdoc cref="VersionSearch.Read"/>
-    public VersionPage SearchVersions(DocumentQuery query, VersionPosition after) => Read((reader, state) =>
-    {
-        var prepared = WithSchema(reader.Connection, query.WithInstants(state.Format.Instants));
-        using var search = new VersionSearch(reader.Connection, reader.Changes, state.Hidden, prepared);
-        return search.Read(after);
-    });
+    public (VersionPage Page, IReadOnlyList<StoredDocument> Versions) SearchVersions(DocumentQuery query, VersionPosition after) =>
+        Read((reader, state) =>
+        {
+            var prepared = WithSchema(reader.Connection, query.WithInstants(state.Format.Instants));
+            using var search = new VersionSearch(reader.Connection, reader.Changes, state.Hidden, prepared);
+            return search.Read(after);
+        });
 
     /// <inheritdoc cref="HistoryStatus.Read"/>
     public HistoryStatus ReadHistoryStatus(long since) =>

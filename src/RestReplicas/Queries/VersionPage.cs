@@ -1,15 +1,9 @@
-using RestReplicas.Storage.Rows;
-
-namespace RestReplicas.Storage.History;
+namespace RestReplicas.Queries;
 
 /// <summary>A part of one node's search of all versions. Nodes send it to the leader as JSON.</summary>
 /// <param name="Through">The position up to which the node has searched.</param>
 public sealed record VersionPage(IReadOnlyList<VersionMatch> Matches, VersionPosition Through)
 {
-    /// <summary>The matching versions, which never leave their node.</summary>
-    [JsonIgnore]
-    public IReadOnlyList<StoredDocument> Versions { get; init; } = [];
-
     /// <summary>The reason why these matches must not be erased; null if there is none.</summary>
     public RefusedFilter? Refusal { get; init; }
 }

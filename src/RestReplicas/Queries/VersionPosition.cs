@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.History;
+namespace RestReplicas.Queries;
 
 /// <summary>
 /// A place in the search of all versions, which means the same on every node. The search reads the stored versions by id, the newest
