@@ -100,7 +100,7 @@ internal sealed class TestCluster
         ];
         Network.RoundTrip = shape.RoundTrip;
         var peers = members.Select((m, i) => (m.Name, Url: Spaces is not null ? In(i, Namespaces.PeerPort)
-            : Local(shape.HasProxies ? Network.AddProxy(m.Name, m.PeerPort, Caller) : m.PeerPort))).ToDictionary(p => p.Name, p => p.Url);
+            : Local(shape.HasProxies ? Network.AddProxy(m.Name, m.PeerPort) : m.PeerPort))).ToDictionary(p => p.Name, p => p.Url);
         foreach (var (node, member) in Nodes.Zip(members))
         {
             node.Settings["Node__Name"] = member.Name;
@@ -256,14 +256,6 @@ internal sealed class TestCluster
         {
             await Testbed.DisposeAsync();
         }
-    }
-
-    /// <summary>Null: the connection is gone, or nobody's who is known.</summary>
-    private string? Caller(int port, int proxy)
-    {
-        var running = Nodes.Where(n => n.Runs).ToList();
-        var owner = Sockets.Owner(port, proxy, running.Select(n => n.Process.Id).Append(Environment.ProcessId));
-        return owner == Environment.ProcessId ? "the test" : running.Find(n => n.Process.Id == owner)?.Name;
     }
 
     /// <summary>All of them, where CI or a developer finds them; to be shown, their ends with the test's result.</summary>

@@ -13,12 +13,10 @@ internal sealed class Network : IAsyncDisposable
     /// <summary>The round trip of all links that are added later. Faults come on top of it.</summary>
     public TimeSpan RoundTrip { get; set; }
 
-    /// <summary>
-    /// A proxy before a server; <paramref name="caller"/> says by its port, and the proxy's, who is on the other end of a
-    /// connection. Whom it does not know is not let through: no cut would hold him.
-    /// </summary>
+    /// <summary>Adds a proxy before a server.</summary>
+    /// <param name="caller">The only caller; null for nodes, which name themselves in their first request.</param>
     /// <returns>The port to connect to instead of <paramref name="port"/>.</returns>
-    public int AddProxy(string server, int port, Func<int, int, string?> caller)
+    public int AddProxy(string server, int port, string? caller = null)
     {
         if (RoundTrip is { Ticks: > 0 } roundTrip)
         {
@@ -26,7 +24,7 @@ internal sealed class Network : IAsyncDisposable
             port = _delays[^1].Port;
         }
 
-        var proxy = new TcpProxy(port, (remote, local) => caller(remote, local) is { } from ? (Between(from, server), Between(server, from)) : null);
+        var proxy = new TcpProxy(port, caller, from => (Between(from, server), Between(server, from)));
         _proxies.Add(proxy);
         return proxy.Port;
     }
@@ -131,15 +129,15 @@ internal sealed class Network : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
         private readonly CancellationTokenSource _end = new();
-        private readonly SemaphoreSlim _lookups = new(1);
-        private readonly ConcurrentStack<TcpClient> _waiting = new();
-        private readonly Func<int, int, (Link There, Link Back)?> _links;
+        private readonly string? _caller;
+        private readonly Func<string, (Link There, Link Back)> _links;
         private readonly int _target;
         private readonly Task _accepting;
 
-        public TcpProxy(int target, Func<int, int, (Link There, Link Back)?> links)
+        public TcpProxy(int target, string? caller, Func<string, (Link There, Link Back)> links)
         {
             _target = target;
+            _caller = caller;
             _links = links;
             _listener.Start();
             _accepting = Accept();
@@ -153,7 +151,6 @@ internal sealed class Network : IAsyncDisposable
             await _accepting;
             _listener.Dispose();
             _end.Dispose();
-            _lookups.Dispose();
         }
 
         private async Task Accept()
@@ -163,9 +160,9 @@ internal sealed class Network : IAsyncDisposable
             {
                 while (true)
                 {
-                    _waiting.Push(await _listener.AcceptTcpClientAsync(_end.Token));
+                    var client = await _listener.AcceptTcpClientAsync(_end.Token);
                     running.RemoveAll(t => t.IsCompleted);
-                    running.Add(Task.Run(ForwardNewest)); // to find out who calls takes time: meanwhile others connect
+                    running.Add(Task.Run(() => Forward(client)));
                 }
             }
             catch (OperationCanceledException)
@@ -174,24 +171,23 @@ internal sealed class Network : IAsyncDisposable
             }
         }
 
-        private async Task ForwardNewest()
+        private async Task Forward(TcpClient client)
         {
-            var (client, links) = await LookUpNewest();
             using var end = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
             using (client)
             using (var server = new TcpClient())
             {
                 try
                 {
-                    if (links is var (there, back))
-                    {
-                        await there.Pass(end.Token);
-                        await server.ConnectAsync(IPAddress.Loopback, _target, end.Token);
-                        client.NoDelay = server.NoDelay = true;
-                        await await Task.WhenAny(
-                            Pump(client.Client, server.Client, there, end.Token),
-                            Pump(server.Client, client.Client, back, end.Token));
-                    }
+                    var head = _caller is null ? await RequestHead.Receive(client.Client, end.Token) : new RequestHead(_caller, Bytes: []);
+                    var (there, back) = _links(head.Caller);
+                    await there.Pass(end.Token);
+                    await server.ConnectAsync(IPAddress.Loopback, _target, end.Token);
+                    client.NoDelay = server.NoDelay = true;
+                    await server.Client.SendAsync(head.Bytes, end.Token);
+                    await await Task.WhenAny(
+                        Pump(client.Client, server.Client, there, end.Token),
+                        Pump(server.Client, client.Client, back, end.Token));
                 }
                 catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
                 {
@@ -200,29 +196,6 @@ internal sealed class Network : IAsyncDisposable
 
                 await end.CancelAsync();
                 client.Client.Close(0); // reset, not a polite end
-            }
-        }
-
-        /// <summary>
-        /// Looks up one caller at a time, the newest first, and none that has given up meanwhile. On a busy machine, callers time out and
-        /// connect again faster than they are looked up, so the oldest would always give up during its own lookup.
-        /// </summary>
-        private async Task<(TcpClient Client, (Link There, Link Back)? Links)> LookUpNewest()
-        {
-            await _lookups.WaitAsync(CancellationToken.None);
-            var client = _waiting.TryPop(out var newest) ? newest : throw new UnreachableException();
-            try
-            {
-                var isWaiting = !_end.IsCancellationRequested && Sockets.IsEstablished(client.Client);
-                return (client, isWaiting ? _links(((IPEndPoint)client.Client.RemoteEndPoint!).Port, Port) : null);
-            }
-            catch (Exception error) when (error is SocketException or IOException)
-            {
-                return (client, null);
-            }
-            finally
-            {
-                _lookups.Release();
             }
         }
 

@@ -2,9 +2,6 @@ namespace RestReplicas.Harness.Networks;
 
 internal static class Sockets
 {
-    private const int TcpInfo = 11;
-    private const byte Established = 1;
-
     private static readonly string[] Tables = ["/proc/net/tcp", "/proc/net/tcp6"];
 
     /// <summary>
@@ -24,15 +21,6 @@ internal static class Sockets
             .Select(fields => $"socket:[{fields[9]}]")
             .ToHashSet();
         return processes.Cast<int?>().FirstOrDefault(process => Descriptors(process!.Value).Any(inodes.Contains));
-    }
-
-    /// <summary>False once the other side has closed the connection, even if what it sent is still unread.</summary>
-    public static bool IsEstablished(Socket socket)
-    {
-        // The first byte of Linux's struct tcp_info is the state.
-        Span<byte> state = stackalloc byte[1];
-        socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, state);
-        return state[0] == Established;
     }
 
     private static string Hex(int port) => ":" + port.ToString("X4", CultureInfo.InvariantCulture);

@@ -133,5 +133,5 @@ internal sealed class RestoredWorld : IAsyncDisposable
         [("Replication:QuorumTimeout", "00:00:00.8"), ("Replication:ElectionSilence", "00:00:01"), ("Replication:CampaignLimit", "00:00:01")];
 
     private string Proxy(string server, string caller, string url) =>
-        $"http://127.0.0.1:{_network.AddProxy(server, new Uri(url).Port, (_, _) => caller)}";
+        $"http://127.0.0.1:{_network.AddProxy(server, new Uri(url).Port, caller)}";
 }
