@@ -11,6 +11,7 @@ public class StorageFullTests
     [
         ("Storage:MaxDatabaseBytes", "8388608"), ("Storage:Reserve", "2097152"), ("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "1048576"),
         ("Writes:TimeLimit", "00:00:50"),
+        ("Writes:OnFollower", "Forward"), // the leader that is full first hands over, also during a request
     ];
 
     [Fact]
