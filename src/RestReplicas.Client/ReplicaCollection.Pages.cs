@@ -81,7 +81,13 @@ public sealed partial class ReplicaCollection<T>
     {
         for (var next = request; next is not null;)
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var sending = SendQuery(next, cancelled);
+            var answer = id is null ? await sending.ConfigureAwait(false) : await sending.UnlessIdIsRefused().ConfigureAwait(false);
+            if (answer is null)
+            {
+                yield break;
+            }
+
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request!, page.Hint);
             foreach (var document in DocumentsOf(page, answer, id))

@@ -32,7 +32,10 @@ public sealed partial class ReplicaCollection<T>
             throw NoDocument(id, ifVersion);
         }
 
-        return await Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken).ConfigureAwait(false);
+        var modifying = Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken);
+        return upsert
+            ? await modifying.ConfigureAwait(false)
+            : await modifying.UnlessIdIsRefused().ConfigureAwait(false) ?? throw NoDocument(id, ifVersion);
     }
 
     internal SingleUpdate UpdateOfId(string id, Action<UpdateBuilder<T>> update, bool upsert, string? ifVersion) =>

@@ -79,9 +79,10 @@ public sealed partial class ReplicaCollection<T>
     public async Task<bool> DeleteAsync(
         string id, string? ifVersion = null, string? idempotencyKey = null, CancellationToken cancellationToken = default)
     {
+        bool NotFound() => ifVersion is null ? false : throw NoDocument(id, ifVersion);
         if (!DocumentIds.IsPossible(id))
         {
-            return ifVersion is null ? false : throw NoDocument(id, ifVersion);
+            return NotFound();
         }
 
         var request = new Request(HttpMethod.Delete, PathOf(id))
@@ -90,7 +91,11 @@ public sealed partial class ReplicaCollection<T>
             IfVersion = ifVersion,
             MayFindNothing = true,
         };
-        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+        if (await _store.Send(request, cancellationToken).UnlessIdIsRefused().ConfigureAwait(false) is not { } answer)
+        {
+            return NotFound();
+        }
+
         if (answer.IsSuccess)
         {
             return true;

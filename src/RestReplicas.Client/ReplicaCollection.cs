@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -17,9 +16,6 @@ namespace RestReplicas.Client;
 public sealed partial class ReplicaCollection<T>
     where T : notnull
 {
-    /// <summary>How long a node may wait for the next change before it answers. A frozen node is noticed soon after this time.</summary>
-    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(5);
-
     private readonly ReplicaStore _store;
     private readonly string _path;
 
@@ -37,7 +33,7 @@ public sealed partial class ReplicaCollection<T>
     internal DocumentFormat<T> Format { get; }
 
     /// <summary>Returns the document, or null if there is none.</summary>
-    /// <param name="id">The document's id. A text that cannot be an id, such as <c>a@b</c>, finds nothing.</param>
+    /// <param name="id">The document's id. A text that cannot be an id, such as <c>a/b</c>, finds nothing.</param>
     /// <param name="consistency">How fresh the data must be. By default, as in the store's options.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>?> GetAsync(string id, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
@@ -54,74 +50,6 @@ public sealed partial class ReplicaCollection<T>
     public IAsyncEnumerable<Document<T>> VersionsAsync(string id, CancellationToken cancellationToken = default) =>
         List(DocumentIds.IsPossible(id) ? new(HttpMethod.Get, $"{PathOf(id)}/_versions") : null, id, cancellationToken);
 
-    /// <summary>
-    /// Returns every change of the collection once and in order, and waits for the next one until it is cancelled. If a node fails, it
-    /// continues with another one. The documents of an emptied collection are returned as deleted within some seconds, possibly after later
-    /// writes of others.
-    /// </summary>
-    /// <param name="since">
-    /// The <see cref="Change{T}.Position"/> of the last change that was seen; null for changes from now on, <c>"0"</c> for all from the
-    /// beginning. If the cluster no longer has these changes, the enumeration ends with <see cref="HttpStatusCode.Gone"/>. Then call
-    /// <see cref="ReplicaStore.GetPositionAsync"/>, read all documents again, and continue from that position.
-    /// </param>
-    /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public async IAsyncEnumerable<Change<T>> ChangesAsync(
-        string? since = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        var position = since ?? await _store.GetPosition(_path, cancellationToken).ConfigureAwait(false);
-        while (true)
-        {
-            var answer = await _store.GetChanges(Name, position, Wait, cancellationToken).ConfigureAwait(false);
-            var page = answer.Read(WireFormat.Default.ChangePage);
-            foreach (var committed in page.Events)
-            {
-                UnreadableDocumentException? first = null;
-                var changes = committed.Changes.Where(change => !Format.IsOfOtherType(change, answer.Body)).ToList();
-                foreach (var change in changes)
-                {
-                    T? value;
-                    try
-                    {
-                        value = change.Document is { } document
-                            ? Read(change.Id, change.Version, committed.Position, document.Of(answer.Body))
-                            : default;
-                    }
-                    catch (UnreadableDocumentException unreadable)
-                    {
-                        first ??= unreadable;
-                        _store.OnUnreadable?.Invoke(unreadable);
-                        continue;
-                    }
-
-                    // Only the last change of a batch has the batch's position, so a reader that stops earlier gets the batch again.
-                    var continueFrom = change == changes[^1] ? committed.Position : position;
-                    yield return new(change.Collection, change.Id, KindOf(change), value, change.Version, change.UpdatedAt, continueFrom)
-                    {
-                        ExpiresAt = change.ExpiresAt,
-                        UpdatedBy = change.UpdatedBy,
-                        DeletedBy = change.DeletedBy,
-                    };
-                }
-
-                if (_store.OnUnreadable is null && first is not null)
-                {
-                    throw first;
-                }
-
-                position = committed.Position;
-            }
-
-            position = page.Next;
-        }
-    }
-
-    private static ChangeKind KindOf(DocumentChange change) => change.Kind switch
-    {
-        "created" => ChangeKind.Created,
-        "deleted" => ChangeKind.Deleted,
-        _ => ChangeKind.Replaced,
-    };
-
     /// <param name="unknown">Receives the members that the type does not have, for the write that follows; null if none follows.</param>
     private async Task<Document<T>?> Get(
         string id, ReadConsistency consistency, List<JsonProperty>? unknown, Deadline deadline, CancellationToken cancelled)
@@ -133,8 +61,8 @@ public sealed partial class ReplicaCollection<T>
             PrefersLeader = isForWrite,
             MayFindNothing = true,
         };
-        var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
-        if (answer.SaysNotFound())
+        var answer = await _store.Send(request, deadline, cancelled).UnlessIdIsRefused().ConfigureAwait(false);
+        if (answer is null || answer.SaysNotFound())
         {
             return null;
         }

@@ -157,15 +157,18 @@ public sealed partial class ReplicaStore : IDisposable
     /// <summary>Returns a <see cref="ChangePage"/> of the changes after a position. Retries until the cluster answers.</summary>
     /// <param name="collection">Null for all collections.</param>
     /// <param name="wait">How long the node may wait for the first change.</param>
-    internal Task<Response> GetChanges(string? collection, string since, TimeSpan wait, CancellationToken cancelled)
+    internal Task<Response> GetChanges(
+        string? collection, string since, TimeSpan wait, CancellationToken cancelled, params QueryParameter[] filters)
     {
         var request = new Request(HttpMethod.Get, collection is null ? "/v1/_changes" : $"/v1/{Names.Check(collection)}/_changes")
         {
-            Query = new RequestQuery(
+            Query = new RequestQuery([
                 QueryParameter.Of("since", since),
                 QueryParameter.Of("include", "document"),
                 QueryParameter.Of("limit", 1000),
-                QueryParameter.Of("wait", (long)wait.TotalMilliseconds)),
+                QueryParameter.Of("wait", (long)wait.TotalMilliseconds),
+                .. filters,
+            ]),
             IsPlain = true,
             Wait = wait,
         };

@@ -43,6 +43,16 @@ export interface ReadOptions extends CallOptions {
   '.at'?: string | Date;
 }
 
+export interface FeedOptions {
+  /** The position of the last change that was processed. */
+  since?: string;
+  /** Selects the changes of the document with this id. The nodes need a release after 1.0.2089. */
+  id?: Id;
+  /** Selects the changes of documents whose ids begin with this string. The nodes need a release after 1.0.2089. */
+  idPrefix?: string;
+  signal?: AbortSignal;
+}
+
 /** The options of every call that writes. */
 export interface ChangeOptions extends CallOptions {
   /** The user for whom the program writes. From level 5 on, the actor is stored in updatedBy, after the key's name and a slash. */
@@ -465,7 +475,7 @@ export class ReplicaStore {
    */
   lead<T>(name: string, work: (lease: Lease, signal: AbortSignal) => T | Promise<T>, options?: LeadOptions): Promise<T>;
   /** Like ReplicaCollection.changes, for all collections. */
-  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<FeedChange<any>, void>;
+  changes(options?: FeedOptions): AsyncGenerator<FeedChange<any>, void>;
   /** Returns the cluster's current position. To copy documents and then follow their changes, get it before you read the first document. */
   getPosition(options?: CallOptions): Promise<string>;
   /**
@@ -552,7 +562,7 @@ export interface ReplicaCollection<T> {
    * If the cluster does not have them any more, it fails with the status 410: then call getPosition(), read all documents again, and continue
    * from that position.
    */
-  changes(options?: { since?: string; signal?: AbortSignal }): AsyncGenerator<FeedChange<T>, void>;
+  changes(options?: FeedOptions): AsyncGenerator<FeedChange<T>, void>;
   /**
    * Starts a subscription: of all instances that start it, one calls the handler for each change, in order. The handler's writes to the batch
    * happen exactly once, and its other effects at least once. A new subscription begins with all documents, as 'created'.

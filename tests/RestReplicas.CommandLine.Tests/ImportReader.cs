@@ -15,6 +15,9 @@ internal static class ImportReader
 
     public static string Description(string name, byte[] content) => Read(name, content, null, records => records.Description);
 
+    public static string Warnings(string name, string content, InputOptions? options = null) =>
+        Read(name, Encoding.UTF8.GetBytes(content), options, records => string.Join('\n', records.Warnings));
+
     public static IReadOnlyList<string> Documents(string name, byte[] content, InputOptions? options = null) =>
         [.. Entries(name, content, options).Select(e => Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(e).Body.Span))];
 

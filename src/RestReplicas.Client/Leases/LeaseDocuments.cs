@@ -23,7 +23,7 @@ internal sealed class LeaseDocuments(ReplicaStore store, string name, TimeSpan l
     public static void CheckName(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        if (!DocumentIds.IsPossible(HolderIdOf(name)))
+        if (!DocumentIds.IsPlain(HolderIdOf(name)))
         {
             throw new ArgumentException(
                 $"'{name}' cannot name a lease. Use up to 121 ASCII letters, digits, '-', '.', '_' or '~'.", nameof(name));

@@ -33,7 +33,7 @@ internal sealed record SubscriptionSettings(string Source, string Name, Subscrip
         }
 
         var settings = new SubscriptionSettings(source, name, options);
-        if (!DocumentIds.IsPossible(settings.ProgressId))
+        if (!DocumentIds.IsPlain(settings.ProgressId))
         {
             throw new ArgumentException(
                 $"'{name}' cannot name a subscription to '{source}'. "

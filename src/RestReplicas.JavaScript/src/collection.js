@@ -2,7 +2,7 @@ import { checkFunction } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { createName, documentPath, idOfResult, nameText } from './arguments/names.js';
 import {
-  checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS,
+  checkFeedOptions, checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS,
 } from './arguments/options.js';
 import { readQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
@@ -47,7 +47,6 @@ const OPTIONS_OF = {
   versions: [...FRESHNESS_OPTIONS, 'limit'],
   restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
   schema: [...WRITE_OPTIONS, 'ifVersion'],
-  changes: [...FRESHNESS_OPTIONS, 'since'],
 };
 
 /**
@@ -209,7 +208,7 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['changes']} */
   changes(options) {
-    return followChanges(this.#connection, this.path, checkOptions(options, OPTIONS_OF.changes));
+    return followChanges(this.#connection, this.path, checkFeedOptions(options));
   }
 
   /**

@@ -1,5 +1,7 @@
 import { checkAddresses } from './arguments/addresses.js';
-import { checkOptions, checkStoreOptions, FRESHNESS_OPTIONS, READ_OPTIONS } from './arguments/options.js';
+import {
+  checkFeedOptions, checkOptions, checkStoreOptions, FRESHNESS_OPTIONS, READ_OPTIONS,
+} from './arguments/options.js';
 import { readQuery, withParameters, withQuery } from './arguments/query.js';
 import { invalid, wellFormed } from './arguments/values.js';
 import { ReplicaBatch } from './batch.js';
@@ -81,7 +83,7 @@ export class ReplicaStore {
 
   /** @type {api.ReplicaStore['changes']} */
   changes(options) {
-    return followChanges(this.#connection, '/v1', checkOptions(options, [...FRESHNESS_OPTIONS, 'since']));
+    return followChanges(this.#connection, '/v1', checkFeedOptions(options));
   }
 
   /** @type {api.ReplicaStore['getPosition']} */

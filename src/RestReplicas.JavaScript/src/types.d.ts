@@ -48,6 +48,8 @@ export interface Options {
   where?: unknown;
   undoable?: boolean;
   since?: string;
+  id?: string;
+  idPrefix?: string;
   include?: string;
   method?: string;
   headers?: Record<string, string>;

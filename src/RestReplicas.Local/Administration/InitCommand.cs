@@ -61,6 +61,7 @@ internal static class InitCommand
             Balancer = balancer,
             Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
         };
+        description.Settings["Documents"] = new JsonObject { ["ExtendedIds"] = true };
         if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [StartOptions.NoRedis])
         {
             description.Settings["Lease"] = new JsonObject { ["Redis"] = JsonSerializer.SerializeToNode(servers) };

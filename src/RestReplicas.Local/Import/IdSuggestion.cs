@@ -1,6 +1,7 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Input;
+using RestReplicas.Local.Import.Json;
 using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Import;
@@ -9,6 +10,7 @@ namespace RestReplicas.Local.Import;
 internal sealed partial class IdSuggestion
 {
     private const int MaxCompared = 10_000;
+    private const int MaxFields = 200;
     private const int MaxLength = 100;
 
     /// <summary>If a member has more than this many words as values, all different, they count as codes, such as <c>EUR</c>.</summary>
@@ -32,7 +34,7 @@ internal sealed partial class IdSuggestion
 
         using var json = JsonDocument.Parse(first.Body, ReadableJson.Document);
         return json.RootElement.TryGetProperty("_id", out var id) && id.ValueKind is JsonValueKind.String or JsonValueKind.Number
-            ? "the records have _id, but get new ids, so references to them will break. To keep their ids, import with --id _id."
+            ? "the records have _id, but get new ids, so references to them will break. To keep their ids, import with --id _id --keep-ids."
             : null;
     }
 
@@ -52,12 +54,25 @@ internal sealed partial class IdSuggestion
             return;
         }
 
+        try
+        {
+            Compare(document);
+        }
+        catch (InvalidOperationException)
+        {
+            _values = []; // a string has half a surrogate pair, which is no reason to end the import
+        }
+    }
+
+    private void Compare(ReadOnlyMemory<byte> document)
+    {
         using var json = JsonDocument.Parse(document, ReadableJson.Document);
-        _values ??= json.RootElement.EnumerateObject().DistinctBy(m => m.Name).ToDictionary(m => m.Name, _ => new HashSet<string>());
+        var fields = NestedField.AllOf(json.RootElement).Take(MaxFields).DistinctBy(f => f.Path).ToDictionary(f => f.Path, f => f.Value);
+        _values ??= fields.Keys.ToDictionary(path => path, _ => new HashSet<string>());
         _first ??= _values.Keys.FirstOrDefault("");
         foreach (var (name, values) in _values)
         {
-            if (!json.RootElement.TryGetProperty(name, out var value) || !CanBeId(value) || !values.Add(value.ToString()))
+            if (!fields.TryGetValue(name, out var value) || !CanBeId(value) || !values.Add(value.ToString()))
             {
                 _values.Remove(name);
             }
@@ -82,7 +97,7 @@ internal sealed partial class IdSuggestion
         }
 
         var name = Printable.Of(member);
-        var suggestion = $"\n{name} is different in each record. With --id {ColumnPlanner.Quoted(name)}, "
+        var suggestion = $"\n{name} is different in each record. With --id {ColumnPlanner.Quoted(name)} --keep-ids, "
             + "a corrected file can be imported later with --replace, and replaces records instead of adding them.";
         return toDelete is null
             ? suggestion

@@ -11,7 +11,7 @@ namespace RestReplicas.Local.Import;
 /// Detects the formats of the files, and stores their documents. After an interruption, the same command reads the files from the
 /// beginning, because an id depends on equal records before it, and stores the missing documents.
 /// </summary>
-internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile File, IRecordSource Records)> inputs)
+internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput> inputs, DocumentPreparer preparer)
 {
     /// <summary>
     /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is
@@ -25,14 +25,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     /// <summary>How long requests in progress may take after Ctrl-C.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly ContentIds _ids = new();
-    private readonly IdSuggestion _suggestion = new();
     private readonly ConcurrentDictionary<(string Collection, string Id), bool> _underWay = [];
-    private long _expired;
     private volatile bool _isInterrupted;
 
-    private string Expired =>
-        _expired > 0 ? $"\n{_expired:N0} of the documents expired before this import: they disappear immediately." : "";
+    private string Notes => string.Concat(preparer.Summarize().Concat(inputs.SelectMany(i => i.Warnings)).Select(note => $"\n{note}"));
 
     private string Deletion => DeletionOf($"{options.Collection}?all=true&keep=indexes");
 
@@ -45,11 +41,11 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         var files = options.Files.Select(path => new InputFile(path)).ToList();
         try
         {
-            var inputs = new List<(InputFile, IRecordSource)>();
+            var inputs = new List<ImportInput>();
             foreach (var file in files)
             {
                 var records = RecordSources.Recognise(file, options.Read);
-                inputs.Add((file, records));
+                inputs.Add(new ImportInput(file, records, options.Collection));
                 var encoding = file.Encoding is null ? "" : $"{file.Encoding}, ";
                 ProgressBar.Say($"{file.Name}: {encoding}{records.Description}");
                 if (options.Read.Id is null && IdSuggestion.OfMongoDb(records) is { } warning)
@@ -58,7 +54,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                 }
             }
 
-            var run = new ImportRun(options, inputs);
+            using var preparer = new DocumentPreparer(options);
+            var run = new ImportRun(options, inputs, preparer);
             return store is null ? run.Show() : await run.Store(store);
         }
         finally
@@ -77,11 +74,11 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         {
             if (entry is InputEntry.Broken fault)
             {
-                ImportReport.Show(++broken, $"{file.File.Name}: line {fault.Line}: {fault.Reason}");
+                ImportReport.Show(++broken, $"{file.Name}: line {fault.Line}: {fault.Reason}");
             }
             else if (entry is InputEntry.Document document)
             {
-                var id = IdOf(document);
+                var id = preparer.Prepare(file.Name, document, document.Collection ?? options.Collection ?? "", document.Id).Id;
                 if (documents++ < ShownDocuments)
                 {
                     var start = Encoding.UTF8.GetBytes($$"""{"id":"{{id}}","document":""");
@@ -93,7 +90,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
 
         var shown = documents > ShownDocuments ? $", of which the first {ShownDocuments} are shown" : "";
         var summary = $"{documents:N0} documents{shown}; {broken:N0} lines are broken. Nothing was written.";
-        ProgressBar.Say(summary + Expired + _suggestion.Show(toDelete: null));
+        ProgressBar.Say(summary + Notes + preparer.Suggestion.Show(toDelete: null));
         return broken > 0 ? NotAllStored : 0;
     }
 
@@ -104,9 +101,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         using var terminate = StopOn(PosixSignal.SIGTERM);
         using var report = new ImportReport();
         var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
+        var spellings = new OtherSpellings(store, options.Read, preparer.Repeated, stop.Token);
         try
         {
-            var sending = Task.Run(() => Send(store, definitions, report, stop.Token));
+            var sending = Task.Run(() => Send(store, definitions, spellings, report, stop.Token));
             await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
             await definitions.SendRest();
         }
@@ -118,7 +116,12 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
             throw new UserErrorException(reason + progress);
         }
 
-        ProgressBar.Say(report.Summary + Expired + (report.HasStored ? _suggestion.Show(Deletion) : ""));
+        ProgressBar.Say(report.Summary + Notes + (report.HasStored ? preparer.Suggestion.Show(Deletion) : ""));
+        foreach (var note in spellings.Notes)
+        {
+            ProgressBar.Say($"Warning: {note}");
+        }
+
         foreach (var collection in report.RefusedBySchema.Intersect(definitions.WithSchema))
         {
             ProgressBar.Say(
@@ -140,22 +143,25 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private string DeletionOf(string path) =>
         $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}'";
 
-    private async Task Send(ReplicaStore store, DefinitionSender definitions, ImportReport report, CancellationToken stop)
+    private async Task Send(
+        ReplicaStore store, DefinitionSender definitions, OtherSpellings spellings, ImportReport report, CancellationToken stop)
     {
         await RefuseSecondCopies(store, stop);
         var postponed = new PostponedDocuments(report);
         var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
-        await Parallel.ForEachAsync(Batches(definitions, report), parallel, async (batch, _) =>
+        var batches = Batches(definitions, new TargetIds(store, options.Read.KeepIds, stop), report)
+            .Select(async (List<Outgoing> read, CancellationToken _) => (Read: read, ToSend: await spellings.Resolve(read)));
+        await Parallel.ForEachAsync(batches, parallel, async (batch, _) =>
         {
             try
             {
-                batch.ForEach(postponed.Supersede);
-                await sender.Send(batch);
+                batch.ToSend.ForEach(postponed.Supersede);
+                await sender.Send(batch.ToSend);
             }
             finally
             {
-                batch.ForEach(d => _underWay.TryRemove(d.Key, out var _));
+                batch.Read.ForEach(d => _underWay.TryRemove(d.Key, out var _));
             }
         });
         if (_isInterrupted)
@@ -186,15 +192,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
 
         var ids = new ContentIds();
         var documents = Entries().Select(e => e.Entry).OfType<InputEntry.Document>();
-        var earlier = documents.Take(BatchSender.MaxIds).Select(d => ids.Next(d.Body)).ToList();
-        if (earlier.Count == 0)
-        {
-            return;
-        }
-
-        var collection = store.Collection<ReadOnlyMemory<byte>>(name);
-        var stored = collection.ListAsync($".id[in]={string.Join(',', earlier)}", ReadConsistency.Linearizable, stop);
-        if (await stored.AnyAsync(stop))
+        var earlier = documents.Take(StoredDocuments.MaxIds).Select(d => ids.Next(d.Body)).ToList();
+        if (await StoredDocuments.Find(store, name, earlier, stop).AnyAsync(stop))
         {
             throw new UserErrorException(
                 $"{name} has these records already, from an import without --id. With --id, they would be there twice. "
@@ -203,11 +202,11 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     }
 
     /// <summary>Returns the documents of the input in batches. Also handles its other entries: definitions and broken lines.</summary>
-    private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, ImportReport report)
+    private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, TargetIds ids, ImportReport report)
     {
         var batch = new List<Outgoing>();
         var bytes = 0L;
-        foreach (var ((file, records), entry) in Entries().TakeWhile(_ => !_isInterrupted))
+        foreach (var (file, entry) in Entries().TakeWhile(_ => !_isInterrupted))
         {
             switch (entry)
             {
@@ -219,10 +218,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
                 case InputEntry.Broken broken when options.Strict:
                     throw new UserErrorException($"{file.Name}: line {broken.Line}: {broken.Reason}.");
                 case InputEntry.Broken broken:
-                    report.PutAside(file.Name, broken.Line, broken.Reason, NameForRejected(file), records.Heading, broken.Raw);
+                    report.PutAside(file.Name, broken.Line, broken.Reason, NameForRejected(file), file.Records.Heading, broken.Raw);
                     break;
                 case InputEntry.Document read:
-                    var document = Prepare(file, read);
+                    var document = await Prepare(file, read, ids);
                     while (BatchSender.IsFull(batch.Count, bytes) || !_underWay.TryAdd(document.Key, true))
                     {
                         yield return batch;
@@ -242,7 +241,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
         yield return batch;
     }
 
-    private static string NameForRejected(InputFile file)
+    private static string NameForRejected(ImportInput file)
     {
         var extension = Path.GetExtension(file.Name).Replace(".xlsx", ".csv", StringComparison.OrdinalIgnoreCase);
         return $"{Path.GetFileNameWithoutExtension(file.Name)}.rejected{extension}";
@@ -251,38 +250,19 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<(InputFile 
     private string CollectionOf(InputEntry entry) =>
         entry.Collection ?? options.Collection ?? throw new UserErrorException("Name the target collection with --collection.");
 
-    private Outgoing Prepare(InputFile file, InputEntry.Document read)
+    private async ValueTask<Outgoing> Prepare(ImportInput file, InputEntry.Document read, TargetIds ids)
     {
-        // Step 7: every document has an id, the same one when the import is repeated.
-        var document = new Outgoing(file.Name, read.Line, CollectionOf(read), IdOf(read), read.Body, read.ExpiresAt);
-        if (document.Body.IsEmpty && !options.Replace)
+        var collection = CollectionOf(read);
+        if (read.Body.IsEmpty && !options.Replace)
         {
             throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");
         }
 
-        return document;
+        return preparer.Prepare(file.Name, read, collection, await ids.Choose(collection, read.Id));
     }
 
-    private IEnumerable<((InputFile File, IRecordSource Records) Input, InputEntry Entry)> Entries() =>
+    private IEnumerable<(ImportInput Input, InputEntry Entry)> Entries() =>
         from input in inputs
-        from entry in input.Records.Read()
-        where options.Collection is null || entry.Collection is null || entry.Collection == options.Collection
+        from entry in input.Read()
         select (input, entry);
-
-    private string IdOf(InputEntry.Document document)
-    {
-        if (document.ExpiresAt <= DateTimeOffset.UtcNow)
-        {
-            _expired++;
-        }
-
-        if (document.Id is { } id)
-        {
-            _suggestion.Add(id);
-            return id;
-        }
-
-        _suggestion.Add(document.Body);
-        return _ids.Next(document.Body);
-    }
 }

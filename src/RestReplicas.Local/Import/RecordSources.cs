@@ -61,7 +61,9 @@ internal static class RecordSources
         var isJson = hasLines || extension == ".json" || start[0] is (byte)'{' or (byte)'[' or (byte)'/';
         if (TableExtensions.Contains(extension) || !isJson)
         {
-            return new TableSource(file, options);
+            // An export without fields has no separator to detect, and its ids may contain '|'.
+            var hasOnlyIds = start.StartsWith("_id\r\n"u8) || start.StartsWith("_id\n"u8);
+            return new TableSource(file, hasOnlyIds ? options with { Separator = options.Separator ?? ',' } : options);
         }
 
         hasLines = start[0] != '[' && (hasLines || IsFirstOfSeveralLinesJson(start));

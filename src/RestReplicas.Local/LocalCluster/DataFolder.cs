@@ -56,11 +56,17 @@ internal sealed class DataFolder : IDisposable
 
         // One digit: see CommandLine.MaxReplicas.
         var count = @lock.ReadByte() - '0';
-        if (count > 0 && count != cluster.Replicas && cluster.Members.Any(m => Directory.Exists(m.Directory)))
+        var exists = cluster.Members.Any(m => Directory.Exists(m.Directory));
+        if (count > 0 && count != cluster.Replicas && exists)
         {
             throw new UserErrorException(
                 $"{cluster.Data} holds a cluster of {count}: "
                 + $"use --replicas {count}, or --fresh to remove it, or another folder with --data.");
+        }
+
+        if (!exists)
+        {
+            File.WriteAllText(cluster.ExtendedIdsFile, "While this file exists, the replicas start with Documents:ExtendedIds.\n");
         }
 
         @lock.Position = 0;

@@ -84,6 +84,12 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
             settings[$"Cluster__Voters__{voter.Name}"] = voter.PeerUrl;
         }
 
+        const string ExtendedIds = "Documents__ExtendedIds";
+        if (File.Exists(plan.ExtendedIdsFile) && Environment.GetEnvironmentVariable(ExtendedIds) is null)
+        {
+            settings[ExtendedIds] = "true";
+        }
+
         if (!plan.IsAlone)
         {
             settings["Cluster__Name"] = plan.Name;

@@ -74,6 +74,9 @@ public static class ClusterLevel
     /// <summary>All nodes can search their former versions for the leader, and one entry can erase those of several documents.</summary>
     public const int ErasureByFilter = 8;
 
+    /// <summary>Ids can contain <c>@ : | + =</c> and <c>'</c>, which nodes of earlier releases refuse in requests.</summary>
+    public const int ExtendedIds = 8;
+
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
     public const int Newest = 8;
 }

@@ -83,6 +83,7 @@ public static class ApiRegistration
             .AddSingleton<QueryRunner>()
             .AddSingleton<DocumentLocks>()
             .AddSingleton<SchemaChecker>()
+            .AddSingleton<ExtendedIds>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<FirstMatchWriter>()

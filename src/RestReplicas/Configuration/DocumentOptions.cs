@@ -2,11 +2,13 @@ using System.ComponentModel.DataAnnotations;
 
 namespace RestReplicas.Configuration;
 
-/// <summary>Section <c>Documents</c>: size limits. They should be equal on all nodes, because requests may be redirected.</summary>
+/// <summary>Section <c>Documents</c>: limits. They should be equal on all nodes, because requests may be redirected.</summary>
 public sealed record DocumentOptions
 {
     [Range(1024, 16 * 1024 * 1024)]
     public int MaxBytes { get; set; } = 1024 * 1024;
+
+    public bool ExtendedIds { get; set; }
 
     [Range(1, 512)]
     public int MaxDepth { get; set; } = 64;

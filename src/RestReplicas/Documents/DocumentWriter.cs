@@ -12,7 +12,8 @@ using RestReplicas.Storage.Reader;
 namespace RestReplicas.Documents;
 
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
-public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker schemas, Scheduler scheduler, DocumentReader reader)
+public sealed class DocumentWriter(
+    Node node, DocumentLocks locks, SchemaChecker schemas, ExtendedIds extendedIds, Scheduler scheduler, DocumentReader reader)
 {
     /// <summary>A change that always holds, because no document can have its name.</summary>
     internal static readonly Change.Check CheckOfNothing = new("_none", "_none", new Condition.Absent());
@@ -258,6 +259,11 @@ public sealed class DocumentWriter(Node node, DocumentLocks locks, SchemaChecker
         IReadOnlyDictionary<int, PendingWrite>? earlier = null,
         Action<PendingWrite>? whenQueued = null)
     {
+        if (extendedIds.FindRefusal(changes, attempt.Kind) is { } ofId)
+        {
+            return ofId;
+        }
+
         var caller = attempt.Caller;
         var deadline = attempt.Deadline;
         var seats = UniqueValues.SeatsOf(changes, reader.Constraints);

@@ -14,5 +14,5 @@ public sealed class CostlyDocumentException(string parameter, string message) : 
     public static CostlyDocumentException OfRows(string id) => new(
         "group",
         $"The array of the document '{id}' has more elements or different values than a page of an aggregation can take. "
-        + $"Name fewer paths, or leave that document out: .id[ne]={id}.");
+        + $"Name fewer paths, or leave that document out: .id[ne]={Uri.EscapeDataString(id)}.");
 }

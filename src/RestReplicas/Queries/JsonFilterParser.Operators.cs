@@ -126,6 +126,9 @@ internal sealed partial class JsonFilterParser
         }
 
         Require(!isNull && !tree.IsContainer(value), $"{name} takes a number, a string, true or false.");
+        Require(
+            path != FieldPath.Id || tree.TypeOf(value) != JsonTypes.Number,
+            "'.id' is compared with strings, in quotes. Ids sort as strings, so 100 is below 20.");
         if (name is "$gt" or "$gte" && tree.TextOf(value).IsEmpty && !_isNegated)
         {
             NoteCatchall($"{name} with an empty string matches every string.");

@@ -14,7 +14,7 @@ public sealed class TestServerTests
         await Task.WhenAll(Enumerable.Range(0, 3).Select(async number =>
         {
             await using var server = await ReplicaTestServer.StartAsync(Cancelled);
-            await server.CreateStore(Patient).Collection<Note>("notes").AddAsync("only", new Note(number), cancellationToken: Cancelled);
+            await server.CreateStore(Patient).Collection<Note>("notes").AddAsync("a@b", new Note(number), cancellationToken: Cancelled);
 
             var notes = server.CreateStore(Patient).Collection<Note>("notes").ListAsync(cancellationToken: Cancelled);
 

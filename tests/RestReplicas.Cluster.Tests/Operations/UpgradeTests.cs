@@ -10,7 +10,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class UpgradeTests : ClusterTest
 {
     /// <summary>The newest level in docs/reference/levels.md, which an upgrade from any release must reach.</summary>
-    private const int OfferedLevel = 7;
+    private const int OfferedLevel = 8;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
@@ -80,6 +80,8 @@ public sealed class UpgradeTests : ClusterTest
             Assert.Equal(OfferedLevel, (await Ask(node, "GET", "/cluster")).Json.GetProperty("level").GetInt32());
         }
 
+        var extended = await Ask(await cluster.Leader(), "PUT", "/v1/users/ann@example.org", "{}");
+        Assert.Contains("needs the setting Documents:ExtendedIds", extended.Text, StringComparison.Ordinal);
         var back = (await cluster.Followers())[0];
         if (hasNewestLevel)
         {

@@ -66,6 +66,14 @@ public sealed class ClusterInitTests : ClusterFolderTest
     }
 
     [Fact]
+    public async Task A_new_folder_has_extended_ids()
+    {
+        await Init(TwoNodes);
+
+        Assert.True(SettingsOf("n2")["Documents"]!["ExtendedIds"]!.GetValue<bool>());
+    }
+
+    [Fact]
     public async Task What_an_interrupted_init_has_left_is_removed()
     {
         Directory.CreateDirectory(Path.Combine(Folder, ".shop.unfinished/content/n9"));

@@ -181,6 +181,24 @@ public sealed class ExportRoundTripTests : FolderTest
         }
     }
 
+    [Theory]
+    [InlineData("csv", "{}")]
+    [InlineData("csv", """{"n":1}""")]
+    [InlineData("xlsx", "{}")]
+    public void Ids_in_a_table_are_never_taken_for_cells_or_formulas(string format, string body)
+    {
+        foreach (var ids in GeneratedIds.Create(200).Chunk(4).Append(["a|b", "c|d", "e|f"]).Append(["a:b", "c:d", "e:f"]))
+        {
+            var documents = ids.Select(id => new ExportedDocument("c", id, Encoding.UTF8.GetBytes(body)));
+            using var output = new MemoryStream();
+            var kind = Enum.Parse<ExportFormat>(format, ignoreCase: true);
+            ExportWriter.Write(output, kind, () => documents, definitions: [], namesCollections: false, Assert.Fail);
+
+            Assert.Equal(ids, ImportReader.Entries($"x.{format}", output.ToArray()).Select(entry => (entry as InputEntry.Document)?.Id));
+            Assert.False(kind == ExportFormat.Csv && Regex.IsMatch(Encoding.UTF8.GetString(output.ToArray()), "[\n|]\"?[=+@]"));
+        }
+    }
+
     private static string Id(Random random, int number) => (random.Next(4) switch { 0 => "-", 1 => "00", 2 => "2024-01-", _ => "x." }) + number;
 
     /// <summary>A document with texts and numbers that are easily broken.</summary>

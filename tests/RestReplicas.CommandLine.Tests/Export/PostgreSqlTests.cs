@@ -25,6 +25,16 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     }
 
     [Fact]
+    public async Task Generated_ids_load_unchanged()
+    {
+        var ids = GeneratedIds.Create(200);
+
+        await ExportAndLoad([.. ids.Select(id => new ExportedDocument("ids", id, "{}"u8.ToArray()))]);
+
+        Assert.Equal(ids, (await database.Execute("SELECT id FROM ids ORDER BY id")).Output);
+    }
+
+    [Fact]
     public async Task Documents_that_jsonb_rejects_are_stored_as_strings_with_a_warning()
     {
         string[] refused = ["""{"a":"\u0000"}""", """{"\ud800":1}""", """{"a":["\udc00\ud800"]}""", """{"a":1e999999}""", """{"a":-1E-999999999999}""", """{"a":1e-2147483648}""", $$"""{"a":{{new string('9', 200_000)}}}"""];

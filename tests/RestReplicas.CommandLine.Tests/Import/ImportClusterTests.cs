@@ -65,7 +65,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [Fact]
     public async Task An_import_of_a_MongoDB_export_first_says_how_to_keep_its_ids()
     {
-        const string Warning = "To keep their ids, import with --id _id.";
+        const string Warning = "To keep their ids, import with --id _id --keep-ids.";
         var file = Path.Combine(Folder, "users.json");
         await File.WriteAllLinesAsync(file, ["""{"_id":{"$oid":"64b1"},"n":1}""", """{"_id":{"$oid":"64b2"},"n":2}"""], Cancelled);
 

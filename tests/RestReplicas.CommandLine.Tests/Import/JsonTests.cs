@@ -170,7 +170,7 @@ public sealed class JsonTests
         var suggestion = new IdSuggestion();
         suggestion.Add(Encoding.UTF8.GetBytes(first));
         suggestion.Add(Encoding.UTF8.GetBytes(second));
-        Assert.Equal(id, suggestion.Show(toDelete: null).Split("--id ").ElementAtOrDefault(1)?.Split(',')[0]);
+        Assert.Equal(id, suggestion.Show(toDelete: null).Split("--id ").ElementAtOrDefault(1)?.Split(" --keep-ids,")[0]);
         suggestion.Add(Encoding.UTF8.GetBytes(first));
         Assert.Empty(suggestion.Show(toDelete: null));
     }
@@ -184,7 +184,7 @@ public sealed class JsonTests
             suggestion.Add(Encoding.UTF8.GetBytes($$"""{"name":"Language {{word}}","alpha":"{{word}}"}"""));
         }
 
-        Assert.Contains("--id alpha,", suggestion.Show(toDelete: null), StringComparison.Ordinal);
+        Assert.Contains("--id alpha --keep-ids,", suggestion.Show(toDelete: null), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class LocalTests : FolderTest
         Assert.Equal(3, children.Count);
 
         using var http = new HttpClient();
-        Assert.Equal(HttpStatusCode.Created, (await http.Put($"http://127.0.0.1:{_port + 1}/v1/books/edda?timeout=60000", """{"title":"Edda"}""")).Status);
+        Assert.Equal(HttpStatusCode.Created, (await http.Put($"http://127.0.0.1:{_port + 1}/v1/books/is:edda?timeout=60000", """{"title":"Edda"}""")).Status);
 
         var leader = Leader(local);
         Assert.Equal(0, Posix.Kill(ProcessOf(local, leader), Posix.SigKill));
@@ -36,6 +36,18 @@ public sealed class LocalTests : FolderTest
         await local.Stop(Posix.SigInt);
         Assert.DoesNotContain(children, ProcessTable.Runs);
         Assert.Contains($" {Folder}: ", await StartAgain(leader, code: 1), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_folder_of_an_earlier_release_gets_no_extended_ids()
+    {
+        Directory.CreateDirectory(Path.Combine(Folder, "n1"));
+        await using var local = Start(["--replicas", "1", "--redis", "none"]);
+        await local.WaitForLine("Ctrl-C");
+        using var http = new HttpClient();
+
+        Assert.Equal(HttpStatusCode.BadRequest, (await http.Put($"http://127.0.0.1:{_port}/v1/books/is:edda?timeout=60000", "{}")).Status);
+        await local.Stop();
     }
 
     [Fact, Trait("Speed", "Slow")]

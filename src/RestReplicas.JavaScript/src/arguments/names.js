@@ -27,7 +27,17 @@ export function nameText(name, subject) {
  */
 export function possibleId(id) {
   const text = typeof id === 'string' ? id : nameText(id, 'An id');
-  return /^[\w.~-]{1,128}$/.test(text) && !ROUTE_NAMES.some(pattern => pattern.test(text)) ? text : undefined;
+  return /^[\w.~@:|+='-]{1,128}$/.test(text) && !ROUTE_NAMES.some(pattern => pattern.test(text)) ? text : undefined;
+}
+
+/**
+ * Whether a node has refused an id that other clusters accept. Its own cluster then has no such document.
+ * @param {unknown} id
+ * @param {number} status
+ * @param {{ parameter?: string }} problem
+ */
+export function refusesPossibleId(id, status, problem) {
+  return status === 400 && problem.parameter === 'id' && possibleId(id) !== undefined;
 }
 
 /**

@@ -57,6 +57,8 @@ const OPTION_CHECKS = {
   where: filter => filter, // filterText checks it
   undoable: among(true, false),
   since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
+  id: nameText,
+  idPrefix: checkText,
   include: checkText,
   method: checkMethod,
   headers: orNull(checkHeaders),
@@ -113,6 +115,20 @@ export function checkStoreOptions(given) {
   const meant = Object.entries(optionsRecord(given))
     .filter(([name]) => STORE_OPTIONS.some(known => simplified(known) === simplified(name)));
   return checkOptions(Object.fromEntries(meant), STORE_OPTIONS);
+}
+
+/**
+ * Returns the options of a feed. An undefined filter is an error, because it would select everybody's changes.
+ * @param {unknown} given
+ */
+export function checkFeedOptions(given) {
+  const record = optionsRecord(given);
+  const missing = ['id', 'idPrefix'].find(name => name in record && record[name] === undefined);
+  if (missing) {
+    throw invalid(`The option '${missing}'`, undefined, 'Pass a string, or leave the option out for all changes.');
+  }
+
+  return checkOptions(record, [...FRESHNESS_OPTIONS, 'since', 'id', 'idPrefix']);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { withQuery } from '../arguments/query.js';
+import { withParameters, withQuery } from '../arguments/query.js';
 import { cancellableItems } from '../shared/iteration.js';
 import { pause } from '../shared/waiting.js';
 
@@ -55,8 +55,9 @@ async function* readChanges(connection, path, options) {
   // 'now' is no position to continue from: it would skip what happens during a failover, or before a restart.
   const start = options.since ?? 'now';
   let since = start === 'now' ? await readPosition(connection, path, options) : start;
+  const extent = withParameters(WHOLE_CHANGES, { '.id': options.id, '.id[prefix]': options.idPrefix });
   for (;;) {
-    const { events, next } = await readEvents(connection, path, since, { ...options, timeout: Infinity });
+    const { events, next } = await readEvents(connection, path, since, { ...options, timeout: Infinity }, extent);
     for (const { position, changes } of events) {
       for (const [index, { document, ...change }] of changes.entries()) {
         // Until the last change of a batch is processed, the position is the one before the batch.

@@ -1,4 +1,4 @@
-import { documentPath } from '../arguments/names.js';
+import { documentPath, refusesPossibleId } from '../arguments/names.js';
 import { hasStatus, saysUnknownRoute } from '../shared/errors.js';
 import { readDocument } from './reading.js';
 
@@ -50,8 +50,11 @@ export function writtenVersion(reply) {
  */
 export async function deleteDocument(connection, collectionPath, id, options) {
   try {
-    await connection.send(writeRequest('DELETE', documentPath(collectionPath, id), undefined, options));
-    return true;
+    const reply = await connection.send({
+      ...writeRequest('DELETE', documentPath(collectionPath, id), undefined, options),
+      accepts: (status, problem) => options.ifVersion === undefined && refusesPossibleId(id, status, problem),
+    });
+    return reply.ok;
   } catch (error) {
     if (!hasStatus(error, 404) || saysUnknownRoute(error.message)) {
       throw error;

@@ -11,7 +11,11 @@ internal abstract record InputEntry(long Line, string? Collection)
     /// <param name="Body">Empty if the document was deleted since an earlier export.</param>
     /// <param name="ExpiresAt">The time when the document expires; null if never.</param>
     public sealed record Document(long Line, string? Collection, string? Id, ReadOnlyMemory<byte> Body, DateTimeOffset? ExpiresAt = null)
-        : InputEntry(Line, Collection);
+        : InputEntry(Line, Collection)
+    {
+        /// <summary>The id as the input has it, before any escaping; null if the input has none.</summary>
+        public string? GivenId { get; init; }
+    }
 
     public sealed record Defined(long Line, string? Collection, Definition Definition) : InputEntry(Line, Collection);
 
@@ -30,6 +34,9 @@ internal interface IRecordSource
 {
     /// <summary>The detected format, for the user.</summary>
     string Description { get; }
+
+    /// <summary>Sentences for the summary, about what may have been read otherwise than the user means.</summary>
+    IReadOnlyList<string> Warnings { get; }
 
     /// <summary>About how many entries <see cref="Read"/> returns.</summary>
     long Count { get; }

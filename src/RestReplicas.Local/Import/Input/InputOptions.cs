@@ -32,5 +32,7 @@ internal sealed record InputOptions
 
     public string? Id { get; init; }
 
+    public bool KeepIds { get; init; }
+
     public string? Records { get; init; }
 }

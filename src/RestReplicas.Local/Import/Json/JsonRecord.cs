@@ -5,8 +5,7 @@ using RestReplicas.Local.Import.Input;
 namespace RestReplicas.Local.Import.Json;
 
 /// <summary>Reads one JSON object: a document, or one in its envelope.</summary>
-/// <param name="idMember">The member with the id, as the user names it.</param>
-internal sealed class JsonRecord(string? idMember, Envelope? envelope)
+internal sealed class JsonRecord(InputOptions options, Envelope? envelope)
 {
     public static readonly JsonDocumentOptions Lenient = new()
     {
@@ -14,6 +13,8 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
     };
+
+    private readonly IReadOnlyList<string>? _idPath = NestedField.Parse(options.Id);
 
     /// <param name="name">The id of the record, if it is outside the record.</param>
     public InputEntry Read(long line, ReadOnlyMemory<byte> record, string? name = null)
@@ -68,15 +69,15 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
             return new InputEntry.Broken(line, envelope is null ? "it is not a JSON object" : $"it has no {envelope.Document}", record);
         }
 
-        var isIdBeside = envelope is not null && (idMember is null || idMember == envelope.Id);
+        var isIdBeside = envelope is not null && (options.Id is null || options.Id == envelope.Id);
         var id = name;
         if (isIdBeside)
         {
             id = TextOf(Member(root, envelope!.Id));
         }
-        else if (idMember is not null)
+        else if (options.Id is not null)
         {
-            id = TextOf(Member(document, idMember));
+            id = TextOf(FindId(document, options.Id));
         }
 
         var body = ReadOnlyMemory<byte>.Empty;
@@ -86,7 +87,15 @@ internal sealed class JsonRecord(string? idMember, Envelope? envelope)
         }
 
         var expires = isExport ? TimeOf(Member(root, "expiresAt")) : null;
-        return DocumentId.Assign(new(line, collection, id, body, expires), isIdBeside && isExport, idMember, record.Span);
+        var keepsValid = options.KeepIds || (isIdBeside && isExport);
+        return DocumentId.Assign(new(line, collection, id, body, expires), keepsValid, options.Id, record.Span);
+    }
+
+    /// <summary>A field that has the whole name wins over a path.</summary>
+    private JsonElement FindId(JsonElement document, string name)
+    {
+        var field = Member(document, name);
+        return field.ValueKind == JsonValueKind.Undefined && _idPath is not null ? _idPath.Aggregate(document, Member) : field;
     }
 
     private static DateTimeOffset? TimeOf(JsonElement value) =>

@@ -10,18 +10,21 @@ internal readonly record struct WalkedValue(long Line, string? Member, string? N
 {
     public bool IsObject => Bytes.Span[0] == '{';
 
+    public bool IsNull => Bytes.Span.SequenceEqual("null"u8);
+
     /// <summary>
     /// Whether the member is an empty array or object (<see cref="Bytes"/> is empty then), or <c>null</c>, which some programs write
     /// instead.
     /// </summary>
-    public bool IsEmpty => Bytes.IsEmpty || (Depth < 2 && Bytes.Span.SequenceEqual("null"u8));
+    public bool IsEmpty => Bytes.IsEmpty || (Depth < 2 && IsNull);
 }
 
 /// <summary>Reads a JSON text of any size in pieces: the elements of the outermost array, or the members of the outermost object.</summary>
 /// <param name="depth">
 /// The number of levels of objects and arrays to open: 0 returns outermost objects whole, 2 the content of their members.
 /// </param>
-internal sealed class JsonWalker(Stream text, int depth) : IDisposable
+/// <param name="outer">The path to the value that counts as the outermost one. All else is skipped.</param>
+internal sealed class JsonWalker(Stream text, int depth, params IReadOnlyList<string> outer) : IDisposable
 {
     private static readonly JsonReaderOptions Lenient = new()
     {
@@ -40,6 +43,12 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
     private long _line = 1;
     private bool _isEmpty;
     private WalkedValue? _found;
+
+    /// <summary>How many names of the outer path lead to the present token.</summary>
+    private int _entered;
+
+    /// <summary>The number of JSON texts that have begun, if there is an outer path.</summary>
+    public int Texts { get; private set; }
 
     /// <summary>The number of outermost values that have begun.</summary>
     public int Roots { get; private set; }
@@ -67,7 +76,7 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
         var reader = new Utf8JsonReader(_buffer.AsSpan(_start, _end - _start), _isOver, _state);
         try
         {
-            if (reader.Read() && TryTake(ref reader))
+            if (reader.Read() && (SkipOutside(ref reader) || TryTake(ref reader)))
             {
                 _line += _buffer.AsSpan(_start, (int)reader.BytesConsumed).Count((byte)'\n');
                 _start += (int)reader.BytesConsumed;
@@ -83,26 +92,45 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
         return !_isOver && Fill();
     }
 
+    /// <summary>Follows the outer path. Returns false if the token belongs to the value at its end.</summary>
+    private bool SkipOutside(ref Utf8JsonReader reader)
+    {
+        if (reader.TokenType == JsonTokenType.PropertyName && reader.CurrentDepth <= outer.Count)
+        {
+            var step = reader.CurrentDepth - 1;
+            _entered = _entered >= step && reader.ValueTextEquals(outer[step]) ? step + 1 : Math.Min(_entered, step);
+            return true;
+        }
+
+        _entered = Math.Min(_entered, reader.CurrentDepth);
+        var isOutside = _entered < outer.Count;
+        Texts += isOutside && reader.CurrentDepth == 0 && !IsEnd(reader.TokenType) ? 1 : 0;
+        return isOutside;
+    }
+
+    private static bool IsEnd(JsonTokenType token) => token is JsonTokenType.EndArray or JsonTokenType.EndObject;
+
     /// <returns>False if the end of the value is not in the buffer yet.</returns>
     private bool TryTake(ref Utf8JsonReader reader)
     {
-        var isRoot = reader.CurrentDepth == 0 && reader.TokenType is not (JsonTokenType.EndArray or JsonTokenType.EndObject);
+        var level = reader.CurrentDepth - outer.Count;
+        var isRoot = level == 0 && !IsEnd(reader.TokenType);
         switch (reader.TokenType)
         {
             case JsonTokenType.PropertyName:
                 var name = reader.GetString();
                 _names[1] = null;
-                _names[reader.CurrentDepth - 1] = name;
-                _isEmpty |= reader.CurrentDepth == 1;
+                _names[level - 1] = name;
+                _isEmpty |= level == 1;
                 return true;
             case JsonTokenType.EndArray or JsonTokenType.EndObject:
-                _found = _isEmpty && reader.CurrentDepth == 1 ? new(_line, _names[0], null, 1, default) : null;
+                _found = _isEmpty && level == 1 ? new(_line, _names[0], null, 1, default) : null;
                 return true;
             case JsonTokenType.StartArray when isRoot:
                 Roots++;
                 IsArray = true;
                 return true;
-            case JsonTokenType.StartArray or JsonTokenType.StartObject when reader.CurrentDepth < depth && !IsArray:
+            case JsonTokenType.StartArray or JsonTokenType.StartObject when level < depth && !IsArray:
                 Roots += isRoot ? 1 : 0;
                 return true;
         }
@@ -117,7 +145,7 @@ internal sealed class JsonWalker(Stream text, int depth) : IDisposable
         _isEmpty = false;
         var line = _line + _buffer.AsSpan(_start, start).Count((byte)'\n');
         var bytes = _buffer.AsSpan(_start + start, (int)reader.BytesConsumed - start).ToArray();
-        _found = new WalkedValue(line, _names[0], _names[1], reader.CurrentDepth, bytes);
+        _found = new WalkedValue(line, _names[0], _names[1], level, bytes);
         return true;
     }
 

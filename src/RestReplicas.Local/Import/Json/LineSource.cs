@@ -20,11 +20,14 @@ internal sealed class LineSource : IRecordSource
             envelope = envelope?.Fits(line) == true ? envelope : null;
         }
 
-        _record = new(options.Id, envelope);
+        _record = new(options, envelope);
+        Warnings = RecordsAdvice.OfOtherForm(options);
         Description = $"JSON, one object a line{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
     }
 
     public string Description { get; }
+
+    public IReadOnlyList<string> Warnings { get; }
 
     public long Count { get; }
 

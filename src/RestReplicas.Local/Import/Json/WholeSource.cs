@@ -25,6 +25,9 @@ internal sealed class WholeSource : IRecordSource
     /// <summary>The member of the outermost object that has the records; null if they are not in one member.</summary>
     private readonly string? _member;
 
+    /// <summary>The path to the object that has <see cref="_member"/>.</summary>
+    private readonly IReadOnlyList<string> _outer = [];
+
     /// <summary>Whether the names of the records are their ids.</summary>
     private readonly bool _isNamed;
 
@@ -32,7 +35,13 @@ internal sealed class WholeSource : IRecordSource
     public WholeSource(InputFile file, InputOptions options)
     {
         _file = file;
-        using var walker = new JsonWalker(file.Open(), depth: 2);
+        if (FindNestedRecords(options.Records) is { } path)
+        {
+            _outer = [.. path.SkipLast(1)];
+            options = options with { Records = path[^1] };
+        }
+
+        using var walker = new JsonWalker(file.Open(), depth: 2, _outer);
         var (members, empty) = Survey(walker);
         var member = FindMember(walker, options, members, empty);
         var records = member is null ? null : members.GetValueOrDefault(member);
@@ -56,22 +65,51 @@ internal sealed class WholeSource : IRecordSource
         _isNamed = options.Id is null && (member == Itself || records?.IsNamed == true);
         var content = _depth == 0 ? SurveyRoots() : records;
         var envelope = _isNamed ? null : content?.Envelope;
-        _record = new(options.Id, envelope);
-        Count = form.Count;
-        Description = $"{form.Description}{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
+        _record = new(options, envelope);
+        var nulls = _depth > 0 ? records?.Nulls ?? 0 : 0;
+        Count = form.Count - nulls;
+        Description = $"{form.Description}{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records"
+            + (nulls > 0 ? $", and {nulls} null values that are left out" : "");
+        if (walker.IsArray || walker.Roots > 1)
+        {
+            Warnings = RecordsAdvice.OfOtherForm(options);
+        }
+        else if (Count == 1 && options.Records is null && envelope is null)
+        {
+            Warnings = RecordsAdvice.OfSingleDocument(file, _member);
+        }
     }
 
     public string Description { get; }
+
+    public IReadOnlyList<string> Warnings { get; } = [];
 
     public long Count { get; }
 
     public IEnumerable<InputEntry> Read()
     {
-        using var walker = new JsonWalker(_file.Open(), _depth);
+        using var walker = new JsonWalker(_file.Open(), _depth, _outer);
         foreach (var value in walker.Walk().Where(v => v.Depth == _depth && (_member is null || v.Member == _member)))
         {
-            yield return _record.Read(value.Line, value.Bytes, _isNamed ? value.Name ?? value.Member : null);
+            // Firebase writes null for each number that is not a key.
+            var isGap = value.IsNull && (walker.IsArray || _member is not null);
+            if (!isGap)
+            {
+                yield return _record.Read(value.Line, value.Bytes, _isNamed ? value.Name ?? value.Member : null);
+            }
         }
+    }
+
+    /// <summary>Returns the path that <c>--records</c> names; null if the file lacks it, or has a field with the whole name.</summary>
+    private IReadOnlyList<string>? FindNestedRecords(string? stated) =>
+        NestedField.Parse(stated) is { } path && !Has([stated!]) && Has(path) ? path : null;
+
+    /// <summary>Whether the file is one object, and has a value at the path.</summary>
+    private bool Has(IReadOnlyList<string> path)
+    {
+        using var walker = new JsonWalker(_file.Open(), depth: 1, path);
+        _ = walker.Walk().LongCount();
+        return walker is { Texts: 1, Roots: > 0 };
     }
 
     /// <summary>Reads the outermost values, where they are the records themselves.</summary>
@@ -170,6 +208,8 @@ internal sealed class WholeSource : IRecordSource
     {
         public long Count { get; private set; }
 
+        public long Nulls { get; private set; }
+
         /// <summary>Whether the member is itself an array or an object.</summary>
         public bool IsOpened => first.Depth > 1;
 
@@ -182,6 +222,7 @@ internal sealed class WholeSource : IRecordSource
         public void Add(WalkedValue value)
         {
             Count++;
+            Nulls += value.IsNull && (IsOpened || value.Member is null) ? 1 : 0;
             AreObjects &= value.IsObject;
             Envelope = Envelope?.Fits(value.Bytes) == true ? Envelope : null;
         }

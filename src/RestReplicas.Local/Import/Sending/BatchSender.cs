@@ -11,11 +11,6 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
     private const int MaxBytes = 1024 * 1024;
 
     /// <summary>
-    /// The maximum number of documents in one read: this many ids fit into a request even if they have the maximum length.
-    /// </summary>
-    public const int MaxIds = 50;
-
-    /// <summary>
     /// The cluster names only one refused document of a batch. Batches above this size are then split, or a batch with many such documents
     /// would be sent hundreds of times.
     /// </summary>
@@ -146,13 +141,11 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
     private async Task<IReadOnlyList<Outgoing>> Compare(IReadOnlyList<Outgoing> documents)
     {
         var found = new Dictionary<(string Collection, string Id), Document<ReadOnlyMemory<byte>>>();
-        foreach (var part in documents.GroupBy(d => d.Collection).SelectMany(collection => collection.Chunk(MaxIds)))
+        foreach (var collection in documents.GroupBy(d => d.Collection, d => d.Id))
         {
-            var collection = store.Collection<ReadOnlyMemory<byte>>(part[0].Collection);
-            var ids = string.Join(',', part.Select(d => d.Id));
-            await foreach (var stored in collection.ListAsync($".id[in]={ids}", ReadConsistency.Linearizable, stop))
+            await foreach (var stored in StoredDocuments.Find(store, collection.Key, [.. collection], stop))
             {
-                found[(collection.Name, stored.Id)] = stored;
+                found[(collection.Key, stored.Id)] = stored;
             }
         }
 

@@ -18,13 +18,14 @@ internal sealed class ImportReport : IDisposable
     private long _unchanged;
     private long _replaced;
     private long _different;
+    private long _repeated;
     private long _rejected;
     private long _undefined;
 
     public long Done => Interlocked.Read(ref _stored) + Interlocked.Read(ref _unchanged) + Interlocked.Read(ref _replaced) + Faults;
 
     /// <summary>The number of records that are not stored as they are in the input.</summary>
-    public long Faults => Interlocked.Read(ref _different) + Interlocked.Read(ref _rejected);
+    public long Faults => Interlocked.Read(ref _different) + Interlocked.Read(ref _repeated) + Interlocked.Read(ref _rejected);
 
     /// <summary>Whether all records, indexes and schemas so far are stored as they are in the input.</summary>
     public bool IsComplete => Faults == 0 && Interlocked.Read(ref _undefined) == 0;
@@ -37,6 +38,7 @@ internal sealed class ImportReport : IDisposable
     public string Summary => $"{_stored:N0} documents stored, {_unchanged:N0} were there already"
         + (_replaced > 0 ? $", {_replaced:N0} replaced" : "")
         + (_different > 0 ? $", {_different:N0} exist with other content (--replace replaces them)" : "")
+        + (_repeated > 0 ? $", {_repeated:N0} left out for a repeated id" : "")
         + (_rejected > 0 ? $", {_rejected:N0} lines put aside into {string.Join(" and ", _kept.Keys)}" : "") + "."
         + (_reasons.Count > 0 ? $" The cluster's reasons are in {string.Join(" and ", _reasons.Keys)}." : "")
         + (_undefined > 0 ? $" {_undefined:N0} of the indexes and schemas are not as in the input: see above." : "");
@@ -51,6 +53,12 @@ internal sealed class ImportReport : IDisposable
 
     public void AddDifferent(Outgoing document)
     {
+        if (document.RepeatsId)
+        {
+            Interlocked.Increment(ref _repeated);
+            return;
+        }
+
         var number = Interlocked.Increment(ref _different);
         Show(number, $"{document.File}: line {document.Line}: {document.Collection}/{document.Id} exists with other content");
     }

@@ -19,6 +19,12 @@ internal sealed record Outgoing(
 {
     public (string Collection, string Id) Key => (Collection, Id);
 
+    /// <summary>The id as the input has it; null if the input has none.</summary>
+    public string? GivenId { get; init; }
+
+    /// <summary>Whether an earlier record of the input has the same id.</summary>
+    public bool RepeatsId { get; init; }
+
     public bool IsEqualTo(Document<ReadOnlyMemory<byte>> stored)
     {
         if (Body.IsEmpty || stored.ExpiresAt?.ToUnixTimeMilliseconds() != ExpiresAt?.ToUnixTimeMilliseconds())

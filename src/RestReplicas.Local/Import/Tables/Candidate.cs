@@ -26,6 +26,9 @@ internal sealed class Candidate(ColumnKind kind)
     /// <summary>The first cell for which the readers return different values.</summary>
     public (string Text, long Line)? Ambiguous { get; private set; }
 
+    /// <summary>The first cell that only one of the readers can read.</summary>
+    public (string Text, long Line)? Deciding { get; private set; }
+
     /// <summary>The first cell that may mean something other than the value read from it.</summary>
     public (string Text, long Line) Doubtful { get; private set; } = ("", 0);
 
@@ -64,6 +67,7 @@ internal sealed class Candidate(ColumnKind kind)
 
         if (first.Length == 0 || (second.Length == 0 && readers.Count > 1))
         {
+            Deciding ??= (Shorten(cell), line);
             _survivors.Remove(readers[first.Length == 0 ? 0 : 1]);
             _other.AsSpan(0, second.Length).CopyTo(json);
         }

@@ -57,6 +57,32 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         return index;
     }
 
+    /// <summary>
+    /// Returns a warning for each column that is read with a decimal comma, in a file that seems to use decimal points: <c>2,4</c> may be a
+    /// list of two numbers.
+    /// </summary>
+    public IEnumerable<string> FindStrayCommas(IReadOnlyList<Column> columns, bool isSeparatedByCommas)
+    {
+        var numbers = Enumerable.Range(0, columns.Count).Where(i => columns[i].Kind == ColumnKind.Number).ToList();
+        var expectsPoints = isSeparatedByCommas || numbers.Exists(i => IsOnlyReadBy(NumberReader.Point, i));
+        if (!expectsPoints || options.Decimal == NumberReader.Comma)
+        {
+            yield break;
+        }
+
+        var stated = options.Types.Keys.Select(name => Find("--type", name));
+        foreach (var i in numbers.Except(stated).Where(i => IsOnlyReadBy(NumberReader.Comma, i)))
+        {
+            var name = Printable.Of(surveys[i].Name);
+            var (text, line) = surveys[i][ColumnKind.Number].Deciding!.Value;
+            var value = columns[i].Convert(Encoding.UTF8.GetBytes(text));
+            yield return $"{name}: '{Printable.Of(text)}' (line {line}) is read as {value}. "
+                + $"If it is no such number, pass --type {Quoted(name)}=text.";
+        }
+    }
+
+    private bool IsOnlyReadBy(NumberReader reader, int column) => surveys[column][ColumnKind.Number].Survivors.SequenceEqual([reader]);
+
     private Column PlanExported(ColumnSurvey survey)
     {
         var readers = Enum.GetValues<ColumnKind>().SelectMany(kind => Readers(survey[kind], Printable.Of(survey.Name)));

@@ -49,10 +49,13 @@ internal sealed class TableSource : IRecordSource
 
         var heading = string.Join(_layout.Separator, surveys.Select(s => ExportedCell.Quote(s.Name, _layout.Separator)));
         Heading = Encoding.UTF8.GetBytes(heading + "\n");
+        Warnings = [.. planner.FindStrayCommas(_columns, isSeparatedByCommas: sheet is null && _layout.Separator == ',')];
         Description = new TableDescription(surveys, _layout, options, sheet).Write(_columns, Count, _shortLines);
     }
 
     public string Description { get; }
+
+    public IReadOnlyList<string> Warnings { get; }
 
     public long Count { get; private set; }
 
@@ -123,7 +126,7 @@ internal sealed class TableSource : IRecordSource
         json.Flush();
         var document = new InputEntry.Document(rows.Line, Collection: null, ReadId(rows), buffer.WrittenSpan.ToArray());
         var idName = _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn];
-        return DocumentId.Assign(document, _isExport, idName, rows.Raw);
+        return DocumentId.Assign(document, _isExport || _options.KeepIds, idName, rows.Raw);
     }
 
     /// <summary>Writes a cell as a member, unless it has no value. Returns false if the cell is not of its column's kind.</summary>
@@ -174,7 +177,9 @@ internal sealed class TableSource : IRecordSource
             return Encoding.UTF8.GetString(rows.Exact(_idColumn));
         }
 
-        return column.Convert(rows[_idColumn]);
+        var converted = column.Convert(rows[_idColumn]);
+        var keepsCell = _options.KeepIds && column.Kind != ColumnKind.Text && converted is not null;
+        return keepsCell && DocumentId.IsValid(rows.Text(_idColumn)) ? rows.Text(_idColumn) : converted;
     }
 
     private bool IsRecord(TableRows rows) => rows.Line > _layout.LastAbove && _options.Skip?.Contains(rows.Line) != true;

@@ -129,6 +129,11 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
             return Refuse<BatchOperation>($"'{op}' takes only these fields: {string.Join(", ", known)}.", value, path);
         }
 
+        if (operation["id"] is { Kind: JsonValueKind.Number } number)
+        {
+            return Refuse<BatchOperation>("""An id is a string. Put the number in quotes, as in "id": "7".""", number, $"{at}/id");
+        }
+
         // The id of a post is generated once, so that every retry of the command uses the same id.
         var collection = operation.FindString("collection") ?? "";
         var id = op == "post" ? Guid.CreateVersion7().ToString() : operation.FindString("id") ?? "";

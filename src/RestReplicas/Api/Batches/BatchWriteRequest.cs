@@ -35,6 +35,11 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 
     public override Problem Refuse(Problem problem, int change)
     {
+        if (problem.Parameter == "id")
+        {
+            return Problems.InvalidBatch(problem.Detail, $"/operations/{change}/id");
+        }
+
         var refused = Batch.Operations[change];
         var within = problem.Operation is { } operation && refused.Patch?.Patch is Patch.Operations ? $"/patch/{operation}" : "";
         return problem with { Detail = Explain(refused, problem), Operation = change, Path = $"/operations/{change}{within}" };

@@ -183,7 +183,7 @@ public sealed class BulkChangeHandler(
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        return StopHints.Join(ListHints.Of(list.Filters), await FindHint(list, write.Progress, context)) is { } hint
+        return StopHints.Join(list.Hint, await FindHint(list, write.Progress, context)) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }

@@ -72,6 +72,8 @@ public static class ChangeDocs
             "header",
             $"{RequestBodyReader.MediaType} (the default) or {ServerSentEventWriter.MediaType}. The higher quality value wins.",
             ServerSentEventWriter.MediaType),
+        new(IdFilter.IdParameter, "query", "Returns only the changes of the document with this id.", "edda"),
+        new(IdFilter.PrefixParameter, "query", "Returns only the changes of documents whose ids begin with this string.", "acme:"),
     ];
 
     public static readonly RouteDocs All = new("followChanges", "Follow the changes of all collections", Description)

@@ -155,7 +155,7 @@ public sealed class ChangeFeedHandler(
             try
             {
                 var time = patience.Limit(wait.Remaining);
-                var next = page.More ? page.Next : await tail.Wait(page.Next, request.Collection, time, ending.Token);
+                var next = page.More ? page.Next : await tail.Wait(page.Next, request, time, ending.Token);
                 request = request with { Since = next };
             }
             catch (OperationCanceledException)

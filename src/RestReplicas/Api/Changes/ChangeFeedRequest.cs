@@ -22,6 +22,8 @@ public sealed record ChangeFeedRequest(
     /// <summary>Polyfills of a browser's EventSource, such as event-source-polyfill, send this parameter instead of the header.</summary>
     public const string LastEventIdParameter = "lastEventId";
 
+    public IdFilter Ids { get; private init; }
+
     /// <summary>Returns null and a problem if the request is not valid.</summary>
     public static ChangeFeedRequest? Read(HttpRequest request, string? collection, ChangeOptions options, out Problem? problem)
     {
@@ -36,6 +38,7 @@ public sealed record ChangeFeedRequest(
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "events");
         var withDocuments = query.OneOf("include", "document") is not null;
         var wait = streams ? null : query.Milliseconds("wait", TimeSpan.Zero, options.LongestWait);
+        var ids = IdFilter.Read(query);
         problem = query.Finish();
         if (problem is not null)
         {
@@ -43,7 +46,10 @@ public sealed record ChangeFeedRequest(
         }
 
         int? defaultLimit = streams ? null : options.PageSize;
-        return new(collection, since, limit ?? defaultLimit, withDocuments, wait ?? default, streams, ApiKey.Of(request.HttpContext));
+        return new(collection, since, limit ?? defaultLimit, withDocuments, wait ?? default, streams, ApiKey.Of(request.HttpContext))
+        {
+            Ids = ids,
+        };
     }
 
     public bool Includes(string collection) => (Collection is null || Collection == collection) && Key?.Includes(collection) != false;
@@ -51,20 +57,34 @@ public sealed record ChangeFeedRequest(
     /// <summary>Returns those changes of a log entry that the request includes; null if there are none.</summary>
     public ChangeSet? Select(ChangeSet committed)
     {
-        var changes = committed.Changes.Where(Includes).ToList();
-        if (changes.Count == 0)
+        var included = Count(committed.Changes);
+        if (included == 0)
         {
             return null;
         }
 
-        return changes.Count == committed.Changes.Count ? committed : committed with { Changes = changes };
+        return included == committed.Changes.Count ? committed : committed with { Changes = [.. committed.Changes.Where(Includes)] };
+    }
+
+    /// <summary>Counts the changes that the request includes. It allocates nothing, because each stream tests each event.</summary>
+    private int Count(IReadOnlyList<CommittedChange> changes)
+    {
+        var count = 0;
+        for (var i = 0; i < changes.Count; i++)
+        {
+            count += Includes(changes[i]) ? 1 : 0;
+        }
+
+        return count;
     }
 
     /// <summary>
     /// A client that asks for documents relies on getting one with each write. A later change of a forgotten version always follows.
     /// </summary>
     private bool Includes(CommittedChange change) =>
-        Includes(change.Collection) && !(WithDocuments && change is { IsErased: true, Result: not ChangeResult.Deleted });
+        Ids.Includes(change.Id)
+        && Includes(change.Collection)
+        && !(WithDocuments && change is { IsErased: true, Result: not ChangeResult.Deleted });
 
     /// <summary>Last-Event-ID takes precedence: it has the progress of a browser that reconnects with its original URL.</summary>
     private static Position? ReadSince(HttpRequest request, QueryStringReader query)

@@ -56,7 +56,7 @@ internal sealed partial class ChangeStream(
 
                 if (_waits)
                 {
-                    _at = await tail.Wait(_at, request.Collection, patience.Limit(UntilHeartbeat), cancelled);
+                    _at = await tail.Wait(_at, request, patience.Limit(UntilHeartbeat), cancelled);
                 }
             }
         }

@@ -117,11 +117,10 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     public bool Holds(Position position) => reader.StateOf(position) is not PositionState.Lost;
 
     /// <summary>Waits until a change after <paramref name="at"/> matches, or the time is over.</summary>
-    /// <param name="collection">The collection to wait for; null for all collections.</param>
     /// <returns>The position to continue from. No matching change exists up to it.</returns>
-    public async Task<Position> Wait(Position at, string? collection, TimeSpan limit, CancellationToken cancelled)
+    public async Task<Position> Wait(Position at, ChangeFeedRequest request, TimeSpan limit, CancellationToken cancelled)
     {
-        var waiter = new Waiter(collection);
+        var waiter = new Waiter(request.Collection, request.Ids);
         lock (_lock)
         {
             if (_end.Index > at.Index)
@@ -134,8 +133,8 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
 
         try
         {
-            await waiter.Met.Task.WaitAsync(limit, cancelled);
-            return at;
+            var passed = await waiter.Met.Task.WaitAsync(limit, cancelled);
+            return passed.Index > at.Index ? passed : at;
         }
         catch (TimeoutException)
         {
@@ -199,6 +198,10 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
 
     private void Append(FeedPage page)
     {
+        var ids = page.Events.SelectMany(change => change.Changes.Changes)
+            .GroupBy(change => change.Collection, change => change.Id)
+            .ToDictionary(collection => collection.Key, collection => collection.ToArray());
+        _waiters.RemoveWhere(waiter => waiter.Wants(ids) && waiter.Met.TrySetResult(_end));
         if (_readAt < reader.LastErasure)
         {
             DropChanges();
@@ -219,17 +222,13 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
             _start = gone == _latest.Count ? _end : _latest[gone - 1].At;
             _latest.RemoveRange(0, gone);
         }
-
-        var collections = page.Events.SelectMany(change => change.Changes.Changes).Select(change => change.Collection).ToHashSet();
-        _waiters.RemoveWhere(waiter =>
-            (waiter.Collection is null ? collections.Count > 0 : collections.Contains(waiter.Collection)) && waiter.Met.TrySetResult());
     }
 
     private void Restart(Position at)
     {
+        _waiters.RemoveWhere(waiter => waiter.Met.TrySetResult(Position.Zero));
         _end = at;
         DropChanges();
-        _waiters.RemoveWhere(waiter => waiter.Met.TrySetResult());
     }
 
     private void DropChanges()
@@ -240,9 +239,28 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
         _latest.Clear();
     }
 
-    private sealed record Waiter(string? Collection)
+    /// <param name="collection">Null for all collections.</param>
+    private sealed class Waiter(string? collection, IdFilter filter)
     {
-        public TaskCompletionSource Met { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        /// <summary>Its result is a position up to which no change matches, so that the client need not read those changes.</summary>
+        public TaskCompletionSource<Position> Met { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        /// <param name="changed">The ids of new changes, by collection.</param>
+        public bool Wants(Dictionary<string, string[]> changed) =>
+            collection is null ? changed.Values.Any(Wants) : changed.TryGetValue(collection, out var ids) && Wants(ids);
+
+        private bool Wants(string[] ids)
+        {
+            foreach (var id in ids)
+            {
+                if (filter.Includes(id))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
     }
 }
 

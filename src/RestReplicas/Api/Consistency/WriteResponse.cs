@@ -208,7 +208,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         {
             Body = document ?? Json(new WrittenBody(id, At.ToString(), hint)),
             HintHeader = document is null ? null : hint,
-            Location = Status == StatusCodes.Status201Created ? $"/v1/{collection}/{id}" : null,
+            Location = Status == StatusCodes.Status201Created ? new PathString($"/v1/{collection}/{id}").ToUriComponent() : null,
             ETag = Status == StatusCodes.Status202Accepted ? null : EntityTags.Of(At),
             Preference = PreferHeader.Applied(conditions.Return, isWhole: document is not null),
         };

@@ -16,6 +16,7 @@ public sealed class DocumentWriteHandler(
     PatchBodyReader patches,
     QueryBodyReader queries,
     DocumentPatcher patcher,
+    ExtendedIds extendedIds,
     RequestWork work,
     DocumentOptions limits,
     WriteOptions options)
@@ -93,7 +94,7 @@ public sealed class DocumentWriteHandler(
         }
 
         var put = new Change.Put(collection, id, conditions.Condition, body.Bytes, Expiry.Resolve(conditions.Expiry));
-        var hint = HttpMethods.IsPost(context.Request.Method) ? OwnIdHint.Of(collection, body.Bytes) : null;
+        var hint = HttpMethods.IsPost(context.Request.Method) ? OwnIdHint.Of(collection, body.Bytes, extendedIds) : null;
         return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions, OperatorHint.Of(body.Bytes) ?? hint));
     }
 }

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Documents;
 using RestReplicas.Json;
 
 namespace RestReplicas.Api.Documents;
@@ -9,7 +10,7 @@ internal static class OwnIdHint
     private static readonly FieldPath[] Ids = [FieldPath.Of("id"), FieldPath.Of("_id")];
 
     /// <param name="body">A document. Large ones are not searched.</param>
-    public static string? Of(string collection, ReadOnlySpan<byte> body)
+    public static string? Of(string collection, ReadOnlySpan<byte> body, ExtendedIds extendedIds)
     {
         foreach (var path in body.Length <= WorkBudget.QuickBytes ? Ids : [])
         {
@@ -17,7 +18,7 @@ internal static class OwnIdHint
             if (path.Find(ref reader) && reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
             {
                 var id = reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan);
-                return NameRules.CheckId(id) is null
+                return NameRules.CheckId(id) is null && extendedIds.CanCreate(id)
                     ? $"POST generates an id, even if the document contains one. PUT /v1/{collection}/{id} stores it under its own id."
                     : null;
             }

@@ -1,5 +1,4 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Replication.Pending;
@@ -37,7 +36,7 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
 
     private IEnumerable<string?> Advise()
     {
-        yield return ListHints.Of(Parameters.List.Filters);
+        yield return Parameters.List.Hint;
         if (Erasure is { IsPreview: true, Ids.Count: > 0 })
         {
             yield return "All earlier versions of these documents would be erased, also those that do not match. That cannot be undone.";

@@ -73,7 +73,10 @@ public static partial class Problems
         new("invalid-document", 400, "The body is not a document.", error.Detail) { Offset = error.Offset, Path = error.Path };
 
     public static Problem InvalidBatch(ValidationError error) =>
-        new("invalid-batch", 400, "The body is not a batch.", error.Detail) { Offset = error.Offset, Path = error.Path };
+        InvalidBatch(error.Detail, error.Path) with { Offset = error.Offset };
+
+    public static Problem InvalidBatch(string detail, string path) =>
+        new("invalid-batch", 400, "The body is not a batch.", detail) { Path = path };
 
     /// <summary>An error in a query in JSON. It has the type that the same error has in a URL.</summary>
     public static Problem InvalidQuery(ValidationError error) =>

@@ -76,11 +76,12 @@ public sealed class FirstMatchHandler(
 
         if (response is WriteResponse { Problem: null } done && update is { Match: { } match, Cost: { } searched })
         {
-            return await hints.OfSort(list!, match, searched, context) is { } hint ? request.Answer(done, hint) : done;
+            var hint = StopHints.Join(list!.Hint, await hints.OfSort(list, match, searched, context));
+            return hint is null ? done : request.Answer(done, hint);
         }
 
         return response is Problem { Status: StatusCodes.Status404NotFound } noMatch
-            ? noMatch with { Hint = await hints.OfNoMatch(list!, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
+            ? noMatch with { Hint = list!.Hint ?? await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
             : response;
     }
 

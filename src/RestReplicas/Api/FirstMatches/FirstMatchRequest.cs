@@ -45,6 +45,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
         {
             Detail = "The document exists, but does not match all conditions of 'where', so nothing was changed.",
         },
+        _ when problem.Parameter == "id" => problem with { Path = "/where" },
 
         // Name the document, so that the client can find it: it stays the first match.
         _ when Update.Template.Upsert is null && !problem.Replayed =>

@@ -5,7 +5,6 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
-using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
@@ -110,8 +109,7 @@ public sealed class RestoreHandler(
         if (answer is WriteResponse { Problem: null } done)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
-            var hint = ListHints.Of(list.Filters);
-            return hint is null ? done : done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) };
+            return list.Hint is null ? done : done with { Body = WriteResponse.Json(write.ToBody() with { Hint = list.Hint }) };
         }
 
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)

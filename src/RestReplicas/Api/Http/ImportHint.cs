@@ -26,7 +26,8 @@ public static class ImportHint
         }
 
         var url = $"{request.Scheme}://{request.Host}{request.PathBase}";
-        return $" A file of many records (CSV, NDJSON, a JSON array) is imported with: restreplicas import FILE --to {url}"
+        return " POST /v1/_batch stores several documents in one request."
+            + $" A file of many records (CSV, NDJSON, a JSON array) is imported with: restreplicas import FILE --to {url}"
             + $" --collection {request.RouteValues["collection"] ?? "NAME"}.";
     }
 }

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Http;
 
@@ -12,12 +13,14 @@ public static class NameRules
 
     public const int MaxIdLength = 128;
 
+    public const string IdCharacters = "1 to 128 ASCII letters, digits or - . _ ~ (with Documents:ExtendedIds, also @ : | + = ')";
+
     /// <summary>Routes beside the documents of a collection. Routing ignores case, so <c>_Changes</c> is not a valid id either.</summary>
     private static readonly string[] Routes = ["_changes", "_indexes"];
 
-    /// <summary>These characters are never percent-encoded (RFC 3986 §2.3), so an id has only one spelling in a URL.</summary>
-    private static readonly SearchValues<char> Unreserved =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
+    /// <summary>An id has no percent sign and no slash, so a path names the same id however often it is decoded.</summary>
+    private static readonly SearchValues<char> InIds =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~" + ExtendedIds.Characters);
 
     private static readonly SearchValues<char> InCollections = SearchValues.Create(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-");
@@ -30,17 +33,18 @@ public static class NameRules
             : Problems.InvalidRequest(
                 "collection", "A collection's name is a letter, then letters, digits, '_' or '-'; at most 64 characters.");
 
+    /// <summary>Checks the form of an id. A write may also need <see cref="ExtendedIds"/>.</summary>
     public static Problem? CheckId(string id) =>
-        id.Length is >= 1 and <= MaxIdLength
+        CanBeginId(id)
         && !IsReserved(id)
         && id is not ("." or "..") // URL normalisation removes these as path segments
-        && !id.AsSpan().ContainsAnyExcept(Unreserved)
             ? null
             : Problems.InvalidRequest(
                 "id",
-                "An id is 1 to 128 letters, digits, '-', '.', '_' or '~', but not '.' or '..', "
-                + "or '_' with nothing but lower-case letters after it. "
+                $"An id is {IdCharacters}, but not '.' or '..', or '_' with nothing but lower-case letters after it. "
                 + "GET /v1/{collection} finds documents by other fields, and with .id[prefix]=… by the beginning of their ids.");
+
+    public static bool CanBeginId(string text) => text.Length is >= 1 and <= MaxIdLength && !text.AsSpan().ContainsAnyExcept(InIds);
 
     public static Problem? CheckIndex(string name) =>
         CheckCollection(name) is null

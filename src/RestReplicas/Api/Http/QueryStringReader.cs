@@ -1,6 +1,7 @@
 using System.Text.Unicode;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Errors;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Reader;
 
@@ -40,6 +41,8 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
 
     /// <summary>The level of the cluster, on which some parameters depend; null if this node has no data yet.</summary>
     public int? Level => Service<Node>().Status.KnownLevel;
+
+    public ExtendedIds ExtendedIds => Service<ExtendedIds>();
 
     /// <summary>Returns the name that the client knows a parameter by: <c>.avg</c> is <c>avg</c> in a body.</summary>
     public string NameOf(string parameter) => body?.Route.Fields.FirstOrDefault(field => field.Parameter == parameter)?.Name ?? parameter;

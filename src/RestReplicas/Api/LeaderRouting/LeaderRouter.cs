@@ -98,13 +98,10 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
         return false;
     }
 
-    /// <summary>
-    /// The request's URL on the leader. It is built from the decoded path that this node has checked and routed, so that neither the leader
-    /// nor a client can read another path in it ("\..", "%2e").
-    /// </summary>
+    /// <summary>The request's URL on the leader.</summary>
     internal static string UrlAt(NodeAddress leader, HttpRequest request) =>
         leader.PublicUrl.TrimEnd('/')
-        + new PathString(request.Path.Value!.Replace("%", "%25", StringComparison.Ordinal)).ToUriComponent()
+        + EncodedPath.Of(request)
         + request.QueryString.Value?.Replace("#", "%23", StringComparison.Ordinal);
 
     /// <summary>

@@ -22,10 +22,11 @@ internal static class SharedDocs
     public static readonly ParameterDocs Id = new(
         "id",
         "path",
-        "1 to 128 letters, digits, `-`, `.`, `_` or `~`; not `.` or `..`, and not `_` with nothing but lower-case letters after it.",
+        "1 to 128 letters, digits, `-`, `.`, `_` or `~`; not `.` or `..`, and not `_` with nothing but lower-case letters after it. "
+        + "With the setting Documents:ExtendedIds, also `@`, `:`, `|`, `+`, `=` and the apostrophe.",
         "edda")
     {
-        Pattern = @"^(?!(\.\.?|_[a-z]*)$)[A-Za-z0-9._~-]{1,128}$",
+        Pattern = @"^(?!(\.\.?|_[a-z]*)$)[A-Za-z0-9._~@:|+=\x27-]{1,128}$",
         Length = (1, NameRules.MaxIdLength),
     };
 

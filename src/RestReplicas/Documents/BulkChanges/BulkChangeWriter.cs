@@ -172,9 +172,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
     private ValueTask<WriteResult> WriteAlone(WriteAttempt attempt, IdempotencyKey? key, Change change) =>
         writer.Write(attempt with { Key = key, Acks = Acks.Majority }, [change]);
 
-    private WriteResult ResultSoFar(BulkChangeProgress progress) => progress.LatestStep ?? NothingWritten(node);
-
-    private static WriteResult.Applied NothingWritten(Node node) => new(node.Status.Applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
+    private WriteResult ResultSoFar(BulkChangeProgress progress) => progress.LatestStep ?? WriteResult.NothingWritten(node.Status.Applied);
 
     /// <summary>
     /// One step. If one of its documents changes meanwhile, it locks them all and is computed again, because a document that is written
@@ -223,7 +221,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             var changes = step.Changes;
             if (changes.Count == 0)
             {
-                return Computation.Of(NothingWritten(node));
+                return Computation.Of(WriteResult.NothingWritten(node.Status.Applied));
             }
 
             // Add the note only at a level that supports it. Earlier releases would take the note for the end of the request.

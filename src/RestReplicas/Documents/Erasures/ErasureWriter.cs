@@ -35,7 +35,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
             return failure;
         }
 
-        return erasure.LatestStep ?? new WriteResult.Applied(node.Status.Applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
+        return erasure.LatestStep ?? WriteResult.NothingWritten(node.Status.Applied);
     }
 
     private async ValueTask<WriteResult?> TryAdvance(WriteAttempt attempt, Erasure erasure)

@@ -22,6 +22,9 @@ public abstract record WriteResult
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
             or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotNow or CannotCreate or OfChange or FileLost;
 
+    /// <summary>Returns the success of a request that needed no entry.</summary>
+    public static Applied NothingWritten(Position applied) => new(applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
+
     /// <summary>Committed by a majority and applied here; with <c>acks=all</c>, also on the disk of every voter.</summary>
     /// <param name="Acks">The number of voters that are known to have the write on disk.</param>
     public sealed record Applied(Position Position, Outcome Outcome, int Acks, int Voters) : WriteResult;

@@ -43,6 +43,9 @@ internal static class KiotaBookshop
             Expect(missing.Type == "not-found" && missing.Message == missing.Detail);
         }
 
+        const string Reader = "+o'hara:a|b=c@example.org";
+        Expect((await books[Reader].PutAsync(new() { AdditionalData = { ["name"] = "Ann" } }))!.Id == Reader);
+
         await ChangeMatching(new RestReplicasClient(adapter));
         await RepeatWithOneKey();
     }

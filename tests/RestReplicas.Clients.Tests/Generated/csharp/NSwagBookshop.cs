@@ -59,6 +59,9 @@ namespace Bookshop
 
             await SendBatches(shop, books);
             await ChangeMatching(shop, books);
+
+            const string Reader = "+o'hara:a|b=c@example.org";
+            Expect((await shop.PutDocumentAsync(books, Reader, new { })).Result.Id == Reader);
         }
 
         private static async Task SendBatches(RestReplicasClient shop, string books)

@@ -32,6 +32,9 @@ await removeShorter(210);
 assert.deepEqual((await all(2)).sort(), ["Edda", "Heimskringla"]);
 await remove(id);
 assert.deepEqual(await history(id), ["created", "replaced", "replaced", "deleted"]);
+const reader = "+o'hara:a|b=c@example.org";
+const registered = await client.PUT("/v1/{collection}/{id}", { params: { path: { collection, id: reader } }, body: {} });
+assert.equal(registered.data?.id, reader);
 console.log("The bookshop is in order.");
 
 /** A key makes it safe to send this again if no answer comes: the book is added once. */

@@ -23,7 +23,7 @@ internal static class AggregationHints
     {
         const string Effect = "Continue with 'next', and add up the pages. These totals cover only some documents";
         var ofStop = page.Stop is { } stop ? StopHints.Of(Effect, stop, request.List.Query, reader) : null;
-        var ofMistakes = StopHints.Join(ListHints.Of(request.List.Filters), OfGroups(request, page, reader, context));
+        var ofMistakes = StopHints.Join(request.List.Hint, OfGroups(request, page, reader, context));
         return StopHints.Join(ofStop, ofMistakes);
     }
 

@@ -25,7 +25,7 @@ internal static class QueryHints
     {
         var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : null;
         var ofMistake = page.Items is [] ? OfEmpty(list, page, ForeignParameters.ForList, reader, context) : OfItems(list, page, reader);
-        return StopHints.Join(ofStop, StopHints.Join(ListHints.Of(list.Filters), ofMistake));
+        return StopHints.Join(ofStop, StopHints.Join(list.Hint, ofMistake));
     }
 
     /// <param name="advise">Returns what this route takes in place of a parameter of another API.</param>

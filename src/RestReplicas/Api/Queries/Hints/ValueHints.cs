@@ -24,7 +24,7 @@ internal static partial class ValueHints
         return texts.Find(text => IsAlike(text, given)) switch
         {
             _ when given.Field is { TriesElements: false, Test: not ValueTest.Contains } && sample.HasArray(path) => OfArray(given, path),
-            _ when withPlus != value && texts.Contains(withPlus) =>
+            _ when withPlus != value && path != FieldPath.Id && texts.Contains(withPlus) =>
                 $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
             { } alike => Spelling.ComparedExactly(alike, path) + HowToFind(alike, given),
             null => OfForm(given, texts) ?? OfType(given, sample, texts),

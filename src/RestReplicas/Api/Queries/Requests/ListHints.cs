@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Queries.Hints;
+namespace RestReplicas.Api.Queries.Requests;
 
 /// <summary>Points out a list of values that a URL's filter does not read as such. In quotes, the same string gets no hint.</summary>
 internal static class ListHints

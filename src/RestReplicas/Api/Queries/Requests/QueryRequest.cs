@@ -26,6 +26,9 @@ public sealed record QueryRequest(
 
     public bool IsFromBody { get; init; }
 
+    /// <summary>A possible mistake that the filters show by themselves, whatever is stored; null if there is none.</summary>
+    public string? Hint { get; private init; }
+
     /// <summary>The members to leave out of each document; null for none.</summary>
     public Omission? Omitted { get; private init; }
 
@@ -100,7 +103,8 @@ public sealed record QueryRequest(
             return null;
         }
 
-        return new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
+        var request = new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
+        return request.HasFilter ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.ExtendedIds) } : request;
     }
 
     private static JsonFilter? ReadWhere(QueryStringReader query)

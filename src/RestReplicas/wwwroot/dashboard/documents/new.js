@@ -26,7 +26,7 @@ export async function showNew(root, { query, signal }) {
     title: 'A letter, then letters, digits, _ or -',
     change: () => loadSchema(),
   });
-  const id = input({ pattern: ID, placeholder: 'made for you', title: 'Letters, digits, -, ., _ or ~' });
+  const id = input({ pattern: ID, placeholder: 'made for you', title: "Letters, digits, or - . _ ~ @ : | + = '" });
   const panel = make('section', { class: 'panel' }, busy('Loading …'));
   replace(root, heading(collection.validity.valid ? [collection.value, 'New document'] : ['New document']), panel);
 

@@ -2,7 +2,7 @@
 
 /** The rules for names, as patterns for inputs. */
 export const COLLECTION = '[A-Za-z][\\w\\-]{0,63}';
-export const ID = '(?!(\\.{1,2}|_[a-z]*)$)[\\w\\-.~]{1,128}';
+export const ID = "(?!(\\.{1,2}|_[a-z]*)$)[\\w\\-.~@:\\|+=']{1,128}";
 
 const RULES = [COLLECTION, ID].map(rule => new RegExp(`^${rule}$`));
 

@@ -82,7 +82,7 @@ export function sourceOf({ headers }) {
 
 /** Returns the time when a document expires; undefined if never. Not read from the header Expires, which proxies set for caches. */
 export async function expiryOf(response, path) {
-  const [, , collection, id] = path.split('/');
+  const [, , collection, id] = path.split('/').map(decodeURIComponent);
   const expiry = response.headers.get('Replica-Expires') ?? (await store.collection(collection).get(id))?.expiresAt;
   return expiry === 'never' ? undefined : expiry;
 }
