@@ -1,5 +1,4 @@
 using RestReplicas.Api.Http;
-using RestReplicas.Documents;
 
 namespace RestReplicas.Api.Queries.Requests;
 
@@ -8,7 +7,7 @@ internal static class IdHints
 {
     private const string OfPlus = " In a URL's query, + means a space: write %2B for a plus.";
 
-    public static string? Of(QueryRequest list, ExtendedIds extendedIds)
+    public static string? Of(QueryRequest list, Func<string, bool> canCreate)
     {
         if (list.Filters.Any(IsRangeOfNumbers))
         {
@@ -21,7 +20,7 @@ internal static class IdHints
             return $"No id can have that prefix. A prefix takes no wildcard.{OfPlus}";
         }
 
-        var hints = list.AllFilters.SelectMany(given => NamedIds(given.Filter)).Select(id => OfValue(id, extendedIds));
+        var hints = list.AllFilters.SelectMany(given => NamedIds(given.Filter)).Select(id => OfValue(id, canCreate));
         return hints.FirstOrDefault(hint => hint is not null);
     }
 
@@ -37,11 +36,11 @@ internal static class IdHints
         where range.IsPoint
         select Encoding.UTF8.GetString(ValueKey.TextOf(range.From));
 
-    private static string? OfValue(string id, ExtendedIds extendedIds)
+    private static string? OfValue(string id, Func<string, bool> canCreate)
     {
         if (NameRules.CheckId(id) is null)
         {
-            return extendedIds.CanCreate(id)
+            return canCreate(id)
                 ? null
                 : $"'{id}' cannot be a new id in this cluster: that needs Documents:ExtendedIds and level {ClusterLevel.ExtendedIds}. "
                     + "Import stores such an id with escapes, such as ~40 for @.";

@@ -104,7 +104,7 @@ public sealed record QueryRequest(
         }
 
         var request = new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
-        return request.HasFilter ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.ExtendedIds) } : request;
+        return request.HasFilter ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) } : request;
     }
 
     private static JsonFilter? ReadWhere(QueryStringReader query)
