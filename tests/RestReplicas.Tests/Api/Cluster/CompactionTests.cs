@@ -101,9 +101,12 @@ public sealed class CompactionTests : FolderTest
         await AssertPassesOn(successor);
 
         await cluster.Kill(successor.Name);
-        await follower.Until(status => status.LeaderElsewhere is null);
+
+        // One status without a leader proves nothing: a poll may have timed out, while the next one still found the leader.
+        await Eventually.Holds(async () => await follower.Put("/v1/things/c?timeout=100", "{}") is { Status: 503 } refusal
+            && refusal.Field("type") == "no-leader"
+            && refusal.Field("outcome") == "none");
         Assert.Equal("unknown", (await follower.Get("/v1/things")).Is(200)["Replica-Staleness"]);
-        (await follower.Put("/v1/things/c?timeout=100", "{}")).IsProblem(503, "no-leader");
         held.Dispose();
         (await compacting).Is(200);
 
