@@ -66,15 +66,12 @@ internal sealed partial class RedisServer
             Refusal = null;
         }
 
-        if (Connection is { IsConnected: true } || Connecting.IsFaulted)
-        {
-            await Reconnect();
-        }
+        await Reconnect();
     }
 
     /// <summary>
-    /// Replaces the connection. When a managed Redis fails over, its name leads to another server, but the library keeps a connection for
-    /// as long as it is open. The old connection serves until the new one exists, because a full server still renews a lease.
+    /// Replaces the connection. The library keeps an open one when a failover moves the name of a managed Redis, and keeps reporting the
+    /// first failure of one that never opened. The old connection serves meanwhile, because a full server still renews a lease.
     /// </summary>
     private async Task Reconnect()
     {

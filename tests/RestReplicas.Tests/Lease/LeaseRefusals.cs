@@ -190,9 +190,12 @@ public sealed class LeaseRefusals
         var sentinelPort = Ports.Free();
         var settings = $"port {sentinelPort}\nbind 127.0.0.1\nsentinel monitor main 127.0.0.1 {redis.Port} 1\n";
         await File.WriteAllTextAsync($"{folder}/sentinel.conf", settings, Cancelled);
+        var withLateSentinel = Expect($"127.0.0.1:{sentinelPort}", "lease", "serviceName=NAME");
+        await Task.Delay(2 * Silence, Cancelled); // the first connection attempt fails
         await using var sentinel = new ChildProcess("redis-server", [$"{folder}/sentinel.conf", "--sentinel"]);
 
         await Task.WhenAll(
+            withLateSentinel,
             Expect($"127.0.0.1:{Ports.Free()}", "lease-connection", "refuses connections"),
             Expect($"rediss://{redis.Address}", "lease-connection", "does not use TLS"),
             Expect($"redis://127.0.0.1:{tlsPort}", "lease-connection", "write rediss://"),
@@ -242,7 +245,7 @@ public sealed class LeaseRefusals
         public Task WaitForWarning(params string[] facts) =>
             Eventually.Holds(
                 () => CurrentWarning.ContainsAll(facts) && !Regex.IsMatch(CurrentWarning, "script: |Verify if|CommandFlags"),
-                () => string.Join('\n', Warnings));
+                () => $"a warning with '{facts[0]}' in:\n{string.Join('\n', Warnings)}");
 
         public Task WaitForNoWarning() =>
             Eventually.Holds(() => CurrentWarning == "", () => string.Join('\n', Warnings));
