@@ -115,7 +115,7 @@ public sealed class IdProperties : BalancedTest
         else
         {
             var where = new Dictionary<string, string> { [".id"] = id };
-            Assert.Equal(1, await Count("erased", "POST", $"{Collection}/_erase", new { where }));
+            Assert.Equal(1, await Count("erased", "POST", $"{Collection}/_erase?timeout=60000", new { where }));
         }
 
         Assert.Empty(await ReadPages($"{PathOf(id)}/_versions?{Fresh}", "version"));

@@ -172,6 +172,7 @@ public sealed class UpgradeTests : ClusterTest
     {
         node.Program = program;
         node.Settings[TestCluster.KeepSlowLeader] = program == Earlier && EarlierVersion < ReleaseOfLevel6 ? null : "true";
+        node.Settings["Lease__CallLimit"] = program == Earlier ? null : "00:00:00.9"; // a busy machine must not cause a warning about Redis
         node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = null; // as users run it
     }
 

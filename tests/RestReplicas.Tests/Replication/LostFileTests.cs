@@ -56,7 +56,7 @@ public sealed class LostFileTests : FolderTest
     [InlineData("replica.db-wal")]
     public async Task A_leader_hands_over_saves_nothing_more_and_has_all_data_after_a_restart(string files)
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Writes:OnFollower", "Forward")]);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Writes:OnFollower", "Forward"));
         var node = await cluster.Leader();
         var name = node.Name;
         await node.Write("a");

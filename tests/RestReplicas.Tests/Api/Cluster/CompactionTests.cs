@@ -86,7 +86,7 @@ public sealed class CompactionTests : FolderTest
     public async Task A_compacting_follower_passes_current_reads_and_writes_to_whichever_node_leads(string onFollower, int writeStatus)
     {
         await using var cluster = await WebCluster.Start(
-            3, [.. WebCluster.LongTimeouts, ("Reads:Current", "true"), ("Writes:OnFollower", onFollower)]);
+            3, WebNode.KeepsLeading, ("Reads:Current", "true"), ("Writes:OnFollower", onFollower));
         var leader = await cluster.Leader();
         var follower = await cluster.Follower();
         var successor = cluster.Nodes.Except([leader, follower]).Single();
@@ -96,7 +96,11 @@ public sealed class CompactionTests : FolderTest
         await held.Reached;
         await AssertPassesOn(leader);
 
-        await Eventually.Holds(async () => await leader.Node.Transfer(successor.Status.Name, Cancelled) is TransferResult.Done);
+        await Eventually.Holds(async () =>
+        {
+            await leader.Node.Transfer(successor.Status.Name, Cancelled);
+            return successor.Status.Leads;
+        });
         await follower.Until(status => status.LeaderElsewhere == successor.Status.Address);
         await AssertPassesOn(successor);
 
@@ -112,6 +116,8 @@ public sealed class CompactionTests : FolderTest
 
         async Task AssertPassesOn(WebNode to)
         {
+            // The first forwarded read has only a second to connect.
+            await Eventually.Holds(async () => (await follower.Get("/v1/things?timeout=60000"))["Replica-Node"] == to.Name);
             await to.Write(to.Name);
             (await follower.Get($"/v1/things/{to.Name}?timeout=60000")).Is(200);
             (await follower.Put($"/v1/others/{to.Name}?timeout=60000", "{}")).Is(writeStatus);

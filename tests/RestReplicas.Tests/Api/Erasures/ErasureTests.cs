@@ -84,7 +84,10 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
         Assert.Equal(("{}", OfAnn), (await Versions("edited"), await Versions("current")));
         Assert.Equal("""{},{"author":"bo"}""", await Versions("other"));
         var record = (await Node.Get("/cluster/history?event=access")).Text;
-        Assert.Contains("""["current","edited"]""", record, StringComparison.Ordinal);
+        var erasedIds = JsonElement.Parse(record).GetProperty("items").EnumerateArray()
+            .Where(step => step.GetRawText().ContainsAll($"{_c}/_erase", "\"ids\":["))
+            .SelectMany(step => step.GetProperty("ids").Deserialize<string[]>()!);
+        Assert.Equal(["current", "edited"], erasedIds.ToHashSet()); // a slow search takes two steps
         Assert.DoesNotMatch(Ann, record);
     }
 

@@ -8,7 +8,7 @@ public sealed class ReportTests
     [Fact]
     public async Task The_status_report_of_each_node_matches_its_actual_state()
     {
-        await using var cluster = await WebCluster.Start(3);
+        await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
         await leader.Until(status => status.View.Level == ClusterLevel.Newest); // no entry of its own follows
         var last = Assert.IsType<WriteResult.Applied>(await leader.Write("a", acks: Acks.All)).Position;
@@ -18,7 +18,7 @@ public sealed class ReportTests
         foreach (var node in cluster.Nodes)
         {
             var report = node.Node.Report;
-            await Eventually.Holds(() => (report = node.Node.Report) is { Reach.Reached.Count: 2, Findings: [] });
+            await Eventually.Holds(() => (report = node.Node.Report) is { Reach.Reached.Count: 2, Findings: [], LeaderHeard: true });
             var others = node == leader ? cluster.Nodes.Where(other => other != node) : [];
             var expected = new PeerStatus(node.Name)
             {
