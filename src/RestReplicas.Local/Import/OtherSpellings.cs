@@ -22,7 +22,7 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, R
         var found = await FindStored(batch.Where(document => OtherId(document) is not null), document => OtherId(document)!);
         found.RemoveWhere(document => inputIds.Contains(document.Collection, OtherId(document)!));
         found.ExceptWith(await FindStored(found, document => document.Id));
-        return found.Count == 0 ? batch : batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
+        return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
     }
 
     private Outgoing Resolve(Outgoing document)

@@ -14,7 +14,8 @@ public sealed class LocalTests : FolderTest
         Assert.Equal(3, children.Count);
 
         using var http = new HttpClient();
-        Assert.Equal(HttpStatusCode.Created, (await http.Put($"http://127.0.0.1:{_port + 1}/v1/books/is:edda?timeout=60000", """{"title":"Edda"}""")).Status);
+        var created = await http.Put($"http://127.0.0.1:{_port + 1}/v1/books/is:edda?timeout=60000", """{"title":"Edda"}""");
+        Assert.Equal(HttpStatusCode.Created, created.Status);
 
         var leader = Leader(local);
         Assert.Equal(0, Posix.Kill(ProcessOf(local, leader), Posix.SigKill));

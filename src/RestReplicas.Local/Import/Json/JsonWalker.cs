@@ -44,7 +44,7 @@ internal sealed class JsonWalker(Stream text, int depth, params IReadOnlyList<st
     private bool _isEmpty;
     private WalkedValue? _found;
 
-    /// <summary>How many names of the outer path lead to the present token.</summary>
+    /// <summary>The number of the outer path's names that lead to the current token.</summary>
     private int _entered;
 
     /// <summary>The number of JSON texts that have begun, if there is an outer path.</summary>
