@@ -16,6 +16,12 @@ internal sealed record DiskPlan(int Documents, int Runs, IReadOnlyList<DiskRow> 
     /// <summary>The member whose disk has a third of the speed; null for none.</summary>
     public SlowMember? Slow { get; init; }
 
+    /// <summary>The memory of each member; null for no limit.</summary>
+    public int? Mebibytes { get; init; }
+
+    /// <summary>The indexes that grow with the documents. A hyphen separates two paths.</summary>
+    public string[] Indexes => Rows.Contains(DiskRow.Count) ? ["customer", "at", "status-at"] : ["customer", "at"];
+
     public bool HasMongo { get; init; }
 
     /// <summary>The RestReplicas.dll of another build; null for none.</summary>
@@ -52,10 +58,12 @@ internal sealed class DiskBenchmark(DiskPlan plan)
 
         var ids = plan.HasRandomIds ? "random" : "increasing";
         var slow = plan.Slow is null ? "" : $" {plan.Slow}: a third of that.";
+        var memory = plan.Mebibytes is null ? "" : $" {plan.Mebibytes} MiB of memory for each member, and cold files before each row.";
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{plan.Documents:N0} orders with {ids} ids and two indexes. Disks with {LimitedDisk.OperationsPerSecond:N0} operations and "
-            + $"{LimitedDisk.BytesPerSecond >> 20} MiB a second.{slow} MB and operations: written to each disk. {machine}\n\n{_table}\n");
+            $"{plan.Documents:N0} orders with {ids} ids and {plan.Indexes.Length} indexes.{memory} "
+            + $"Disks with {LimitedDisk.OperationsPerSecond:N0} operations and {LimitedDisk.BytesPerSecond >> 20} MiB a second.{slow} "
+            + $"MB and operations: written to each disk. {machine}\n\n{_table}\n");
         var file = Path.Combine(plan.Folder, "disk.md");
         await File.WriteAllTextAsync(file, text, cancelled);
         Console.WriteLine($"\n{text}\nWritten to {file}.");
@@ -69,21 +77,22 @@ internal sealed class DiskBenchmark(DiskPlan plan)
         }
 
         var mongod = plan.HasMongo ? Needed.Mongo : null;
+        using var machines = plan.Mebibytes is { } memory ? new SmallMachines(memory) : null;
         foreach (var disk in _disks)
         {
             await disk.Create();
         }
 
         Console.WriteLine(string.Join(" | ", DiskRun.Heads));
-        await MeasureBuild("RestReplicas", Programs.Replica, cancelled);
+        await MeasureBuild("RestReplicas", Programs.Replica, machines, cancelled);
         if (plan.OtherBuild is { } otherBuild)
         {
-            await MeasureBuild("other build", otherBuild, cancelled);
+            await MeasureBuild("other build", otherBuild, machines, cancelled);
         }
 
         if (mongod is not null)
         {
-            await using var mongo = new MongoMembers(LogFolder("MongoDB"), FoldersOf("MongoDB"));
+            await using var mongo = new MongoMembers(LogFolder("MongoDB"), FoldersOf("MongoDB")) { Machines = machines };
             await mongo.Begin(cancelled);
 
             // The member that initiates the replica set becomes its primary.
@@ -91,9 +100,10 @@ internal sealed class DiskBenchmark(DiskPlan plan)
         }
     }
 
-    private async Task MeasureBuild(string name, string program, CancellationToken cancelled)
+    private async Task MeasureBuild(string name, string program, SmallMachines? machines, CancellationToken cancelled)
     {
-        await using var cluster = new Ours(new Loopback(), LogFolder(name)) { Program = program, MemberFolders = FoldersOf(name) };
+        var testbed = machines is null ? new Loopback() : new GroupedLoopback(machines.Entering);
+        await using var cluster = new Ours(testbed, LogFolder(name)) { Program = program, MemberFolders = FoldersOf(name) };
         await cluster.Begin(cancelled);
         var members = cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
         await MeasureRows(new(name, [.. members], () => cluster.Leader(cancelled)), cancelled);
@@ -116,6 +126,11 @@ internal sealed class DiskBenchmark(DiskPlan plan)
         var expiresAt = DateTimeOffset.UtcNow + TimeSpan.FromSeconds(10) + (TimeToStore * plan.Documents / 5);
         await Do("prepare");
         await WaitForIdleDisks(cancelled);
+        if (plan.Mebibytes is not null)
+        {
+            await Task.WhenAll(_disks.Select(disk => disk.MakeCold()));
+        }
+
         if (row != DiskRow.Load)
         {
             Limit(leader: await store.FindLeader());
@@ -142,6 +157,7 @@ internal sealed class DiskBenchmark(DiskPlan plan)
                 store.Members,
                 store.IsMongo,
                 plan.Documents,
+                plan.Indexes,
                 plan.HasRandomIds,
                 Run = run,
                 ExpiresAt = expiresAt,

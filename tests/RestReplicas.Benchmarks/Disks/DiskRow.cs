@@ -9,9 +9,12 @@ internal sealed record DiskRow(string Word, string Title, int Seconds = 0, bool 
     /// <summary>The row that runs first, on disks without limits, and without users.</summary>
     public static readonly DiskRow Load = new("load", "loading, without limits");
 
+    public static readonly DiskRow Count = new("count", "count two thirds by an index");
+
     public static readonly IReadOnlyList<DiskRow> All =
     [
         new("idle", "none", Seconds: 10),
+        Count,
         new("updates", "64 clients update random orders", Seconds: 60),
         new("import", "one client imports batches", Seconds: 30),
         new("patch", "bulk patch of a fifth", HasMongo: false),
@@ -32,9 +35,9 @@ internal sealed record DiskRun(
     /// <param name="written">The mean of the disks.</param>
     public string[] ToCells(DiskRow row, string store, DiskWrites written) =>
     [
-        row.Title, store, Text(Elections), Text(ServerErrors), Text(P99Milliseconds), Text(LongestMilliseconds), Text(Seconds),
-        Text(Documents / Seconds), Text(written.Bytes / 1e6), Text(written.Operations),
+        row.Title, store, Text(Elections), Text(ServerErrors), Text(P99Milliseconds), Text(LongestMilliseconds),
+        Text(Seconds, "N1"), Text(Documents / Seconds), Text(written.Bytes / 1e6), Text(written.Operations),
     ];
 
-    private static string Text(double number) => number.ToString("N0", CultureInfo.InvariantCulture);
+    private static string Text(double number, string format = "N0") => number.ToString(format, CultureInfo.InvariantCulture);
 }

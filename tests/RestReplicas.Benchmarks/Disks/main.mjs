@@ -28,14 +28,15 @@ const bulk = /** @type {BulkChanges} */ (store.bulk);
  */
 const rows = {
   load: {
-    prepare: () => Promise.all([store.createIndex('customer', false), store.createIndex('at', false)]),
+    prepare: () => Promise.all(step.indexes.map(name => store.createIndex(name, false))),
     measure: () => load(0, step.documents),
   },
   idle: { measure: () => sleep(1_000 * step.seconds, 0) },
+  count: { measure: async () => expect(Math.floor(step.documents * 2 / 3), await store.count('paid')) },
   updates: { measure: () => repeat(UPDATERS, () => store.put(randomUpdate()).then(() => 1)) },
   import: { measure: importBatches },
-  patch: { measure: async () => expectFifth(await bulk.patchBefore(endOfFifth)) },
-  delete: { measure: async () => expectFifth(await bulk.deleteBefore(endOfFifth)), undo: () => load(0, fifth) },
+  patch: { measure: async () => expect(fifth, await bulk.patchBefore(endOfFifth)) },
+  delete: { measure: async () => expect(fifth, await bulk.deleteBefore(endOfFifth)), undo: () => load(0, fifth) },
   expiry: {
     prepare: () => load(0, fifth, new Date(step.expiresAt)),
     measure: () => bulk.waitForRemovals(fifth).then(() => fifth),
@@ -133,11 +134,14 @@ async function load(first, count, expires) {
   return count;
 }
 
-/** @param {number} changed */
-function expectFifth(changed) {
-  if (changed !== fifth) {
-    throw new Error(`${changed} orders were changed, not ${fifth}.`);
+/**
+ * @param {number} expected
+ * @param {number} orders
+ */
+function expect(expected, orders) {
+  if (orders !== expected) {
+    throw new Error(`The store reports ${orders} orders, not ${expected}.`);
   }
 
-  return changed;
+  return orders;
 }

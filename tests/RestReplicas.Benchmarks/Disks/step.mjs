@@ -9,6 +9,7 @@ import { mongoStore, ourStore } from './stores.mjs';
  * @typedef {object} Step
  * @property {'prepare' | 'measure' | 'undo'} phase
  * @property {string} row
+ * @property {string[]} indexes The indexes that exist during the load.
  * @property {string[]} members
  * @property {boolean} isMongo
  * @property {number} documents
@@ -32,7 +33,8 @@ export const openStore = async () => step.isMongo ? mongoStore(step.members) : o
  */
 export function entryOf(number) {
   const id = step.hasRandomIds ? createHash('md5').update(idOf(number)).digest('hex') : idOf(number);
-  return [id, orderWithLinesOf(number, step.documents)];
+  const isPaid = number % 3 > 0 && number < step.documents; // imports do not change the count
+  return [id, { ...orderWithLinesOf(number, step.documents), status: isPaid ? 'paid' : 'shipped' }];
 }
 
 /** @returns {Entry} */

@@ -11,7 +11,9 @@ import { ReplicaStore } from 'restreplicas/node';
  * @typedef {object} Store
  * @property {(orders: Entry[], expires?: Date) => Promise<unknown>} load
  * @property {(entry: Entry) => Promise<unknown>} put
- * @property {(path: string, unique: boolean) => Promise<unknown>} createIndex Ends when all nodes have the index.
+ * @property {(status: string) => Promise<number>} count
+ * @property {(name: string, unique: boolean) => Promise<unknown>} createIndex Ends when all nodes have the index.
+ *   Its name consists of its paths, with hyphens between them.
  * @property {(path: string) => Promise<unknown>} deleteIndex
  * @property {() => Promise<{ term: number, serverErrors: number }>} readCounters
  * @property {() => Promise<void>} close
@@ -48,10 +50,11 @@ export function ourStore(nodes) {
     load: (some, expires) =>
       some.reduce((batch, [id, order]) => batch.put(orders, id, order, { expires }), store.batch()).execute(),
     put: ([id, order]) => orders.put(id, order),
-    async createIndex(path, unique) {
-      await orders.putIndex(path, unique ? { path, unique } : path);
+    count: status => orders.where({ status }).count(),
+    async createIndex(name, unique) {
+      await orders.putIndex(name, { paths: name.split('-'), unique });
       for (const node of nodes) {
-        while (!await isReady(node, path)) {
+        while (!await isReady(node, name)) {
           await sleep(POLL_MILLISECONDS);
         }
       }
@@ -93,7 +96,8 @@ export async function mongoStore(hosts) {
   return {
     load: some => orders.insertMany(some.map(([id, order]) => ({ _id: id, ...order }))),
     put: ([id, order]) => orders.replaceOne({ _id: id }, order, { upsert: true }),
-    createIndex: (path, unique) => orders.createIndex({ [path]: 1 }, { name: path, unique }),
+    count: status => orders.countDocuments({ status }),
+    createIndex: (name, unique) => orders.createIndex(name.split('-'), { name, unique }),
     deleteIndex: path => orders.dropIndex(path),
     async readCounters() {
       const { term } = await client.db('admin').command({ replSetGetStatus: 1 });

@@ -4,7 +4,7 @@ namespace RestReplicas.Benchmarks.Mongo;
 /// <param name="Milliseconds">The time of each side in each round.</param>
 internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IReadOnlyList<MongoRow> Rows, string Folder)
 {
-    /// <summary>The RestReplicas.dll of a build that runs beside this one in the everyday rows; null for none.</summary>
+    /// <summary>The RestReplicas.dll of a build that runs beside this one; null for none.</summary>
     public string? OtherBuild { get; init; }
 
     /// <summary>The number of nodes of each store.</summary>
@@ -28,6 +28,37 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         var machine = Machine.InWords;
         var node = Needed.NodeWithMongoDriver;
         var versions = $"Node.js {await FirstLine(node)}, MongoDB {(await FirstLine(Needed.Mongo)).Split(' ')[^1]}";
+        var results = await Measure([.. plan.Rows.Where(row => !row.NeedsNewStores)], cancelled);
+        var steps = new List<MongoResult>();
+        for (var round = 0; round < plan.Rounds; round++)
+        {
+            steps.AddRange(await Measure([.. plan.Rows.Where(row => row.NeedsNewStores)], cancelled));
+        }
+
+        results.AddRange(steps.GroupBy(step => step.Row, step => step.Rounds[0], (row, rounds) => new MongoResult(row, [.. rounds])));
+
+        var method = string.Create(
+            CultureInfo.InvariantCulture,
+            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
+            + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
+        var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
+        var file = Path.Combine(plan.Folder, "mongodb.md");
+        await File.WriteAllTextAsync(file, text, cancelled);
+        Console.WriteLine($"\n{text}\nWritten to {file}.");
+    }
+
+    private static async Task<string> FirstLine(string program) => (await Cli.Output([program, "--version"])).Split('\n')[0];
+
+    private static IEnumerable<string> AddressesOf(Ours cluster) => cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
+
+    /// <summary>Measures rows on new stores.</summary>
+    private async Task<List<MongoResult>> Measure(List<MongoRow> rows, CancellationToken cancelled)
+    {
+        if (rows is [])
+        {
+            return [];
+        }
+
         await using var ours = new Ours(new Loopback(), LogFolder("restreplicas")) { Members = plan.Nodes };
         await using var mongo = new MongoMembers(LogFolder("mongodb"), members: plan.Nodes);
         await ours.Begin(cancelled);
@@ -46,38 +77,25 @@ internal sealed class MongoBenchmark(MongoPlan plan)
             plan.Documents,
             plan.Rounds,
             plan.Milliseconds,
-            plan.Rows,
+            Rows = rows,
         };
         Console.WriteLine($"Preparing the stores, with {plan.Documents:N0} orders for the rows that need them");
-        await using var program = new ChildProcess(node, [Script, JsonSerializer.Serialize(argument, JsonSerializerOptions.Web)]);
-        var results = await Follow(program, cancelled);
-
-        var method = string.Create(
-            CultureInfo.InvariantCulture,
-            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
-            + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
-        var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
-        var file = Path.Combine(plan.Folder, "mongodb.md");
-        await File.WriteAllTextAsync(file, text, cancelled);
-        Console.WriteLine($"\n{text}\nWritten to {file}.");
+        var json = JsonSerializer.Serialize(argument, JsonSerializerOptions.Web);
+        await using var program = new ChildProcess(Needed.NodeWithMongoDriver, [Script, json]);
+        return await Follow(program, rows, cancelled);
     }
 
-    private static async Task<string> FirstLine(string program) => (await Cli.Output([program, "--version"])).Split('\n')[0];
-
-    private static IEnumerable<string> AddressesOf(Ours cluster) => cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
-
-    /// <summary>Returns null if no row needs another build.</summary>
-    private Ours? CreateOtherBuild() => plan.OtherBuild is { } program && plan.Rows.Any(row => row.IsEveryday)
+    private Ours? CreateOtherBuild() => plan.OtherBuild is { } program
         ? new Ours(new Loopback(), LogFolder("other-build")) { Program = program, Members = plan.Nodes }
         : null;
 
     private string LogFolder(string store) => Directory.CreateDirectory(Path.Combine(plan.Folder, "mongodb-logs", store)).FullName;
 
     /// <summary>Prints each row when the program has measured it, and returns all of them.</summary>
-    private async Task<List<MongoResult>> Follow(ChildProcess program, CancellationToken cancelled)
+    private async Task<List<MongoResult>> Follow(ChildProcess program, List<MongoRow> rows, CancellationToken cancelled)
     {
         var sides = Enum.GetValues<MongoSide>().Length;
-        var roundMilliseconds = plan.Rows.Sum(row => row.IsEveryday ? sides * plan.Milliseconds : WholeRoundLimit.TotalMilliseconds);
+        var roundMilliseconds = rows.Sum(row => row.IsEveryday ? sides * plan.Milliseconds : WholeRoundLimit.TotalMilliseconds);
         var limit = SpareTime + TimeSpan.FromMilliseconds((plan.Rounds + 1) * roundMilliseconds);
         var exit = program.WaitForExit(limit);
         var results = new List<MongoResult>();
@@ -89,7 +107,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
             foreach (var line in program.Output.Where(line => line.StartsWith("{\"word\"", StringComparison.Ordinal)).Skip(results.Count))
             {
                 var rounds = JsonElement.Parse(line).GetProperty("rounds").Deserialize<double[][]>()!;
-                results.Add(new MongoResult(plan.Rows[results.Count], rounds));
+                results.Add(new MongoResult(rows[results.Count], rounds));
                 Console.WriteLine(MongoTable.Progress(results[^1]));
             }
         }

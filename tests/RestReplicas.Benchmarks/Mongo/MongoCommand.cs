@@ -8,7 +8,7 @@ internal static class MongoCommand
         mongodb                                                  all rows, with 200,000 orders
         mongodb --only get-1,get-64 --thousands 20 --rounds 5    two rows, with 20,000 orders
         mongodb --only whole --thousands 1000                    counts, scans, totals and bulk changes of a million orders
-        mongodb --only whole,indexes --thousands 1000 --nodes 1  the same and new indexes, with one node for each store
+        mongodb --only indexes --thousands 1000 --nodes 1        new indexes and the calls after them, with one node for each store
         mongodb --only everyday --beside old/RestReplicas.dll    the other rows, also beside another build
         """;
 
@@ -16,7 +16,7 @@ internal static class MongoCommand
     {
         var command = new BenchmarkCommand("mongodb", "The same Node.js program on RestReplicas and on a MongoDB replica set.", Examples);
         var thousands = command.Number("--thousands", "Thousands of orders in each store", 2, 5000, 200);
-        var rounds = command.Number("--rounds", "Rounds of each row that count; one more comes before them", 1, 100, 3);
+        var rounds = command.Number("--rounds", "Rounds of each row that count; except for indexes, one comes before", 1, 100, 3);
         var milliseconds = command.Number("--milliseconds", "How long each side is measured in each round", 50, 60_000, 1400);
         var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word, row => row.Group);
         var nodes = command.Number("--nodes", "Nodes of each store", 1, Testbed.Members, Testbed.Members);

@@ -11,6 +11,14 @@ internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders =
 
     public IEnumerable<string> Hosts => _ports.Select(port => $"127.0.0.1:{port}");
 
+    /// <summary>The limits of the members' memory; null for none.</summary>
+    public SmallMachines? Machines { get; init; }
+
+    /// <summary>MongoDB's documented default for a machine of that size, which it may not detect in a control group.</summary>
+    private string[] CacheOptions => Machines is { Mebibytes: var memory }
+        ? ["--wiredTigerCacheSizeGB", Math.Max(0.25, ((memory / 1024.0) - 1) / 2).ToString(CultureInfo.InvariantCulture)]
+        : [];
+
     public async Task Begin(CancellationToken cancelled)
     {
         foreach (var port in _ports)
@@ -18,7 +26,8 @@ internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders =
             var name = $"n{_processes.Count + 1}";
             var folder = Directory.CreateDirectory(folders?[_processes.Count] ?? Path.Combine(_data, name)).FullName;
             string[] arguments = ["--replSet", "bench", "--bind_ip", "127.0.0.1", "--port", port, "--nounixsocket", "--dbpath", folder];
-            _processes.Add(new ChildProcess(Needed.Mongo, arguments, log: Path.Combine(logs, $"{name}.log")));
+            string[] words = [.. Machines?.Entering(_processes.Count) ?? [], Needed.Mongo, .. arguments, .. CacheOptions];
+            _processes.Add(new ChildProcess(words[0], words[1..], log: Path.Combine(logs, $"{name}.log")));
         }
 
         await Task.WhenAll(_processes.Select(process => process.WaitForLine("Waiting for connections", ReadyLimit))).WaitAsync(cancelled);

@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>A row of the comparison with MongoDB.</summary>
 /// <param name="Word">The row's name for <c>--only</c>.</param>
-/// <param name="Call">The name of its call in orders.mjs, workers.mjs or whole-answers.mjs.</param>
+/// <param name="Call">The name of its call in orders.mjs, workers.mjs, whole-answers.mjs or new-collection.mjs.</param>
 internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {
     /// <summary>Reads come before writes, so that no store is measured while it cleans up after a burst of them.</summary>
@@ -35,8 +35,11 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         Whole("top-customers", "the top ten customers"),
         Whole("bulk-patch", "patch 2 % by an index"),
         Whole("bulk-delete", "delete the newest 10 % by an index"),
-        Whole("index", "build an index") with { Group = "indexes" },
-        Whole("unique-index", "build a unique index") with { Group = "indexes" },
+        Step("index", "after the load: an index on status and time"),
+        Step("unique-index", "then a unique index on a number"),
+        Step("count-nested", "then count a quarter by a nested field without an index"),
+        Step("patch-unique", "then patch 2 %"),
+        Step("delete-unique", "then delete the newest 10 %, found by a scan"),
     ];
 
     /// <summary>The name for <c>--only</c> that selects all rows of this kind.</summary>
@@ -44,6 +47,11 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
 
     /// <summary>Whether a round takes a fixed time. In the other rows, it has a fixed amount of work.</summary>
     public bool IsEveryday => Group == "everyday";
+
+    /// <summary>Whether each round needs empty stores.</summary>
+    public bool NeedsNewStores => Group == "indexes";
+
+    private static MongoRow Step(string word, string name) => new(word, name, word, Callers: 1) { Group = "indexes" };
 
     private static MongoRow Whole(string word, string name) => new(word, name, word, Callers: 1) { Group = "whole" };
 }

@@ -1,6 +1,6 @@
 namespace RestReplicas.Benchmarks.Mongo;
 
-/// <summary>The sides, in the order in which main.mjs reports their rates. A row may lack the last sides.</summary>
+/// <summary>The sides, in the order in which main.mjs reports their rates. A side that was not measured is absent or 0.</summary>
 internal enum MongoSide
 {
     MongoDb,
@@ -12,7 +12,7 @@ internal enum MongoSide
 /// <param name="Rounds">The rates, by round and side.</param>
 internal sealed record MongoResult(MongoRow Row, double[][] Rounds)
 {
-    public bool Has(MongoSide side) => (int)side < Rounds[0].Length;
+    public bool Has(MongoSide side) => Rounds[0].ElementAtOrDefault((int)side) > 0;
 
     public double Rate(MongoSide side) => Median(Rounds.Select(round => round[(int)side]));
 

@@ -13,7 +13,8 @@ import { gte } from 'restreplicas';
  * @property {(orders: [id: string, order: OrderWithLines][]) => Promise<unknown>} load
  * @property {(status: string) => Promise<number>} count
  * @property {(total: number) => Promise<number>} countFromTotal
- * @property {(path: string, unique: boolean) => Promise<void>} buildIndex Ends when the index is ready.
+ * @property {(country: string) => Promise<number>} countInCountry
+ * @property {(paths: string[], unique: boolean) => Promise<void>} buildIndex Ends when the index is ready.
  * @property {(limit: number) => Promise<string[]>} largest Returns the ids.
  * @property {(name: string) => Promise<string[]>} withName Returns the ids.
  * @property {() => Promise<Group[]>} totalsByCustomer
@@ -49,13 +50,14 @@ export function ourArchive(store) {
       await orders.putIndex('at', 'at');
       await orders.putIndex('customer', 'customer');
     },
-    async buildIndex(path, unique) {
-      await orders.putIndex(path, { path, unique }, { timeout: INDEX_TIMEOUT });
+    async buildIndex(paths, unique) {
+      await orders.putIndex(paths.join('-'), { paths, unique }, { timeout: INDEX_TIMEOUT });
       while ((await orders.getIndexes()).some(index => index.state !== 'ready')) {
         await pause(POLL_INTERVAL);
       }
     },
     countFromTotal: total => orders.where({ total: gte(total) }).count(),
+    countInCountry: country => orders.where({ 'address.country': country }).count(),
     load: some => some.reduce((batch, [id, order]) => batch.add(orders, id, order), store.batch()).execute(),
     count: async status => (await orders.where({ status }).page({ offset: 0, limit: 1, count: true })).count,
     largest: async limit => (await orders.where({}).page({ sort: '-total', limit })).items.map(({ id }) => id),
@@ -89,10 +91,11 @@ export function mongoArchive(database) {
 
   return {
     createIndexes: () => orders.createIndexes([{ key: { status: 1 } }, { key: { at: 1 } }, { key: { customer: 1 } }]),
-    async buildIndex(path, unique) {
-      await orders.createIndex({ [path]: 1 }, { unique });
+    async buildIndex(paths, unique) {
+      await orders.createIndex(paths, { unique });
     },
     countFromTotal: total => orders.countDocuments({ total: { $gte: total } }),
+    countInCountry: country => orders.countDocuments({ 'address.country': country }),
     load: some => orders.insertMany(some.map(([id, order]) => ({ _id: id, ...order }))),
     count: status => orders.countDocuments({ status }),
     largest: limit => orders.find().sort({ total: -1 }).limit(limit).map(order => order._id).toArray(),

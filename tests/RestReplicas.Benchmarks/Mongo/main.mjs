@@ -2,6 +2,7 @@
 import { ReplicaStore as FetchingStore } from 'restreplicas';
 import { ReplicaStore as NodeStore } from 'restreplicas/node';
 import { initiateReplicaSet, mongoShop, ourShop } from './contestants.mjs';
+import { measureNewCollection } from './new-collection.mjs';
 import { callsFor, compareAnswers, idOf, orderOf, orderWithLinesOf } from './orders.mjs';
 import { prepareArchives } from './whole-answers.mjs';
 import { workerRounds } from './workers.mjs';
@@ -34,11 +35,12 @@ const otherBuilds = plan.otherNodes ? [ourShop(new NodeStore(plan.otherNodes))] 
 const sides = [mongo, ours, fetching, ...otherBuilds];
 
 /** One side for each cluster. */
-const stores = [ours, mongo, ...otherBuilds];
+const stores = [mongo, ours, ...otherBuilds];
 try {
   await measureEverydayRows(plan.rows.filter(row => row.group === 'everyday'));
   await measureWorkers(plan.rows.filter(row => row.group === 'workers'));
-  await measureWholeAnswers(plan.rows.filter(row => ['whole', 'indexes'].includes(row.group)));
+  await measureWholeAnswers(plan.rows.filter(row => row.group === 'whole'));
+  await measureNewCollections(plan.rows.filter(row => row.group === 'indexes'));
 } finally {
   await mongo.close();
 }
@@ -71,9 +73,8 @@ async function measureEverydayRows(rows) {
 /** @param {Row[]} rows */
 async function measureWorkers(rows) {
   for (const { word, call, callers } of rows) {
-    await Promise.all([mongo, ours].map(shop => shop.workshop.createIndexes()));
-    const rounds = await takeTurns([mongo, ours], shop => workerRounds[call](shop.workshop, callers));
-    console.log(JSON.stringify({ word, rounds }));
+    await Promise.all(stores.map(shop => shop.workshop.createIndexes()));
+    printByStore(word, await takeTurns(stores, shop => workerRounds[call](shop.workshop, callers)));
   }
 }
 
@@ -83,10 +84,36 @@ async function measureWholeAnswers(rows) {
     return;
   }
 
-  const measureCall = await prepareArchives([mongo.archive, ours.archive], plan);
+  const measureCall = await prepareArchives(stores.map(shop => shop.archive), plan);
   for (const { word, call } of rows) {
-    console.log(JSON.stringify({ word, rounds: await measureCall(call) }));
+    printByStore(word, await measureCall(call));
   }
+}
+
+/** @param {Row[]} rows */
+async function measureNewCollections(rows) {
+  if (!rows.length) {
+    return;
+  }
+
+  const results = [];
+  for (const shop of stores) {
+    results.push(await measureNewCollection(shop.archive, plan.documents));
+  }
+
+  for (const { word, call } of rows) {
+    printByStore(word, [results.map(rates => rates[call])]);
+  }
+}
+
+/**
+ * Prints a row that was measured once for each cluster. The other side gets the rate 0.
+ * @param {string} word
+ * @param {number[][]} byStore the rates, by round and cluster
+ */
+function printByStore(word, byStore) {
+  const rounds = byStore.map(rates => sides.map(side => rates[stores.indexOf(side)] ?? 0));
+  console.log(JSON.stringify({ word, rounds }));
 }
 
 /**

@@ -10,7 +10,6 @@ import { orderOf } from './orders.mjs';
  * @property {(archive: Archive, round: number) => Promise<any>} ask
  * @property {unknown} expected A Map has groups by their keys, which a store may return in any order.
  * @property {number} [deletesFrom] The number of the first order that the call deletes.
- * @property {boolean} [isAskedOnce] Whether the call cannot be repeated.
  */
 
 const BATCH_SIZE = 1_000;
@@ -31,7 +30,7 @@ const idOf = number => `o${String(number).padStart(7, '0')}`;
  * @param {number} documents
  * @returns {OrderWithLines}
  */
-function archivedOrderOf(number, documents) {
+export function archivedOrderOf(number, documents) {
   const order = orderOf(number, documents);
   return {
     ...order,
@@ -58,10 +57,6 @@ export async function prepareArchives(archives, { documents, rounds }) {
   await load(archives, 0, documents);
   return async call => {
     const question = questions[call];
-    if (question.isAskedOnce) {
-      return [await measureRound(archives, question, 0)];
-    }
-
     const rates = [];
     for (let round = 0; round <= rounds; round++) {
       rates.push(await measureRound(archives, question, round));
@@ -77,12 +72,12 @@ export async function prepareArchives(archives, { documents, rounds }) {
  * @param {number} from the number of the first order
  * @param {number} documents
  */
-async function load(archives, from, documents) {
+export async function load(archives, from, documents, createOrder = archivedOrderOf) {
   for (let first = from; first < documents; first += BATCH_SIZE) {
     const numbers = Array.from({ length: Math.min(BATCH_SIZE, documents - first) }, (_, i) => first + i);
 
     /** @type {Parameters<Archive['load']>[0]} */
-    const orders = numbers.map(number => [idOf(number), archivedOrderOf(number, documents)]);
+    const orders = numbers.map(number => [idOf(number), createOrder(number, documents)]);
     await Promise.all(archives.map(archive => archive.load(orders)));
   }
 }
@@ -141,8 +136,6 @@ function questionsFor(documents) {
     'top-customers': { ask: archive => archive.topCustomers(TOP), expected: topCustomers },
     'bulk-patch': { ask: (archive, round) => archive.setReminders('open', round), expected: counts.open },
     'bulk-delete': { ask: archive => archive.deleteSince(since), expected: documents - deletesFrom, deletesFrom },
-    index: { ask: archive => archive.buildIndex('total', false), expected: undefined, isAskedOnce: true },
-    'unique-index': { ask: archive => archive.buildIndex('name', true), expected: undefined, isAskedOnce: true },
   };
 }
 

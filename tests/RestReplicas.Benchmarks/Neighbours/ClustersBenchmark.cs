@@ -42,7 +42,7 @@ internal sealed class ClustersBenchmark(ClustersPlan plan)
                 var name = string.Create(CultureInfo.InvariantCulture, $"restreplicas-{i + 1}");
                 Console.WriteLine($"Starting {name} and writing {Samples.Keys:N0} documents {FirstWrites} times");
                 clusters.Add(new(
-                    new GroupedLoopback(machines),
+                    new GroupedLoopback(machines.Entering),
                     Directory.CreateDirectory(Path.Combine(plan.Out, "clusters-logs", name)).FullName,
                     new Dictionary<string, string?> { ["Cluster__Name"] = name, ["Node__Rehearse"] = "false" }));
                 await clusters[i].Begin(cancelled);

@@ -28,7 +28,10 @@ internal sealed class MachineGroups : IDisposable
     }
 
     /// <summary>The words before a command that put it into a group.</summary>
-    public IReadOnlyList<string> Entering(int machine) => ["/bin/sh", "-c", """echo $$ > "$0" && exec "$@" """, Path.Combine(_folders[machine], "cgroup.procs")];
+    public static IReadOnlyList<string> Entering(string group) =>
+        ["/bin/sh", "-c", """echo $$ > "$0" && exec "$@" """, Path.Combine(group, "cgroup.procs")];
+
+    public IReadOnlyList<string> Entering(int machine) => Entering(_folders[machine]);
 
     /// <param name="processors">That each machine has from now on.</param>
     public void Limit(double processors)
@@ -44,8 +47,8 @@ internal sealed class MachineGroups : IDisposable
     public void Dispose() => _folders.ForEach(Directory.Delete);
 }
 
-/// <summary>Members on 127.0.0.1, each on a machine of its own as far as processors go.</summary>
-internal sealed class GroupedLoopback(MachineGroups machines) : Loopback
+/// <summary>Members on 127.0.0.1, each in a control group of its own.</summary>
+internal sealed class GroupedLoopback(Func<int, IReadOnlyList<string>> entering) : Loopback
 {
-    public override IReadOnlyList<string> Entering(int member) => machines.Entering(member);
+    public override IReadOnlyList<string> Entering(int member) => entering(member);
 }

@@ -45,6 +45,7 @@ internal sealed class LimitedDisk : IAsyncDisposable
         await Cli.Output(["truncate", "--size", "32G", image]);
         await Cli.Output(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0,lazy_journal_init=0", image]);
         _device = (await Cli.Output(["losetup", "--find", "--show", "--direct-io=on", image])).Trim();
+        await Cli.Output(["blockdev", "--setra", "256", _device]); // the usual read-ahead of 128 KiB
         Directory.CreateDirectory(Folder);
         await Cli.Output(["mount", _device, Folder]);
         _isMounted = true;
@@ -61,6 +62,10 @@ internal sealed class LimitedDisk : IAsyncDisposable
     }
 
     public Task Flush() => Cli.Output(["sync", "--file-system", Folder]);
+
+    /// <summary>Drops the files' pages from the page cache. Files that vanish meanwhile are skipped.</summary>
+    public Task MakeCold() => Cli.Output(
+        ["find", Folder, "-ignore_readdir_race", "-type", "f", "-exec", "dd", "if={}", "iflag=nocache", "count=0", "status=none", ";"]);
 
     /// <summary>Gives the space of deleted files back to the machine's own disk.</summary>
     public Task Trim() => Cli.Output(["fstrim", Folder]);
