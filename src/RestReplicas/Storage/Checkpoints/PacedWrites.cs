@@ -14,6 +14,9 @@ internal sealed unsafe class PacedWrites : FileHook
     /// <summary>The number of operations in a part, for which a sync of the WAL may wait: 10 ms on a cloud's standard disk.</summary>
     private const double PartOperations = 32;
 
+    private const long PrefetchBytes = 64 << 10;
+    private const int WillNeed = 3; // POSIX_FADV_WILLNEED
+
     private readonly SafeFileHandle _handle;
     private readonly string _path;
     private readonly IoBrake _brake;
@@ -21,6 +24,9 @@ internal sealed unsafe class PacedWrites : FileHook
     private double _partOperations;
     private long _partStart;
     private long _end = long.MaxValue;
+
+    /// <summary>The last prefetched part of the file, in units of <see cref="PrefetchBytes"/>.</summary>
+    private long _prefetched = -1;
 
     /// <param name="handle">Another handle of the connection's database file.</param>
     public PacedWrites(SqliteConnection connection, SafeFileHandle handle, IoBrake brake)
@@ -71,10 +77,26 @@ internal sealed unsafe class PacedWrites : FileHook
             EndPart();
         }
 
+        Prefetch(start);
         var operations = (start == _end ? 0 : 1) + ((end - start) / IoCost.BytesPerOperation);
         _partStart = _partOperations > 0 ? _partStart : start;
         _partOperations += operations;
         _end = end;
         Volatile.Write(ref _done, _done + operations);
     }
+
+    /// <summary>
+    /// Reads adjacent blocks in one operation. A page is half a block, so the kernel reads each uncached block before it changes it.
+    /// </summary>
+    private void Prefetch(long start)
+    {
+        if (start == _end && start / PrefetchBytes != _prefetched && OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+        {
+            _prefetched = start / PrefetchBytes;
+            _ = Advise(_handle, start, PrefetchBytes - (start % PrefetchBytes), WillNeed);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "posix_fadvise")]
+    private static extern int Advise(SafeFileHandle file, long offset, long length, int advice);
 }

@@ -21,6 +21,7 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
     private readonly BackgroundTurns _backgroundTurns = new();
     private IoMeasured _reported = new(default(IoLoad));
     private IoCost _costOfSaves;
+    private TimeSpan _timeOfSaves;
     private IoWork _paused;
     private TimeSpan _reportedAt;
     private TimeSpan _busyUntil;
@@ -54,8 +55,8 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
     }
 
     /// <summary>
-    /// Divides the cost of a commit among the entries that it has applied. The cost of a commit that has only saved goes to the next
-    /// entries. Must be called before the node learns of the commit, and proposes more.
+    /// Divides the cost and the time of a commit among the entries that it has applied. Those of a commit that has only saved go to the
+    /// next entries. Must be called before the node learns of the commit, and proposes more.
     /// </summary>
     public void ChargeCommit(ReadOnlySpan<WriteWeight> applied, TimeSpan took)
     {
@@ -68,20 +69,24 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
         }
 
         _busyUntil = PagesOf(applied, IoWork.SmallWrites) < pages ? Now + BusyTime : _busyUntil;
-        var backgroundTime = took * (PagesOf(applied, IoWork.BackgroundWrites) / Math.Max(1, pages));
-        _maintenanceTurns.RecordClients(took - backgroundTime);
-        _backgroundTurns.RecordClients(took - backgroundTime);
-        if (backgroundTime > TimeSpan.Zero && !IsFollower)
+        var time = _timeOfSaves + took;
+        _timeOfSaves = applied.IsEmpty ? time : TimeSpan.Zero;
+        if (!applied.IsEmpty)
         {
-            _backgroundTurns.RecordStep(backgroundTime, Now);
+            RecordTurns(time, backgroundTime: time * (PagesOf(applied, IoWork.BackgroundWrites) / pages));
         }
 
         Update();
     }
 
+    /// <summary>
+    /// Charges a step for its writes, or for what the disk could have done in its time, if that is more. An index build may only read. If
+    /// that was free, it would slow the checkpoint down, and clients' writes would be held for it.
+    /// </summary>
     public void ChargeMaintenance(TimeSpan took)
     {
-        _budget.Charge(IoWork.Maintenance, checkpointer.TakeCost());
+        var cost = checkpointer.TakeCost();
+        _budget.Charge(IoWork.Maintenance, cost with { Operations = Math.Max(cost.Operations, took.TotalSeconds * _budget.Pace) });
         _maintenanceTurns.RecordStep(took, Now);
     }
 
@@ -94,6 +99,16 @@ internal sealed class FlowControl(IPacedStore store, WalCheckpointer checkpointe
         }
 
         return pages;
+    }
+
+    private void RecordTurns(TimeSpan time, TimeSpan backgroundTime)
+    {
+        _maintenanceTurns.RecordClients(time - backgroundTime);
+        _backgroundTurns.RecordClients(time - backgroundTime);
+        if (backgroundTime > TimeSpan.Zero && !IsFollower)
+        {
+            _backgroundTurns.RecordStep(backgroundTime, Now);
+        }
     }
 
     private void Update()

@@ -85,6 +85,39 @@ public sealed class FlowControlTests : IDisposable
     }
 
     [Fact]
+    public void A_background_write_pauses_for_the_save_of_a_clients_write()
+    {
+        _store.Commit(pages: 1000);
+        Apply(IoWork.SmallWrites, pages: 1);
+
+        Apply(IoWork.BackgroundWrites, pages: 500);
+
+        Assert.Equal(0.02, _store.RunUntil(() => Overdrawn == IoWork.None), tolerance: 0.002);
+    }
+
+    [Fact]
+    public void A_background_write_does_not_pause_for_its_own_save()
+    {
+        _store.Commit(pages: 1000);
+        Apply(IoWork.BackgroundWrites, pages: 500);
+
+        Assert.Equal(IoWork.None, Overdrawn);
+    }
+
+    [Fact]
+    public void Maintenance_that_only_reads_pays_for_its_time_during_a_checkpoint()
+    {
+        BeginCheckpoint();
+        _store.Flow.ChargeMaintenance(TimeSpan.Zero); // forgets the clients' time
+
+        _store.Flow.ChargeMaintenance(TimeSpan.FromSeconds(0.5));
+        _store.Flow.Continue();
+
+        Assert.Equal(IoWork.None, Overdrawn);
+        Assert.InRange(_store.RunUntil(() => _store.Flow.AdmitsMaintenance), 0.7, 0.9);
+    }
+
+    [Fact]
     public void Maintenance_pauses_for_the_time_that_clients_have_used()
     {
         Apply(IoWork.SmallWrites, pages: 1000);
