@@ -67,9 +67,9 @@ public sealed class IndexPaths
     /// <summary>The keys under which the index has the document: one, or one for each member of the array.</summary>
     public IReadOnlyList<byte[]> KeysOf(in ListedDocument document, InstantForms instants)
     {
-        if (Paths is [{ IsEach: false } only])
+        if (!HasEach)
         {
-            return document.IndexKeys(only, instants);
+            return [OnlyKeyOf(document, instants)];
         }
 
         var values = new IReadOnlyList<byte[]>[Count];
@@ -150,6 +150,17 @@ public sealed class IndexPaths
     }
 
     public override string ToString() => Text;
+
+    private byte[] OnlyKeyOf(in ListedDocument document, InstantForms instants)
+    {
+        var key = document.SortKeyAt(Paths[^1], instants);
+        for (var part = Count - 2; part >= 0; part--)
+        {
+            key = [.. IndexKey.Escape(document.SortKeyAt(Paths[part], instants)), .. IndexKey.Separator, .. key];
+        }
+
+        return key;
+    }
 
     private bool IsLast(int part) => part == Count - 1;
 }

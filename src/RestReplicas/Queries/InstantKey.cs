@@ -7,8 +7,6 @@ namespace RestReplicas.Queries;
 /// </summary>
 internal static class InstantKey
 {
-    private const string Minute = "yyyy-MM-dd'T'HH:mm";
-
     private const int MinuteLength = 16;
 
     /// <summary>The maximum length of a text that can be an instant. An index stores such a text completely.</summary>
@@ -55,7 +53,7 @@ internal static class InstantKey
 
         var instant = new byte[start + MinuteLength + seconds.Length + 1];
         key.AsSpan(0, start).CopyTo(instant);
-        minute.TryFormat(instant.AsSpan(start), out _, Minute, CultureInfo.InvariantCulture);
+        minute.TryFormat(instant.AsSpan(start), out _, "s", CultureInfo.InvariantCulture); // 2026-12-22T10:30:00
         seconds.CopyTo(instant, start + MinuteLength);
         return instant;
     }

@@ -7,16 +7,17 @@ namespace RestReplicas.Storage.Indexes;
 /// sorter, this class works in short steps, between which the connection does other transactions.
 /// </summary>
 /// <param name="scratchFile">The file for sorted runs. It is created only if there is more than one run.</param>
-/// <param name="runBytes">The memory for entries that are not sorted yet.</param>
+/// <param name="runBytes">The size of a run. Two runs are in memory.</param>
 internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposable
 {
     /// <summary>The bytes of each run that are in memory while the runs are merged.</summary>
     private const int ChunkBytes = 32 << 10;
 
     private readonly ScratchRuns _scratch = new(scratchFile);
-    private readonly ArrayBufferWriter<byte> _unsorted = new();
-    private readonly List<int> _offsets = [];
     private readonly List<IEnumerable<byte[]>> _runs = [];
+    private ArrayBufferWriter<byte> _unsorted = new();
+    private ArrayBufferWriter<byte> _beingStored = new();
+    private Task _storing = Task.CompletedTask;
     private PriorityQueue<Run, Run>? _merging;
 
     /// <summary>The size of all entries that were added.</summary>
@@ -28,7 +29,6 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
     /// <summary>Adds an entry. Must not be called after <see cref="TakeNext"/>.</summary>
     public void Add(IndexEntry entry)
     {
-        _offsets.Add(_unsorted.WrittenCount);
         var head = new Head(entry.Key.Length, Encoding.UTF8.GetByteCount(entry.Id), entry.Document);
         _unsorted.Write(MemoryMarshal.AsBytes(new ReadOnlySpan<Head>(in head)));
         _unsorted.Write(entry.Key);
@@ -36,7 +36,18 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
         Bytes += head.EntryBytes;
     }
 
-    public void StoreRun() => _runs.Add(_scratch.Store(SortRun()));
+    /// <summary>Sorts and stores the added entries on another thread. A later call throws if that has failed.</summary>
+    public void StoreRun()
+    {
+        _storing.GetAwaiter().GetResult();
+        (_beingStored, _unsorted) = (_unsorted, _beingStored);
+        _unsorted.ResetWrittenCount();
+        _storing = Task.Factory.StartNew(
+            () => _runs.Add(_scratch.Store(Sort(_beingStored.WrittenMemory))),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+    }
 
     /// <summary>Returns the next entry in key order; null after the last entry.</summary>
     public IndexEntry? TakeNext()
@@ -56,7 +67,11 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
         return entry;
     }
 
-    public void Dispose() => _scratch.Dispose();
+    public void Dispose()
+    {
+        _storing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+        _scratch.Dispose();
+    }
 
     private static ReadOnlySpan<byte> KeyOf(ReadOnlySpan<byte> entry) => entry.Slice(Head.Size, Head.Of(entry).KeyBytes);
 
@@ -66,11 +81,16 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
         return new(KeyOf(entry).ToArray(), Encoding.UTF8.GetString(entry.Slice(Head.Size + head.KeyBytes, head.IdBytes)), head.Document);
     }
 
-    /// <summary>Returns the unsorted entries in order, in chunks of whole entries, and forgets them.</summary>
-    private List<byte[]> SortRun()
+    /// <summary>Returns the entries in order, in chunks of whole entries.</summary>
+    private static List<byte[]> Sort(ReadOnlyMemory<byte> entries)
     {
-        var entries = _unsorted.WrittenMemory;
-        _offsets.Sort((left, right) =>
+        var offsets = new List<int>();
+        for (var offset = 0; offset < entries.Length; offset += Head.Of(entries.Span[offset..]).EntryBytes)
+        {
+            offsets.Add(offset);
+        }
+
+        offsets.Sort((left, right) =>
         {
             var bytes = entries.Span;
             var order = KeyOf(bytes[left..]).SequenceCompareTo(KeyOf(bytes[right..]));
@@ -79,25 +99,25 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
 
         var chunks = new List<byte[]>();
         var chunk = new ArrayBufferWriter<byte>();
-        foreach (var offset in _offsets)
+        foreach (var offset in offsets)
         {
             var entry = entries.Span[offset..];
             chunk.Write(entry[..Head.Of(entry).EntryBytes]);
-            if (chunk.WrittenCount >= ChunkBytes || offset == _offsets[^1])
+            if (chunk.WrittenCount >= ChunkBytes || offset == offsets[^1])
             {
                 chunks.Add(chunk.WrittenSpan.ToArray());
                 chunk.ResetWrittenCount();
             }
         }
 
-        _offsets.Clear();
-        _unsorted.ResetWrittenCount();
         return chunks;
     }
 
     private PriorityQueue<Run, Run> BeginMerging()
     {
-        _runs.Add(SortRun());
+        var last = Sort(_unsorted.WrittenMemory);
+        _storing.GetAwaiter().GetResult();
+        _runs.Add(last);
         var runs = _runs.Select((chunks, number) => new Run(chunks.GetEnumerator(), number)).Where(run => run.MoveNext());
         return new(runs.Select(run => (run, run)), Comparer<Run>.Create(Run.Compare));
     }

@@ -65,22 +65,26 @@ internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> ro
 
     public void RecordChange(long row) => _changedRows.Add(row);
 
-    /// <summary>Takes the next sorted entry. Returns false after the last entry.</summary>
-    /// <param name="entry">The entry; null if a write to its document has made it obsolete.</param>
-    public bool TryTake(out IndexEntry? entry)
+    /// <summary>Takes the next sorted entries, without those that writes have made obsolete. The last one ends the merge.</summary>
+    public IEnumerable<IndexEntry> TakeSorted(Func<bool> isOver)
     {
-        entry = _sorter.TakeNext();
-        if (entry is not { } taken)
+        while (_sorter.TakeNext() is { } entry)
         {
-            _sorter.Dispose();
-            _sorter = new(scratchFile, runBytes);
-            IsMerging = false;
-            return false;
+            _takenEntries++;
+            if (!_changedRows.Contains(entry.Document))
+            {
+                yield return entry;
+            }
+
+            if (isOver())
+            {
+                yield break;
+            }
         }
 
-        _takenEntries++;
-        entry = _changedRows.Contains(taken.Document) ? null : taken;
-        return true;
+        _sorter.Dispose();
+        _sorter = new(scratchFile, runBytes);
+        IsMerging = false;
     }
 
     public void Dispose() => _sorter.Dispose();
@@ -90,7 +94,7 @@ internal sealed class IndexBuild(string scratchFile, int runBytes, Func<long> ro
     /// </summary>
     private void EndRun()
     {
-        IsMerging = room() < (2 * _sorter.Bytes) + runBytes;
+        IsMerging = room() < 2 * (_sorter.Bytes + runBytes); // the run before may not be on the disk yet
         if (!IsMerging)
         {
             _sorter.StoreRun();

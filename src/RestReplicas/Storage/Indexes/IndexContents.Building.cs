@@ -71,7 +71,12 @@ internal sealed partial class IndexContents
             ReadDocuments(content, build, isOver);
         }
 
-        if (build.IsMerging && StoreEntries(content, build, isOver) && build.HasReadAll)
+        if (build.IsMerging)
+        {
+            _entries.AddSorted(content.Number, build.TakeSorted(isOver));
+        }
+
+        if (build is { HasReadAll: true, IsMerging: false })
         {
             Complete(content);
             EndBuild(content);
@@ -114,25 +119,6 @@ internal sealed partial class IndexContents
         }
 
         NoteShape(content, document);
-    }
-
-    /// <summary>Stores sorted entries in the index. Returns whether all entries are stored.</summary>
-    private bool StoreEntries(Content content, IndexBuild build, Func<bool> isOver)
-    {
-        while (build.TryTake(out var entry))
-        {
-            if (entry is not null)
-            {
-                _entries.Add(content.Number, entry.Value);
-            }
-
-            if (isOver())
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 
     private void Complete(Content content)

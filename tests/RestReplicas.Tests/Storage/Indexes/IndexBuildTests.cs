@@ -92,6 +92,33 @@ public sealed class IndexBuildTests : IDisposable
     }
 
     [Fact]
+    public void An_index_that_is_merged_in_one_step_has_all_entries()
+    {
+        Apply(IndexOn("reference"));
+        Finish();
+        for (var n = 0; n < 100; n++)
+        {
+            Apply(Put($"d{n}", $$"""{"n":{{n % 7}}}"""));
+        }
+
+        Apply(IndexOn("built"));
+        Finish();
+
+        Assert.Equal(100, EntriesOf("built").Count);
+        Assert.Equal(EntriesOf("reference"), EntriesOf("built"));
+    }
+
+    [Fact]
+    public void A_run_that_could_not_be_stored_fails_the_merge()
+    {
+        using var sorter = new EntrySorter(Path.Combine(_world.Path, "no such folder", "runs"), runBytes: 1);
+        sorter.Add(new IndexEntry([1], "a", Document: 1));
+        sorter.StoreRun();
+
+        Assert.Throws<DirectoryNotFoundException>(() => sorter.TakeNext());
+    }
+
+    [Fact]
     public void Without_room_for_runs_each_one_goes_directly_into_the_index()
     {
         using var build = new IndexBuild(Path.Combine(_world.Path, "no such folder", "runs"), runBytes: 1, room: () => 0);
@@ -99,11 +126,8 @@ public sealed class IndexBuildTests : IDisposable
         Assert.True(build.TryAdd("a", row: 1, keys: [[2], [1]]));
 
         Assert.True(build.IsMerging);
-        Assert.Equal(["01 a 1", "02 a 1"], [Take(), Take()]);
-        Assert.False(build.TryTake(out _));
+        Assert.Equal(["01 a 1", "02 a 1"], build.TakeSorted(isOver: () => false).Select(Text).ToList());
         Assert.False(build.IsMerging || build.HasReadAll);
-
-        string Take() => build.TryTake(out var entry) ? Text(entry!.Value) : "";
     }
 
     [Theory]
