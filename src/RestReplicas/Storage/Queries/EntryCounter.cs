@@ -16,6 +16,7 @@ internal sealed class EntryCounter(SqliteConnection connection, string collectio
     private const string OfKey = "FROM index_entries WHERE number = ?1 AND key = ?2 AND id >= ?3";
     private const string Ids = "FROM documents WHERE collection = ?1 AND id >= CAST(?2 AS TEXT) AND id < CAST(?4 AS TEXT)";
 
+    private const char BelowIdCharacters = '\u0001';
     private const int Piece = 8192;
 
     /// <summary>Most ranges are short, and counting finds their end in one pass.</summary>
@@ -48,6 +49,29 @@ internal sealed class EntryCounter(SqliteConnection connection, string collectio
         }
 
         return entries;
+    }
+
+    /// <summary>Counts the entries of one key that follow an id, until the query must stop.</summary>
+    /// <returns>Also the id of the last counted entry; null if all are counted.</returns>
+    public (long Entries, string? LastId) CountAfter(long index, KeyRange key, string lastId)
+    {
+        long entries = 0;
+        do
+        {
+            var fromId = lastId + BelowIdCharacters;
+            using var skip = connection.Rent(SkipOfKey);
+            if (!Bind(skip, index, key, fromId, Piece - 1).Step())
+            {
+                return (entries + CountPiece(index, key, fromId, Piece), null);
+            }
+
+            lastId = skip.Text(1);
+            entries += Piece;
+            budget.CountWork(Piece * EntryCost);
+        }
+        while (budget.Stop is null);
+
+        return (entries, lastId);
     }
 
     /// <summary>One key has queries of its own, because SQLite compares the pair of key and id again for each entry.</summary>

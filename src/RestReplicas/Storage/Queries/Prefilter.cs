@@ -14,6 +14,9 @@ internal sealed class Prefiltered
 
     public long DroppedBytes { get; private set; }
 
+    /// <summary>The number of matches among the dropped rows. They precede all kept rows, at which a cursor may end.</summary>
+    public long Counted { get; set; }
+
     /// <summary>The unread rest of the range; null if the whole range was read.</summary>
     public ScanRange? Unread { get; set; }
 
@@ -34,12 +37,15 @@ internal sealed class Prefiltered
 
 /// <summary>Reads a range on a helper's thread, and drops the documents that cannot change the result of a query.</summary>
 /// <param name="bound">The position that a document must precede in the query's order; null if all matches are needed.</param>
-internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound)
+/// <param name="isCounted">See <see cref="RowExaminer.IsCounted"/>; null if the query needs more than the number of matches.</param>
+internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound, Func<DocumentRow, bool>? isCounted)
 {
     /// <summary>
     /// The work limit for one document: about a millisecond. A more costly document is left to the query, which counts its work.
     /// </summary>
     private const long MaxDocumentWork = 1 << 20;
+
+    private readonly RequiredText _required = new(query.Filters);
 
     /// <summary>
     /// Reads and filters a range. Returns null after any failure. The query then reads the range itself, and reports what is wrong.
@@ -68,7 +74,14 @@ internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound)
             if (range.Has(row))
             {
                 var document = needsMetadata ? row.ToListed() : row.ToBodyOnly();
-                result.Add(row, document.Body.Length, IsNeeded(document, evaluator));
+                var isNeeded = IsNeeded(document, evaluator);
+                if (isNeeded && isCounted is not null && !evaluator.Budget.IsSpent && result.Kept is [])
+                {
+                    result.Counted += isCounted(row) ? 1 : 0;
+                    isNeeded = false;
+                }
+
+                result.Add(row, document.Body.Length, isNeeded);
             }
 
             if (result.Kept.Count >= maxKept || mustEnd())
@@ -84,7 +97,7 @@ internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound)
     private bool IsNeeded(in ListedDocument document, FilterEvaluator evaluator)
     {
         evaluator.Budget.Refill(Math.Min(query.DocumentWork, MaxDocumentWork));
-        var matches = evaluator.MeetsAll(query.Filters, document);
+        var matches = !_required.RulesOut(document.Body) && evaluator.MeetsAll(query.Filters, document);
         return evaluator.Budget.IsSpent || (matches && !query.Order.IsClearlyAfter(document, bound));
     }
 }

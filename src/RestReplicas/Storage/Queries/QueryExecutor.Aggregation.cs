@@ -10,20 +10,14 @@ internal sealed partial class QueryExecutor
     public AggregationPage<T> Aggregate<T>(T aggregation)
         where T : IAggregation
     {
-        _budget.Renew(_deadline);
-        if (aggregation is Aggregation { IsCount: true } counting && _after is null
-            && CountWithoutDocuments(reserved: _deadline.Remaining / 2) is { IsExact: true } count)
-        {
-            counting.SetCount(count.Documents);
-            return new(aggregation, Next: null, Cost);
-        }
-
-        return TryInTurn(_planner.PlanAggregation(), _deadline, () => _plan is QueryPlan.WholeTable ? ReadAll(Add) : ReadInOrder(Add))
-            ? new(aggregation, Next: null, Cost)
-            : new(aggregation, _after, Cost) { Stop = _budget.Stop };
-
-        bool Add(IEnumerable<DocumentRow> rows) => AddUp(rows, aggregation);
+        var isWhole = aggregation is Aggregation { IsCount: true } counting
+            ? CountPage(counting)
+            : ReadForAggregation(rows => AddUp(rows, aggregation));
+        return isWhole ? new(aggregation, Next: null, Cost) : new(aggregation, _after, Cost) { Stop = _budget.Stop };
     }
+
+    private bool ReadForAggregation(Func<IEnumerable<DocumentRow>, bool> take) =>
+        TryInTurn(_planner.PlanAggregation(), _deadline, () => _plan is QueryPlan.WholeTable ? ReadAll(take) : ReadInOrder(take));
 
     /// <summary>Returns false if the budget is spent, or the aggregation has no room for a document.</summary>
     private bool AddUp(IEnumerable<DocumentRow> rows, IAggregation aggregation)

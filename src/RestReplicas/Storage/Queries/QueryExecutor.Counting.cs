@@ -33,8 +33,7 @@ internal sealed partial class QueryExecutor
             return new(CollectionCounts.Read(_connection, _query.Collection) - expired, IsExact: true);
         }
 
-        // Only its row tells whether a document is from before an emptying.
-        if (_hidden.Emptied.ContainsKey(_query.Collection) || _planner.FindDecidingIndex() is not var (slice, certain))
+        if (FindDecidingIndex() is not var (slice, certain))
         {
             return null;
         }
@@ -43,6 +42,10 @@ internal sealed partial class QueryExecutor
         _budget.Reserve(() => reserved);
         return CountByIndex(slice, certain);
     }
+
+    /// <summary>Returns null after an emptying, because only its row tells whether a document is from before that.</summary>
+    private (IndexSlice Slice, IReadOnlyList<KeyRange> Certain)? FindDecidingIndex() =>
+        _hidden.Emptied.ContainsKey(_query.Collection) ? null : _planner.FindDecidingIndex();
 
     /// <summary>Counts the certain entries, without those of expired documents, and reads the documents of the other entries.</summary>
     private MatchCount CountByIndex(IndexSlice slice, IReadOnlyList<KeyRange> certain)
@@ -67,9 +70,10 @@ internal sealed partial class QueryExecutor
     private MatchCount CountDocuments()
     {
         Begin(_planner.PlanAll());
+        _scanner.LetHelpersCount(_examiner.IsCounted);
         long matches = 0;
         var isExact = ReadAll(rows => TryCount(rows, Matches, ref matches));
-        return new(matches, isExact);
+        return new(matches + _scanner.TakeCounted(), isExact);
     }
 
     private bool Matches(DocumentRow row)

@@ -26,6 +26,8 @@ internal sealed class RangeScanner(
     /// <summary>The rows that a helper has kept before <see cref="_unread"/>. They are examined while the next helpers run.</summary>
     private List<long> _kept = [];
     private int _piecesAlone;
+    private Func<DocumentRow, bool>? _isCounted;
+    private long _counted;
 
     /// <summary>The best rows of a sort so far; null if the query needs all matches.</summary>
     public FirstRows? Best { get; set; }
@@ -34,6 +36,22 @@ internal sealed class RangeScanner(
     public bool WasStopped { get; private set; }
 
     private IScanHelpers? Helpers => siblings is null || (query.Filters is [] && Best is null) ? null : query.Limits.Helpers;
+
+    /// <summary>Begins a count, for which helpers also drop the matches that they have counted.</summary>
+    /// <inheritdoc cref="Prefilter"/>
+    public void LetHelpersCount(Func<DocumentRow, bool> isCounted)
+    {
+        _isCounted = isCounted;
+        _counted = 0;
+    }
+
+    /// <summary>Returns the matches that helpers have counted since the last call. They all precede the current row.</summary>
+    public long TakeCounted()
+    {
+        var counted = _counted;
+        _counted = 0;
+        return counted;
+    }
 
     /// <summary>Returns the rows that the query needs, and any others. Each row is valid until the next one is read.</summary>
     public IEnumerable<DocumentRow> Read(ScanRange range)
@@ -74,7 +92,7 @@ internal sealed class RangeScanner(
     private IEnumerable<IEnumerable<DocumentRow>> ReadTogether(ScanRange range, IScanHelpers helpers, List<SqliteConnection> connections)
     {
         var ranges = Split(range, helpers.PieceRows, most: 1 + connections.Count);
-        var prefilter = new Prefilter(query, Best?.Last);
+        var prefilter = new Prefilter(query, Best?.Last, _isCounted);
         using var end = new CancellationTokenSource();
         var helping = new List<Task<Prefiltered?>>();
         try
@@ -126,6 +144,7 @@ internal sealed class RangeScanner(
             return;
         }
 
+        _counted += found.Counted;
         _kept = found.Kept;
         _unread = found.Unread;
         _piecesAlone = found.Dropped < MinDroppedPerKept * found.Kept.Count ? PiecesAfterWaste : 0;

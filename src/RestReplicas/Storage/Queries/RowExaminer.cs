@@ -11,6 +11,7 @@ namespace RestReplicas.Storage.Queries;
 internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, HiddenDocuments hidden, QueryBudget budget) : IDisposable
 {
     private readonly FilterEvaluator _evaluator = new() { FitsSchema = query.FitsSchema };
+    private readonly RequiredText _required = new(query.Filters);
     private readonly bool _mayBeEmptied = hidden.Emptied.ContainsKey(query.Collection);
     private readonly bool _needsMetadata = NeedsMetadata(query);
 
@@ -52,6 +53,13 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         return document;
     }
 
+    /// <summary>Whether a present row that meets the filters counts. Throws like <see cref="Verify"/>. Any thread may call it.</summary>
+    public bool IsCounted(DocumentRow row)
+    {
+        Verify(row);
+        return IsVisible(row);
+    }
+
     /// <summary>Adds a document to an aggregation. Returns false if the aggregation has no room for the document.</summary>
     public bool AddTo(IAggregation aggregation, in ListedDocument document)
     {
@@ -84,7 +92,7 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         }
 
         _evaluator.Budget.Refill(query.DocumentWork);
-        var matches = _evaluator.MeetsAll(query.Filters, document);
+        var matches = !_required.RulesOut(document.Body) && _evaluator.MeetsAll(query.Filters, document);
         budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
         if (_evaluator.Budget.IsSpent && IsVisible(row))
         {

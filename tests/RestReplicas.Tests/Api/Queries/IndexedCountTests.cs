@@ -1,3 +1,6 @@
+using RestReplicas.Queries;
+using RestReplicas.Storage.Reader;
+
 namespace RestReplicas.Tests.Api.Queries;
 
 public sealed class IndexedCountTests : FolderTest
@@ -33,6 +36,32 @@ public sealed class IndexedCountTests : FolderTest
         }
 
         Assert.Empty((await node.GetQuery("orders/_summary?status=9")).PageItems());
+    }
+
+    [Fact]
+    public async Task A_stopped_count_of_one_key_continues_in_the_index_or_with_a_scan()
+    {
+        const int Documents = 60_000; // more than a plan reads before it can be stopped
+        var node = Own(await WebNode.StartAlone(Folder));
+        await node.StoreNumbered("orders", Enumerable.Repeat("""{"status":"paid"}""", Documents), "status");
+        var reader = node.Services.GetRequiredService<DocumentReader>();
+        var isPaid = new Filter.Field(FieldPath.Of("status"), new ValueTest.InRanges([KeyRange.Of(ValueKey.OfString("paid"u8))]));
+
+        var first = Count(after: null, QueryStop.Time);
+        Assert.Equal((0, $"{first.Matches - 1:D5}"), (first.Read, first.Next?.Id));
+
+        var rest = Documents - first.Matches;
+        Assert.Equal((rest, 0, null), Count(first.Next, stop: null));
+        await node.Send("DELETE", "/v1/orders/_indexes/i0?timeout=60000");
+        Assert.Equal((rest, rest, null), Count(first.Next, stop: null));
+
+        (long Matches, long Read, QueryPosition? Next) Count(QueryPosition? after, QueryStop? stop)
+        {
+            var limits = new QueryLimits(Documents: 1, Rows: null, Bytes: null) { Pause = _ => stop };
+            var query = new DocumentQuery("orders", [isPaid], new([]), after) { Limits = limits };
+            var page = reader.Aggregate(query, () => new Aggregation([], []), Cancelled).Result;
+            return (page.Aggregation.Groups.Single().Count, page.Cost.Rows, page.Next);
+        }
     }
 
     [Fact]

@@ -25,6 +25,23 @@ public sealed class SplitScanTests : FolderTest
         Assert.NotEqual(0, helpers.Begun);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(251)]
+    [InlineData(900)]
+    public async Task Helpers_count_each_match_once_wherever_the_pages_end(int? documentsOfPage)
+    {
+        var helpers = new Threads();
+        var node = await Start(helpers);
+        node.StopQueriesAfter(documentsOfPage);
+        const string Query = "things/_summary?rare=false";
+
+        var groups = await node.ReadToLastPage(Query, await node.GetQuery(Query));
+
+        Assert.Equal(Documents - 5, groups.Sum(group => group.GetProperty("count").GetInt32()));
+        Assert.NotEqual(0, helpers.Begun);
+    }
+
     [Fact]
     public async Task A_scan_gets_no_helpers_that_would_see_a_later_state()
     {
