@@ -28,7 +28,8 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         {
             while (true)
             {
-                var matches = await queries.RunOnce(client, bounds.Deadline, pause => FindMatches(bulkChange, bounds, builder, pause));
+                var matches = await queries.RunOnce(
+                    client, bounds.Deadline, pause => FindMatches(client, bulkChange, bounds, builder, pause));
                 if ((await Judge(client, bulkChange, bounds, matches.Page) ?? matches.Refusal) is { } refusal)
                 {
                     return (null, refusal);
@@ -104,13 +105,14 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             ? bulkChange.JudgeFilters(new GuardSample(reader, queries, client, bulkChange.Query, page, bounds.Deadline))
             : default;
 
-    private Matches FindMatches(BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
+    private Matches FindMatches(ClientId client, BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
     {
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
             Time = bounds.Deadline.AtMost(MaxPageTime * PagesInTimeout) / PagesInTimeout,
             WholeTime = bounds.Deadline.Remaining,
             Pause = pause,
+            Helpers = queries.HelpersOf(client),
         };
         var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
         var page = bounds.Search.Read(reader, query);

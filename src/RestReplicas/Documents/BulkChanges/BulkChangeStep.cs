@@ -37,7 +37,7 @@ public sealed class BulkChangeStep(QueryPosition after)
     internal bool HasHolders => _items.Keys.Any(id => !IsBetween(id, End.Id));
 
     /// <summary>Whether the step takes or releases unique values, which decide about the conflicts of other documents.</summary>
-    internal bool AffectsLaterSteps => Size.Taken > 0 || Size.Released > 0;
+    internal bool AffectsLaterSteps => _items.Values.Any(item => item.MovesValues);
 
     internal StepSize Size { get; private set; }
 

@@ -31,7 +31,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
         var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Taken: 0, released);
         if (decision.Change is not Change.Put put)
         {
-            return new StepItem(document, decision.Change) { Size = size };
+            return new StepItem(document, decision.Change) { Size = size, MovesValues = released > 0 && bulkChange.Operation is not BulkDelete };
         }
 
         var violation = _schema.Value?.ExplainViolation(put.Body);
@@ -41,14 +41,15 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             return new StepItem(document, Change: null) { IsInvalid = true, Reason = violation };
         }
 
-        var indexed = _constraints.Enforced.IsEmpty
+        var indexed = KeepsValues(put, decision)
             ? null
             : IndexedDocument.Of(put.Collection, put.Id, put.Body.Span, _constraints.Enforced.AsSpan());
         return new StepItem(document, put with { Schema = _schema.Value?.Number ?? 0 })
         {
             IsInvalid = isInvalid,
             IndexedDocument = indexed,
-            Size = size with { Bytes = Math.Max(size.Bytes, put.Body.Length), Taken = indexed?.UniqueEntries.Count ?? 0 },
+            MovesValues = indexed is not null,
+            Size = size with { Bytes = Math.Max(size.Bytes, put.Body.Length), Taken = indexed?.UniqueEntries.Count ?? released },
         };
     }
 
@@ -67,6 +68,14 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
         conflicts.AddRange(overfull.Select(indexed => new Conflict(indexed.Id, indexed.Overfull!, Holder: null)));
         return [.. conflicts.Where(conflict => ids.Contains(conflict.Id)).OrderBy(conflict => conflict.Id, StringComparer.Ordinal)];
     }
+
+    /// <summary>
+    /// Whether a document certainly holds its new values already, and releases none. A restore may replace a hidden row, which holds none.
+    /// </summary>
+    private bool KeepsValues(Change.Put put, BulkOperation.Decision decision) => _constraints.Enforced.All(index =>
+        bulkChange.Operation is BulkPatch
+        && index is { Row.State: ConstraintState.Ready, Definition.Where.Text: "" }
+        && index.Definition.Paths.AreWrittenAlike(decision.Replaced!.Body, put.Body.Span));
 }
 
 /// <summary>A document of a step.</summary>
@@ -83,8 +92,11 @@ internal sealed record StepItem(StoredDocument Document, Change? Change)
     /// <summary>Whether the new document does not fit the schema.</summary>
     public bool IsInvalid { get; init; }
 
-    /// <summary>The new document's unique entries; null unless the document is written to a collection with unique indexes.</summary>
+    /// <summary>The new document's unique entries; null if it cannot have a conflict.</summary>
     public IndexedDocument? IndexedDocument { get; init; }
+
+    /// <summary>Whether the change may take or release a unique value that another change of the request wants.</summary>
+    public bool MovesValues { get; init; }
 
     /// <summary>What the document adds to the step's size; zero if the document stays as it is.</summary>
     public StepSize Size { get; init; }

@@ -26,6 +26,23 @@ public sealed class PrefetchedStepTests : FolderTest
     }
 
     [Fact]
+    public async Task Patched_documents_keep_their_unique_values_and_deleted_ones_release_them()
+    {
+        var node = Own(await WebNode.StartAlone(Folder));
+        (await node.Put("/v1/seats/_indexes/n", """{"path":"n","unique":true}""")).Is(201);
+        await node.StoreNumbered("seats", Enumerable.Range(0, Documents).Select(n => $$"""{"n":{{n}}}"""));
+
+        // The last 99 want the value that another document of their step keeps.
+        var patched = await node.PostQuery("seats/_patch", """{"all":true,"update":{"$min":{"n":5900},"$set":{"sold":true}}}""");
+        Assert.Equal(5901, patched.Is(200).Json.GetProperty("patched").GetInt32());
+        (await node.Put("/v1/seats/new?timeout=60000", """{"n":3000}""")).Is(409);
+
+        var deleted = await node.PostQuery("seats/_delete", """{"where":{"sold":true}}""");
+        Assert.Equal(5901, deleted.Is(200).Json.GetProperty("deleted").GetInt32());
+        (await node.Put("/v1/seats/new?timeout=60000", """{"n":3000}""")).Is(201);
+    }
+
+    [Fact]
     public async Task Each_step_can_take_the_unique_value_that_the_step_before_has_released()
     {
         var node = Own(await WebNode.StartAlone(Folder));
