@@ -8,7 +8,7 @@ internal static class DiskCommand
         disk                                                     all rows, with a million orders; needs root
         disk --only import,index --beside old/RestReplicas.dll   two rows, also beside another build
         disk --without-mongodb --slow leader --only import       the leader's disk has a third of the speed
-        disk --memory 1024 --thousands 3000 --only count,index   a database that has outgrown the memory
+        disk --memory 1024 --thousands 3000 --only count         a database that has outgrown the memory
         """;
 
     public static Command Make()
