@@ -31,7 +31,11 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
         var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Taken: 0, released);
         if (decision.Change is not Change.Put put)
         {
-            return new StepItem(document, decision.Change) { Size = size, MovesValues = released > 0 && bulkChange.Operation is not BulkDelete };
+            return new StepItem(document, decision.Change)
+            {
+                Size = size,
+                MovesValues = released > 0 && bulkChange.Operation is not BulkDelete,
+            };
         }
 
         var violation = _schema.Value?.ExplainViolation(put.Body);
