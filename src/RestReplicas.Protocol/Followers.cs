@@ -66,7 +66,7 @@ internal sealed class Followers(LocalState local)
     /// the whole log of a moment ago.
     /// </summary>
     public bool HasNearlyAll(Progress follower) =>
-        local.Log.LastIndex - follower.Match <= MaxCatchUpGap || local.Clock - follower.HasLogOf < local.Options.Heartbeat * 2;
+        local.Log.LastIndex - follower.Match <= MaxCatchUpGap || local.Clock - follower.LastCaughtUpTime < local.Options.Heartbeat * 2;
 
     /// <summary>Whether the follower would serve soon if it led. A new leader first applies its whole log.</summary>
     public bool IsNearlyCurrent(Progress follower) => HasNearlyAll(follower) && follower.Unapplied <= MaxCatchUpGap;

@@ -52,7 +52,7 @@ internal sealed partial class Leader
     /// <summary>Whether a voter would acknowledge a new write soon. One that is catching up would not.</summary>
     private bool KeepsUp(Progress follower)
     {
-        var isCurrent = follower.Match >= _local.Commit || _local.Clock - follower.HasLogOf < Options.Heartbeat * 2;
+        var isCurrent = follower.Match >= _local.Commit || _local.Clock - follower.LastCaughtUpTime < Options.Heartbeat * 2;
         return isCurrent && Followers.IsHealthy(follower) && !follower.Load.IsBehind && !follower.Report.Low;
     }
 }

@@ -239,7 +239,7 @@ internal sealed partial class Leader
     /// Egalitarian Parliaments, SOSP 2013). If one of the fastest fails, another follower soon takes its place.
     /// </summary>
     private bool CanDelayBatch(Progress follower) =>
-        _local.Clock - follower.CaughtUpAt < Options.SpareBatchEvery
+        _local.Clock - follower.AllSentAt < Options.SpareBatchEvery
         && follower.Match >= follower.RequiredIndex
         && Followers.All.Count(f => Followers.Counts(f) && f.IsAheadOf(follower)) >= Followers.Required;
 

@@ -64,10 +64,10 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     public TimeSpan MatchedAt { get; private set; }
 
     /// <summary>The time when the last batch was sent; null if it was cut short, or the follower has got none.</summary>
-    public TimeSpan? CaughtUpAt { get; private set; }
+    public TimeSpan? AllSentAt { get; private set; }
 
     /// <summary>A time at which the leader's log had only entries that the follower has acknowledged; null if none is known.</summary>
-    public TimeSpan? HasLogOf { get; private set; }
+    public TimeSpan? LastCaughtUpTime { get; private set; }
 
     /// <summary>Entries up to here are sent without delay: a read, a client with <c>acks=all</c> or a transfer waits for them.</summary>
     public long RequiredIndex { get; set; }
@@ -225,7 +225,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         TrustedDisk = disk;
         DiskSince = since;
         Match = 0;
-        HasLogOf = null;
+        LastCaughtUpTime = null;
         AnsweredSentAt = null;
         AnsweredSequence = 0;
         SentCommit = 0;
@@ -306,7 +306,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
                 Match = response.Acknowledged.Index;
                 MatchedAt = now;
                 Snapshot.AdvancedAt = Report.Damaged ? Snapshot.AdvancedAt : now;
-                HasLogOf = Match >= sent.LastIndex ? sent.At.Clock : HasLogOf;
+                LastCaughtUpTime = Match >= sent.LastIndex ? sent.At.Clock : LastCaughtUpTime;
             }
 
             if (sent.IsBatch)
@@ -331,7 +331,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             // The previous position of a heartbeat is one that this disk acknowledged in this term, so the disk has lost entries since.
             TrustedDisk = null;
             Match = 0;
-            HasLogOf = null;
+            LastCaughtUpTime = null;
             Next = log.LastAtOrBelow(response.Acknowledged).Index + 1;
         }
 
@@ -340,7 +340,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         Next = Math.Max(Next, Math.Min(Report.Applied, Math.Max(log.Base, log.LastIndex - 1)) + 1);
     }
 
-    private void RecordEnd(Outstanding batch, long end) => CaughtUpAt = end >= batch.LastIndex ? batch.At.Clock : null;
+    private void RecordEnd(Outstanding batch, long end) => AllSentAt = end >= batch.LastIndex ? batch.At.Clock : null;
 
     /// <param name="LastIndex">The end of the leader's log when the message was sent.</param>
     private readonly record struct Outstanding(MessageKind Kind, ClockReading At, long LastIndex, long Commit, DiskId? Disk)

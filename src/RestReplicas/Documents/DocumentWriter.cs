@@ -98,7 +98,8 @@ public sealed class DocumentWriter(
     internal async ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result)
     {
         var isFinal = result
-            is WriteResult.SearchStopped or WriteResult.Unclear or WriteResult.NotNow or WriteResult.OfChange or WriteResult.TooMuchWork;
+            is WriteResult.SearchStopped or WriteResult.Unclear or WriteResult.NotReady or WriteResult.OperationRefused
+            or WriteResult.TooMuchWork;
         if (!isFinal || attempt.Key is not { } key || !node.Knows(key))
         {
             return result;

@@ -57,7 +57,7 @@ public sealed class ExtendedIds(Node node, DocumentReader reader, DocumentOption
 
         try
         {
-            return HasLevel && !Creates(change) ? null : new WriteResult.OfChange(number, new WriteResult.Unclear("id", Refusal));
+            return HasLevel && !Creates(change) ? null : new WriteResult.OperationRefused(number, new WriteResult.Unclear("id", Refusal));
         }
         catch (DamagedStateException e)
         {

@@ -42,11 +42,11 @@ internal sealed record RevocationRequest(
 
         if (hashes.Contains(Own.Hash))
         {
-            return new WriteResult.NotNow("A request cannot revoke its own key. Send it with another key that has all four scopes.");
+            return new WriteResult.NotReady("A request cannot revoke its own key. Send it with another key that has all four scopes.");
         }
 
         return Revoked.Stored.Count + hashes.Count > MaxRevokedKeys
-            ? new WriteResult.NotNow($"At most {MaxRevokedKeys} keys can be revoked. Remove the key from the nodes' keys files instead.")
+            ? new WriteResult.NotReady($"At most {MaxRevokedKeys} keys can be revoked. Remove the key from the nodes' keys files instead.")
             : null;
     }
 }

@@ -109,7 +109,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.Unclear(var filter, var why):
                 return Problems.InvalidRequest(filter, why);
 
-            case WriteResult.OfChange(var number, var refusal):
+            case WriteResult.OperationRefused(var number, var refusal):
                 return write.Refuse((Problem)Of(write, refusal), number);
 
             case WriteResult.NoMatch:
@@ -121,7 +121,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.CannotCreate(var error):
                 return Problems.CannotCreate(error);
 
-            case WriteResult.NotNow(var why):
+            case WriteResult.NotReady(var why):
                 return Problems.Refused(why);
 
             case WriteResult.StorageFull:

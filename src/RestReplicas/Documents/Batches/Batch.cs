@@ -83,7 +83,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
 
             if (result is not null)
             {
-                return Computation.Of(new WriteResult.OfChange(number, result));
+                return Computation.Of(new WriteResult.OperationRefused(number, result));
             }
 
             changes.AddRange(computed);
@@ -125,7 +125,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
     }
 
     /// <summary>Finds two operations on one document, which only shows when the unique values of upserts are looked up.</summary>
-    private WriteResult.OfChange? FindRepeatedTarget()
+    private WriteResult.OperationRefused? FindRepeatedTarget()
     {
         var numbers = new Dictionary<DocumentName, int>();
         foreach (var (number, operation) in operations.Index().Where(each => each.Item.Name.Id != TargetedPatch.UnknownId))

@@ -55,7 +55,7 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
     private static (UniqueValue?, WriteResult?) Refuse(string why) =>
         (null, new WriteResult.Unclear(Parameter, $"{why} Nothing was changed."));
 
-    private static WriteResult.NotNow? FindObstacle(ConstraintRow index, DocumentReader reader)
+    private static WriteResult.NotReady? FindObstacle(ConstraintRow index, DocumentReader reader)
     {
         if (reader.Level < ClusterLevel.UniqueUpserts)
         {

@@ -27,6 +27,6 @@ internal static class RelayKeys
 
         var timeOfClocks = view.Time.At(NodeClock.Elapsed) - view.Ahead.TotalMilliseconds;
         var isNew = timeOfClocks - key.Hash.MadeAt < MaxRetryTime.TotalMilliseconds;
-        return isNew && store?.OnlySeemsForgotten(key) == true ? command with { Key = new IdempotencyKey(key.Hash.AsClients) } : command;
+        return isNew && store?.IsExpiredByClockSkew(key) == true ? command with { Key = new IdempotencyKey(key.Hash.AsClients) } : command;
     }
 }

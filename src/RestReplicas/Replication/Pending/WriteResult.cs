@@ -20,7 +20,8 @@ public abstract record WriteResult
     /// <summary>Whether this attempt certainly wrote nothing.</summary>
     public bool IsRefused =>
         this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotNow or CannotCreate or OfChange or FileLost;
+            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotReady or CannotCreate or OperationRefused
+            or FileLost;
 
     /// <summary>Returns the success of a request that needed no entry.</summary>
     public static Applied NothingWritten(Position applied) => new(applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
@@ -75,10 +76,10 @@ public abstract record WriteResult
     public sealed record CannotCreate(PatchError Error) : WriteResult;
 
     /// <summary>The write is valid, but not possible yet. Nothing was queued.</summary>
-    public sealed record NotNow(string Why) : WriteResult;
+    public sealed record NotReady(string Why) : WriteResult;
 
     /// <summary>One change of a batch was refused. Nothing was queued.</summary>
-    public sealed record OfChange(int Number, WriteResult Refusal) : WriteResult;
+    public sealed record OperationRefused(int Number, WriteResult Refusal) : WriteResult;
 
     /// <summary>The write must begin again with other locks. Nothing was queued. No client gets this result.</summary>
     public sealed record NeedsLocks : WriteResult;

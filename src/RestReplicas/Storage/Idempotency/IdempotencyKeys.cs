@@ -34,7 +34,7 @@ internal sealed class IdempotencyKeys(
     private readonly IdempotencyTable _table = new(connection, digest, most);
 
     /// <summary>
-    /// Any thread may call <see cref="Knows"/> and <see cref="OnlySeemsForgotten"/>; everything else runs on the writer thread.
+    /// Any thread may call <see cref="Knows"/> and <see cref="IsExpiredByClockSkew"/>; everything else runs on the writer thread.
     /// </summary>
     private readonly Lock _lock = new();
     private RecentKeys? _clients;
@@ -149,7 +149,7 @@ internal sealed class IdempotencyKeys(
     /// Returns whether a key that a relay has just made counts as forgotten by mistake. If clocks were ahead for a while, newer keys of
     /// relays count as forgotten until real time has caught up. Can be called from any thread.
     /// </summary>
-    public bool OnlySeemsForgotten(IdempotencyKey key)
+    public bool IsExpiredByClockSkew(IdempotencyKey key)
     {
         lock (_lock)
         {

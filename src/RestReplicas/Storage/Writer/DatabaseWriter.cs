@@ -91,8 +91,8 @@ public sealed partial class DatabaseWriter : IDisposable
     /// <summary>Whether a request with this key was applied, as far as keys are remembered.</summary>
     public bool Knows(IdempotencyKey key) => _state.Keys.Knows(key);
 
-    /// <inheritdoc cref="IdempotencyKeys.OnlySeemsForgotten"/>
-    public bool OnlySeemsForgotten(IdempotencyKey key) => _state.Keys.OnlySeemsForgotten(key);
+    /// <inheritdoc cref="IdempotencyKeys.IsExpiredByClockSkew"/>
+    public bool IsExpiredByClockSkew(IdempotencyKey key) => _state.Keys.IsExpiredByClockSkew(key);
 
     /// <inheritdoc cref="LogTrimming.KeepAfter"/>
     public void KeepAfter(long index)

@@ -151,7 +151,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         using var keys = new Keys(Path.Combine(Folder, "ahead"));
         var (ahead, right) = (Key($"relay:{120 * Minute}-a"), Key($"relay:{71 * Minute}-b"));
         Assert.Equal(["done", "forgotten"], keys.Apply([(ahead, 120 * Minute), (right, 131 * Minute)]));
-        Assert.Equal((true, false), (keys.OnlySeemsForgotten(right), keys.OnlySeemsForgotten(Key($"relay:{121 * Minute}-c"))));
+        Assert.Equal((true, false), (keys.IsExpiredByClockSkew(right), keys.IsExpiredByClockSkew(Key($"relay:{121 * Minute}-c"))));
 
         Assert.Equal(["done", "as 3"], keys.Apply([(new(right.Hash.AsClients), 131 * Minute), (Key("k"), 131 * Minute), (new(right.Hash.AsClients), 131 * Minute)]).Where((_, i) => i != 1));
     }
@@ -288,7 +288,7 @@ public sealed class IdempotencyKeysTests : FolderTest
             return new(copy);
         }
 
-        public bool OnlySeemsForgotten(IdempotencyKey key) => _keys.OnlySeemsForgotten(key);
+        public bool IsExpiredByClockSkew(IdempotencyKey key) => _keys.IsExpiredByClockSkew(key);
 
         public void Execute(string sql) => Assert.Equal(1, _connection.Execute(sql));
 
