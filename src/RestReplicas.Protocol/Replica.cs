@@ -250,6 +250,7 @@ public sealed partial class Replica
         TryStartCampaign();
     }
 
+    // Step 5 of PROTOCOL.md, The life of a failover: a majority has voted. The new leader serves once its noop is applied.
     private void BecomeLeader(Campaign campaign)
     {
         _campaign = null;

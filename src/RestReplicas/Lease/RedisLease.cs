@@ -73,6 +73,7 @@ public sealed partial class RedisLease : IAsyncDisposable
     /// <summary>Acquires the lease if it is free.</summary>
     public async Task<LeaseResponse> Acquire()
     {
+        // Step 2 of "The life of a failover" (PROTOCOL.md): RedLock.net grants the lease to one of the voters that ask.
         var leases = await Ask(server => server.ReadLease());
         if (leases.Count(l => l.Token == "") >= Majority)
         {

@@ -43,6 +43,7 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
             return null;
         }
 
+        // Step 7 of "The life of a failover" (PROTOCOL.md): a request that has waited above goes to the new leader.
         var url = UrlAt(leader, request);
         if (redirects && !MustForwardBody(context, leader, attempts))
         {

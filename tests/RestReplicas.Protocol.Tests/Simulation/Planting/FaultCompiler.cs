@@ -21,6 +21,7 @@ internal static class FaultCompiler
         """;
 
     private static readonly string Root = Path.GetFullPath(Path.Combine(ThisFile(), "../../../../.."));
+    private static readonly string ProtocolFolder = Path.Combine(Root, "src/RestReplicas.Protocol");
 
     private static readonly ImmutableArray<MetadataReference> References =
     [
@@ -32,8 +33,7 @@ internal static class FaultCompiler
     private static readonly IReadOnlyList<(string Name, SyntaxTree Tree)> Sources =
     [
         ("usings", CSharpSyntaxTree.ParseText(ImplicitUsings)),
-        .. Directory.GetFiles(Path.Combine(Root, "src/RestReplicas.Protocol"), "*.cs")
-            .Concat(Directory.GetFiles(Path.Combine(Root, "src/RestReplicas.Protocol/Model"), "*.cs"))
+        .. Directory.GetDirectories(ProtocolFolder).Prepend(ProtocolFolder).SelectMany(folder => Directory.GetFiles(folder, "*.cs"))
             .Concat(Directory.GetFiles(Path.Combine(Root, "tests/RestReplicas.Protocol.Tests/Simulation"), "*.cs"))
             .Concat(Directory.GetFiles(Path.Combine(Root, "tests/RestReplicas.Protocol.Tests/Simulation/Checks"), "*.cs"))
             .Where(path => Path.GetFileName(path) != "SimulationTests.cs")

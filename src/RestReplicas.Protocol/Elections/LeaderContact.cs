@@ -52,6 +52,7 @@ internal sealed class LeaderContact(LocalState local, AppendRequest message)
     /// <summary>When heartbeats are missing, checks whether the leader's process still listens; more often if it is suspect.</summary>
     public void ProbeIfSilent()
     {
+        // Step 1 of PROTOCOL.md, The life of a failover: a follower notices that its leader is gone.
         if (Leader is not null && local.Clock >= (_nextProbeAt ?? HeardAt + MaxGap) && Silence < Options.ElectionSilence)
         {
             _nextProbeAt = local.Clock + (_liveness == Liveness.Suspect ? Options.Heartbeat / 4 : Options.Heartbeat);

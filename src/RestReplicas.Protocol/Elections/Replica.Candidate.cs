@@ -45,6 +45,7 @@ public sealed partial class Replica
             return;
         }
 
+        // Step 2 of PROTOCOL.md, The life of a failover: the voters contend for the lease, and its holder campaigns.
         if (!_lease.IsNeeded)
         {
             _lease.Acquire(); // Redis may respond again during the random delay
@@ -63,6 +64,7 @@ public sealed partial class Replica
         }
     }
 
+    // Step 3 of a failover: pre-votes show whether this node can win, and change no term.
     private void StartCampaign(string? leaseToReplace)
     {
         BecomeCandidate(leaseToReplace, ordered: false);
@@ -191,6 +193,7 @@ public sealed partial class Replica
         }
     }
 
+    // Step 4 of a failover: the candidate raises its term. OnVoteSaved then asks for the votes.
     private void VoteForSelf(Campaign campaign)
     {
         campaign.Stage = CampaignStage.SaveVote;
