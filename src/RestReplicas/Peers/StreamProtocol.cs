@@ -8,7 +8,7 @@ namespace RestReplicas.Peers;
 /// </summary>
 internal static class StreamProtocol
 {
-    /// <summary>The value of the header <c>Upgrade</c>. A change of the frames needs another name, or a header that offers it.</summary>
+    /// <summary>The value of the header <c>Upgrade</c>. It must not change; a header offers each new kind of frame.</summary>
     public const string Name = "restreplicas-batches/1";
 
     /// <summary>The header with which a leader invites a follower to open a stream, and with which the follower accepts.</summary>

@@ -10,7 +10,10 @@ internal static partial class WireFormat
 {
     public const byte Magic = (byte)'R';
 
-    /// <summary>Increase this when a field is added or changes its meaning. A node refuses messages of other versions.</summary>
+    /// <summary>
+    /// The version of all releases. It must not change, because a node refuses messages of other versions. To add a field, see "Adding a
+    /// message between replicas" in docs/contribute/extending-the-service.md.
+    /// </summary>
     public const byte Version = 3;
 
     private enum Kind : byte
