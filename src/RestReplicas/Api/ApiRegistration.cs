@@ -43,6 +43,7 @@ public static class ApiRegistration
             .AddSingleton<LeaderPortWatch>()
             .AddSingleton<LeaderRouter>()
             .AddSingleton<SessionCookie>()
+            .AddSingleton<ReadWaiter>()
             .AddSingleton<ReadCoordinator>()
             .AddSingleton<DocumentReadHandler>()
             .AddSingleton<QueryHandler>()

@@ -205,6 +205,7 @@ public sealed partial class Node
         var state = new LoopState(view, HasReplica: _replica is not null, _disk, _applied, _digest, _draining, _identity.ShownYieldReason)
         {
             FoundLeader = _leaderFinder.Leader,
+            SeeksLeader = _leaderFinder.SeeksLeader,
         };
         _status.Publish(state, _now.Clock);
         if (before.Leader != view.Leader || !ReferenceEquals(before.Configuration, view.Configuration))

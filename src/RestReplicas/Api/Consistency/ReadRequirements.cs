@@ -1,6 +1,5 @@
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Http;
-using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Consistency;
 
@@ -31,9 +30,6 @@ public sealed record ReadRequirements(
 
     /// <summary>The newest position that the client has seen (<see cref="SessionCookie"/>). The state must not be older.</summary>
     public Position? Seen { get; init; }
-
-    /// <summary>Whether a leader has confirmed that this state is current, which satisfies every staleness bound.</summary>
-    public bool Confirmed { get; init; }
 
     /// <summary>Whether the history is read, which clusters of earlier levels do not store.</summary>
     public bool NeedsHistory { get; init; }
@@ -90,15 +86,4 @@ public sealed record ReadRequirements(
         At = at.Position is null ? at : null,
         MinPosition = at.Position is { } position && !(MinPosition > position) ? position : MinPosition,
     };
-
-    public bool AreMetBy(NodeStatus status, ClockReading now) =>
-        status.Damage is null
-        && (Confirmed || Consistency != ReadConsistency.Leader || status.Leads)
-        && (Confirmed || MaxStaleness is not { } bound || status.View.Freshness?.Staleness(now) <= bound)
-        && (MinPosition is not { } position || IsDecidedBy(status.Applied, position))
-        && (Seen is not { } seen || IsDecidedBy(status.Applied, seen));
-
-    /// <summary>Whether the position is applied, or can never be: terms never decrease along the log.</summary>
-    private static bool IsDecidedBy(Position applied, Position position) =>
-        position.Index <= applied.Index || position.Term < applied.Term;
 }

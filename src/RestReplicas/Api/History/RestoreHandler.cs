@@ -160,7 +160,7 @@ public sealed class RestoreHandler(
         WriteResult.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
         WriteResult.HistoryGone(var first) => Problems.RestorePointGone(first),
         WriteResult.NeedsLevel(var level) => WriteResponse.NeedsLevel(level),
-        _ => reads.Explain(refusal),
+        _ => ReadRefusals.OfRestorePoint(refusal, node.Status),
     };
 }
 

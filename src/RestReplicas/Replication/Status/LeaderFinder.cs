@@ -21,6 +21,9 @@ internal sealed class LeaderFinder(Func<Task<IEnumerable<PeerStatus>>> askPeers,
     /// <summary>Null if no search runs, or if no leader responds.</summary>
     public FoundLeader? Leader { get; private set; }
 
+    /// <summary>Whether a search runs, and has found no leader yet.</summary>
+    public bool SeeksLeader => _search is not null && Leader is null;
+
     /// <param name="last">The view of the replica that stops.</param>
     public void Begin(ReplicaView last)
     {

@@ -47,6 +47,9 @@ public sealed record NodeStatus(
     /// <inheritdoc cref="LeaderFinder.Leader"/>
     public FoundLeader? FoundLeader { get; init; }
 
+    /// <summary>Whether this node has closed its store, and its peers have named no leader yet.</summary>
+    public bool SeeksLeader { get; init; }
+
     /// <summary>The cluster's level; null if this node has applied nothing, and so cannot know it.</summary>
     public int? KnownLevel => Applied.Index == 0 ? null : View.Level;
 

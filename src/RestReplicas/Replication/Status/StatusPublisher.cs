@@ -55,6 +55,7 @@ internal sealed class StatusPublisher(
             LeaderLostAt = view.LeaderHeard ? null : _latest?.LeaderLostAt ?? now,
             Yields = state.Yields,
             FoundLeader = state.FoundLeader,
+            SeeksLeader = state.SeeksLeader,
         };
         _waiters.Complete(_latest);
     }
@@ -107,4 +108,6 @@ internal readonly record struct LoopState(
     ReplicaView View, bool HasReplica, DiskId Disk, Position Applied, StateDigest Digest, bool Draining, string? Yields)
 {
     public FoundLeader? FoundLeader { get; init; }
+
+    public bool SeeksLeader { get; init; }
 }
