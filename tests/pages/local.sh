@@ -17,17 +17,22 @@ restreplicas() { dotnet run --no-build --project src/RestReplicas.Local -- "$@";
 printf 'sku,price\n007,12.50\n' >products.csv
 page docs/build/import-and-export.md 'Import and export'
 grep 007 exported.csv
+page docs/build/import-and-export.md 'Copying or renaming a collection'
+curl -f 'http://127.0.0.1:8081/v1/articles/007?consistency=linearizable'
 
 step "docs/start/tutorial.md: a write at a follower, and its staleness"
 tutorial() { page docs/start/tutorial.md "$1" "$2"; }
 start=$(block docs/start/tutorial.md 'Start three nodes')
 [[ $(block README.md RestReplicas 1) == "$start" ]] # so these nodes are the tutorial's
 until_true 60 grep Ctrl-C /tmp/replicas
+has_lease() { tutorial 'See who holds the lease' 1 | grep -P '^"name":"n."\t"role":"leader"\t"lease":"held"$'; }
+until_true 60 has_lease
 follower=
 tutorial 'Write at a follower' 1
 answer=$(tutorial 'Write at a follower' 2)
 [[ $answer == *' 307 '* ]] || curl -sf "$follower/health/leader" # it may have been elected meanwhile
 [[ $answer == *' 201 '*'Replica-Acks: '[23]/3* ]]
+[[ $(tutorial 'Write at a follower' 3) == data/n1/*data/n2/*data/n3/* ]]
 is_read() { [[ $(tutorial 'Read the staleness' 1) == *'Replica-Staleness: '[0-9]*.[0-9]*'{"room":12}' ]]; }
 until_true 60 is_read
 [[ $(tutorial 'Read the staleness' 3) == '{"room":12}' ]]
@@ -44,9 +49,15 @@ tutorial 'Kill the leader' 1
 until_true 60 grep 'was ended by signal 9' /tmp/replicas
 is_replaced() { [[ $(leader_of "$follower") == n[^"${killed#n}"] ]]; }
 until_true 60 is_replaced
-[[ $(tutorial 'Kill the leader' 2) == *'"items":[{"id":"ann"'*'{"id":"bob"'* ]]
-tutorial 'Kill the leader' 3
+is_logged() { [[ $(tutorial 'Kill the leader' 2) == *"no longer receives messages from $killed"*' Held'*'is elected leader'* ]]; }
+until_true 60 is_logged
+[[ $(tutorial 'Kill the leader' 4) == *'"items":[{"id":"ann"'*'{"id":"bob"'* ]]
+is_retried() { tutorial 'Watch the retries' 1 | grep "\"$killed\",\"retries\":[1-9].*true"; }
+until_true 60 is_retried
+tutorial 'Watch the retries' 3
 until_true 180 curl -sf "http://127.0.0.1:808${killed#n}/v1/visits/bob"
+has_caught_up() { [[ $(tutorial 'Watch the retries' 4) == *"to $killed fail"*"to $killed succeed again"*room*room*room* ]]; }
+until_true 60 has_caught_up
 
 step "docs/start/tutorial.md: a deletion is undone, and the later write stays"
 tutorial 'Delete by mistake' 1 >/tmp/deleted

@@ -93,6 +93,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LostFile { get; init; }
 
+    /// <summary>The retries of the node's pushes to each follower; left out unless it leads, or if it has an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PushStatus>? Pushes { get; init; }
+
     /// <summary>False if the node has lost a file, has closed its store to compact it, or is about to.</summary>
     public bool CanSave() => LostFile is null && Copies?.Any(copy => copy.Purpose == CopyPurposes.Compaction) != true;
 

@@ -75,7 +75,7 @@ public sealed partial class PeerClient
             }
             else if (link.Urls.Best != configured)
             {
-                _peers[link.Name] = new PeerLink(link.Name, configured, _options, _time);
+                _peers[link.Name] = new PeerLink(link.Name, configured, _options, _time, _log);
             }
 
             link.DropBatches();
@@ -86,7 +86,7 @@ public sealed partial class PeerClient
     }
 
     private PeerLink LinkTo(NodeName name) =>
-        _peers.GetValueOrDefault(name) ?? _peers.GetOrAdd(name, new PeerLink(name, configured: null, _options, _time));
+        _peers.GetValueOrDefault(name) ?? _peers.GetOrAdd(name, new PeerLink(name, configured: null, _options, _time, _log));
 
     /// <summary>Returns null if this node cannot connect to such a URL.</summary>
     private Uri? ParseUsable(string text)

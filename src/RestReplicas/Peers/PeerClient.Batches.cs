@@ -3,9 +3,12 @@ using RestReplicas.Common.Tracing;
 
 namespace RestReplicas.Peers;
 
-/// <summary>Sends batches of entries, on a stream or as a <c>POST</c>.</summary>
+/// <summary>Pushes batches of entries, on a stream or as a <c>POST</c>, through <see cref="PeerLink.Batches"/>.</summary>
 public sealed partial class PeerClient
 {
+    /// <summary>Returns null for an unknown peer.</summary>
+    public PushStatus? PushesTo(NodeName follower) => _peers.GetValueOrDefault(follower)?.Retries.Status;
+
     /// <summary>Cancels all batches and their retries, because a former leader must stop sending.</summary>
     public void CancelBatches()
     {
@@ -42,17 +45,9 @@ public sealed partial class PeerClient
         try
         {
             var response = await link.Batches.ExecuteAsync(attempt => new ValueTask<Response>(Attempt(attempt)), replaced);
+            link.Retries.RecordSuccess();
             WarningChanged?.Invoke(link.BatchesTopic, null);
             return response;
-        }
-        catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.RequestEntityTooLarge)
-        {
-            // Heartbeats are small and still pass, so the peer looks healthy.
-            WarningChanged?.Invoke(
-                link.BatchesTopic,
-                $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413). That node, and "
-                + $"any proxy in front of it, must accept requests of {_options.MessageBytes} bytes (Replication:MessageBytes).");
-            throw;
         }
         catch (BrokenCircuitException)
         {
@@ -62,14 +57,35 @@ public sealed partial class PeerClient
         {
             return null;
         }
+        catch (Exception e)
+        {
+            link.Retries.RecordFailure(e, replaced);
+            WarnIfTooLarge(link, e);
+            throw;
+        }
         finally
         {
             // Null unless Polly made no attempt.
             streamed?.Abandon();
         }
 
-        Task<Response> Attempt(CancellationToken attempt) =>
-            Interlocked.Exchange(ref streamed, null)?.WaitForResponse(attempt) ?? PostBatch(link, batch, attempt);
+        Task<Response> Attempt(CancellationToken attempt)
+        {
+            link.Retries.RecordAttempt();
+            return Interlocked.Exchange(ref streamed, null)?.WaitForResponse(attempt) ?? PostBatch(link, batch, attempt);
+        }
+    }
+
+    /// <summary>Warns of a peer that looks healthy, because heartbeats are small and still pass.</summary>
+    private void WarnIfTooLarge(PeerLink link, Exception error)
+    {
+        if (error is HttpRequestException { StatusCode: HttpStatusCode.RequestEntityTooLarge })
+        {
+            WarningChanged?.Invoke(
+                link.BatchesTopic,
+                $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413). That node, and "
+                + $"any proxy in front of it, must accept requests of {_options.MessageBytes} bytes (Replication:MessageBytes).");
+        }
     }
 
     private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)

@@ -67,7 +67,7 @@ public sealed partial class PeerClient : IDisposable
         _snapshots = CreateClient(handler());
         foreach (var name in cluster.VoterNames.Where(name => name != _self))
         {
-            _peers[name] = new PeerLink(name, ParseUsable(cluster.Voters[name.Value]), _options, _time);
+            _peers[name] = new PeerLink(name, ParseUsable(cluster.Voters[name.Value]), _options, _time, _log);
         }
     }
 

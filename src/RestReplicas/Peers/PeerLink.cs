@@ -36,13 +36,14 @@ internal sealed class PeerLink
     private CancellationTokenSource? _batches;
     private int _failures;
 
-    public PeerLink(NodeName name, Uri? configured, ReplicationOptions options, TimeProvider time)
+    public PeerLink(NodeName name, Uri? configured, ReplicationOptions options, TimeProvider time, ILogger log)
     {
         Name = name;
         Urls = new PeerUrls(configured);
         BatchesTopic = $"batches-{name}";
         TlsTopic = $"tls-{name}";
-        Batches = Retrying(options.BatchRetries, TimeSpan.FromMilliseconds(20))
+        Retries = new PushRetries(name, log);
+        Batches = Retrying(options.BatchRetries, TimeSpan.FromMilliseconds(20), OnBatchRetry)
             .AddCircuitBreaker(new CircuitBreakerStrategyOptions
             {
                 FailureRatio = 0.9,
@@ -50,13 +51,14 @@ internal sealed class PeerLink
                 SamplingDuration = TimeSpan.FromSeconds(5),
                 BreakDuration = TimeSpan.FromMilliseconds(500),
                 ManualControl = _breaker,
+                OnOpened = OnCircuitOpened,
                 ShouldHandle = arguments => ValueTask.FromResult(ShouldRetry(arguments.Outcome.Exception)),
             })
             .AddTimeout(new TimeoutStrategyOptions { Timeout = options.BatchLimit })
             .Build();
-        Snapshots = Retrying(SnapshotRetries, TimeSpan.FromMilliseconds(50)).Build();
+        Snapshots = Retrying(SnapshotRetries, TimeSpan.FromMilliseconds(50), onRetry: null).Build();
 
-        ResiliencePipelineBuilder Retrying(int retries, TimeSpan delay)
+        ResiliencePipelineBuilder Retrying(int retries, TimeSpan delay, Func<OnRetryArguments<object>, ValueTask>? onRetry)
         {
             var pipeline = new ResiliencePipelineBuilder { TimeProvider = time };
             if (retries == 0)
@@ -71,6 +73,7 @@ internal sealed class PeerLink
                 UseJitter = true,
                 Delay = delay,
                 MaxDelay = options.ElectionSilence,
+                OnRetry = onRetry,
                 ShouldHandle = arguments => ValueTask.FromResult(ShouldRetry(arguments.Outcome.Exception)),
             });
         }
@@ -84,7 +87,10 @@ internal sealed class PeerLink
     /// <summary>The topic of the warning that this node refuses the peer's certificate.</summary>
     public string TlsTopic { get; }
 
+    /// <summary>Polly's pipeline for a push: retries with backoff, around a circuit breaker, around a timeout for each attempt.</summary>
     public ResiliencePipeline Batches { get; }
+
+    public PushRetries Retries { get; }
 
     /// <summary>
     /// Retries downloads of snapshots. Attempts have no timeout, because they may take long. The reader must detect a stall.
@@ -120,7 +126,11 @@ internal sealed class PeerLink
     }
 
     /// <summary>Cancels the batches in progress and their retries.</summary>
-    public void DropBatches() => Interlocked.Exchange(ref _batches, null)?.Cancel();
+    public void DropBatches()
+    {
+        Interlocked.Exchange(ref _batches, null)?.Cancel();
+        Retries.GiveUp();
+    }
 
     /// <summary>Records the result of an exchange. True if the state changed.</summary>
     public bool Notice(PeerState state)
@@ -151,4 +161,16 @@ internal sealed class PeerLink
     public static bool ShouldRetry(Exception? exception) =>
         exception is HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError }
             or TimeoutRejectedException or TimeoutException or IOException or WireFormatException;
+
+    private ValueTask OnBatchRetry(OnRetryArguments<object> retry)
+    {
+        Retries.RecordFailure(retry.Outcome.Exception!, retry.Context.CancellationToken);
+        return ValueTask.CompletedTask;
+    }
+
+    private ValueTask OnCircuitOpened(OnCircuitOpenedArguments<object> opened)
+    {
+        Retries.RecordCircuitBreak();
+        return ValueTask.CompletedTask;
+    }
 }

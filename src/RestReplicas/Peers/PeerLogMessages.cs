@@ -57,4 +57,10 @@ internal static partial class PeerLogMessages
 
     [LoggerMessage(117, LogLevel.Warning, "Closed the stream of {Peer}, which will repeat its batch: {Reason}")]
     public static partial void FrameRefused(this ILogger log, NodeName peer, string reason);
+
+    [LoggerMessage(119, LogLevel.Information, "Pushes to {Peer} fail, and are retried: {Reason}")]
+    public static partial void PushRetriesBegan(this ILogger log, NodeName peer, string reason);
+
+    [LoggerMessage(120, LogLevel.Information, "Pushes to {Peer} {Outcome} (retries: {Retries}, circuit breaks: {CircuitBreaks})")]
+    public static partial void PushRetriesEnded(this ILogger log, NodeName peer, string outcome, long retries, long circuitBreaks);
 }

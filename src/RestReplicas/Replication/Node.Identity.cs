@@ -18,7 +18,12 @@ public sealed partial class Node
         KnownPeers = KnownPeers,
         Folder = DescribeFolder?.Invoke(),
         Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
+        Pushes = Pushes is [_, ..] pushes ? pushes : null,
     };
+
+    /// <summary>The retries of this node's pushes to each follower; empty unless it leads.</summary>
+    internal IReadOnlyList<PushStatus> Pushes =>
+        [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
 
     internal PeerReach Reach { get; set; } = new(Reached: [], Blocked: []);
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using RestReplicas.Backups.Schedule;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Documents.History;
+using RestReplicas.Peers;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
@@ -139,6 +140,8 @@ internal static class NodeMetrics
             "On the leader: the time since a follower's last response; missing before the first one.",
             (_, f) => f.LastAnswerAgo?.TotalSeconds,
             "s");
+        Pushes("push.retries", "On the leader: attempts to push entries to a follower after a failed one.", push => push.Retries);
+        Pushes("circuit.breaks", "On the leader: how often the circuit breaker paused pushes to a follower.", push => push.CircuitBreaks);
 
         var saves = meter.CreateHistogram<double>(
             "restreplicas.save.duration", "s", "The duration of synced transactions, each with all writes that were queued.");
@@ -153,6 +156,13 @@ internal static class NodeMetrics
         void Followers(string name, string help, Func<NodeStatus, FollowerView, double?> value, string? unit = null) =>
             Observe(
                 $"follower.{name}", help, unit, "follower", status => status.View.Followers.Select(f => (f.Name.Value, value(status, f))));
+
+        void Pushes(string name, string help, Func<PushStatus, long> count) =>
+            meter.CreateObservableCounter(
+                $"restreplicas.follower.{name}",
+                () => node.Pushes.Select(push => new Measurement<long>(count(push), new TagList { { "follower", push.Follower } })),
+                unit: null,
+                help);
 
         void Observe(
             string name, string help, string? unit, string? label, Func<NodeStatus, IEnumerable<(string Of, double? Value)>> values) =>

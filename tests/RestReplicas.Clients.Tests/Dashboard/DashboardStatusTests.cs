@@ -27,6 +27,25 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
+    public async Task The_card_of_a_stopped_follower_shows_the_retries_until_it_returns()
+    {
+        var cluster = await StartCluster(new() { HasStableLeader = true });
+        var leader = await cluster.Leader();
+        var stopped = cluster.Nodes.First(node => node != leader);
+        await stopped.Kill();
+        await cluster.Put("/v1/books/edda", "{}");
+        await Page.GotoAsync(leader.Url);
+        var heading = Page.GetByRole(AriaRole.Heading, new() { Name = stopped.Name });
+        var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = heading });
+
+        await Expect(card).ToContainTextAsync(new Regex(@"Pushes fail, and are retried\. Retries: [1-9]\d*\. Circuit breaks: [1-9]"));
+        await Browser.SaveScreenshot(Page, "retries");
+        stopped.Start();
+        await stopped.WaitUntilLive();
+        await Expect(card).ToContainTextAsync("Pushes succeed again.");
+    }
+
+    [Fact]
     public async Task The_dashboard_shows_why_a_save_is_waiting_when_the_cluster_has_no_majority()
     {
         var cluster = await StartCluster();

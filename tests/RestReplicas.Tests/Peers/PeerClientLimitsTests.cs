@@ -79,7 +79,7 @@ public sealed class PeerClientLimitsTests : IDisposable
     [Fact]
     public void A_peer_is_reported_as_unresponsive_after_three_consecutive_unanswered_requests()
     {
-        var link = new PeerLink(Peer, configured: null, new ReplicationOptions(), TimeProvider.System);
+        var link = new PeerLink(Peer, configured: null, new ReplicationOptions(), TimeProvider.System, NullLogger.Instance);
         Assert.True(link.Notice(PeerState.Answers));
         foreach (var (standing, isNews) in ((PeerState, bool)[])
         [

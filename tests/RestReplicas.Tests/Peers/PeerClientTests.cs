@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Peers;
 using RestReplicas.Replication.Status;
@@ -11,6 +12,7 @@ public sealed partial class PeerClientTests : IDisposable
     private readonly Wire _wire = new();
     private readonly BlockingCollection<Input> _inputs = [];
     private readonly ConcurrentQueue<string> _trouble = new();
+    private readonly RecordingLogger _log = new();
     private PeerClient _client;
     private long _sequence;
 
@@ -20,6 +22,7 @@ public sealed partial class PeerClientTests : IDisposable
     {
         _client.Dispose();
         _inputs.Dispose();
+        _log.Dispose();
     }
 
     [Fact]
@@ -207,7 +210,7 @@ public sealed partial class PeerClientTests : IDisposable
         new() { Voters = { ["n1"] = "http://n1:1", ["n2"] = "http://n2:2" }, Secret = "a secret of this cluster" },
         new() { QuorumTimeout = limit, BatchLimit = limit },
         new StoppedClock(), // a breaker that is open stays open until it is closed, however slow the machine is
-        NullLogger<PeerClient>.Instance,
+        new LoggerFactory([_log]).CreateLogger<PeerClient>(),
         () => _wire)
     {
         ErrorReported = _trouble.Enqueue,

@@ -56,6 +56,22 @@ public class MetricsTests
         Assert.DoesNotContain(await Scrape(old), line => line.Key.StartsWith("restreplicas_follower_", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task The_leader_counts_the_retries_and_circuit_breaks_of_a_stopped_follower()
+    {
+        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
+        var leader = await cluster.Leader();
+        var stopped = (await cluster.Follower()).Name;
+        await cluster.Kill(stopped);
+
+        (await leader.Put("/v1/books/edda", "{}")).Is(201);
+
+        await Eventually.Holds(async () => await Count("circuit_breaks") > 0);
+        Assert.InRange(await Count("push_retries"), 3, 1000);
+
+        async Task<double> Count(string name) => (await Scrape(leader))[$"restreplicas_follower_{name}_total{{follower=\"{stopped}\"}}"];
+    }
+
     /// <summary>By name and labels. Prometheus itself reads them in the cluster tests.</summary>
     private static async Task<Dictionary<string, double>> Scrape(WebNode node) => (await node.Get("/metrics")).Is(200).Text
         .Split('\n', StringSplitOptions.RemoveEmptyEntries)

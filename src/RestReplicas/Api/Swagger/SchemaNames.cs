@@ -71,6 +71,7 @@ internal static class SchemaNames
         [typeof(PeerReach)] = "PeerReach",
         [typeof(PositionBody)] = "Position",
         [typeof(ProblemBody)] = "Problem",
+        [typeof(PushStatus)] = "PushStatus",
         [typeof(RestoreQuery)] = "RestoreQuery",
         [typeof(RevocationsBody)] = "Revocations",
         [typeof(RevokedBody)] = "Revoked",

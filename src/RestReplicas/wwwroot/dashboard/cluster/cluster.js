@@ -8,7 +8,7 @@ import { showChecks } from './checks.js';
 import { update } from './history.js';
 import { canChange, urlForChanges } from './homes.js';
 import { showNeighbours } from './neighbours.js';
-import { ago, entries, time, toldOf, troublesOf, verdict } from './words.js';
+import { ago, entries, retriesOf, time, toldOf, troublesOf, verdict } from './words.js';
 
 const POLL = 1_000; // milliseconds, as all times here
 const REFUSED_POLL = 30_000; // after a refusal, because the key may get more rights
@@ -125,6 +125,7 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
   put('.role', leads ? 'leader' : !node.voter ? 'learner' : node.reachable ? 'follower' : 'voter');
   put('.troubles', troublesOf(node, nodes).join(', '));
   put('.warnings', (node.reachable ? node.warnings : toldOf(node, nodes))?.join(' '));
+  put('.pushes', retriesOf(nodes.find(({ name }) => name === leader)?.pushes?.find(({ follower }) => follower === node.name)));
   put('.error', node.lastError && `Last error: ${node.lastError}`);
 
   element.querySelector('dl').hidden = !node.reachable;

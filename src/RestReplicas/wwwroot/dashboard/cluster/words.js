@@ -140,3 +140,14 @@ export function ago(at) {
   const [unit, length] = spans.find(([, span]) => passed >= 2 * span) ?? spans.at(-1);
   return relative.format(-Math.floor(passed / length), unit);
 }
+
+/** Describes the leader's retries for one follower. Returns an empty string if there were none. */
+export function retriesOf(pushes) {
+  if (!pushes?.retries && !pushes?.retrying) {
+    return '';
+  }
+
+  const state = pushes.retrying ? 'Pushes fail, and are retried.' : 'Pushes succeed again.';
+  const [retries, breaks] = [pushes.retries, pushes.circuitBreaks].map(count => count.toLocaleString('en'));
+  return `${state} Retries: ${retries}. Circuit breaks: ${breaks}.`;
+}
