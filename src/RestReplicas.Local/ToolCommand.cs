@@ -94,17 +94,7 @@ internal static class ToolCommand
     }
 
     /// <summary>Runs a node without loading the tool's other commands, because the process is long-lived.</summary>
-    public static int Serve(string[] args)
-    {
-        var host = new ToolHost();
-        var code = CommandTree.RunServer(args, host);
-        if (args is [ServeCommand.Name] && code != 0)
-        {
-            Console.Error.WriteLine($"'{host.Invocation.Start} --help' shows an example.");
-        }
-
-        return code;
-    }
+    public static int Serve(string[] args) => CommandTree.RunServer(args, new ToolHost());
 
     private static int ReportErrors(Func<int> command)
     {

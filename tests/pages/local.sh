@@ -5,6 +5,21 @@ source tests/pages/lib.bash
 dotnet build --nologo --verbosity quiet src/RestReplicas.Local
 unset -f dotnet # from here on, in this network
 
+step "a node without settings prints the commands for three plain instances, which work"
+if dotnet run --no-build --project src/RestReplicas 2>/tmp/advice; then exit 1; fi
+grep -F "$(block README.md RestReplicas 1)" /tmp/advice
+redis-server --bind 127.0.0.1 --save '' --dir /tmp &
+plain=($!)
+while read -r command; do
+    bash -c "exec $command" >>/tmp/plain &
+    plain+=($!)
+done < <(grep -F -- --Node:Name= /tmp/advice)
+holds_lease() { [[ $(curl -s http://127.0.0.1:8083/cluster) == *'"lease":"held"'* ]]; }
+until_true 180 curl -sfL -X PUT http://127.0.0.1:8082/v1/books/edda -H 'Content-Type: application/json' -d '{}'
+until_true 60 holds_lease
+grep -F 'n2 listens: clients use http://127.0.0.1:8082' /tmp/plain
+stop "${plain[@]}"
+
 step "README.md: three nodes, a document, a query on another node"
 page README.md RestReplicas 1 >/tmp/replicas &
 until_true 180 curl -sf http://127.0.0.1:8081/health/ready

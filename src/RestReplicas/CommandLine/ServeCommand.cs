@@ -1,5 +1,6 @@
 using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Replication;
 using RestReplicas.Warmup;
 
 namespace RestReplicas.CommandLine;
@@ -39,6 +40,7 @@ internal static class ServeCommand
         await using var app = Build(host, settings);
         FailoverWarmup.Start(app, builder => host.Compose(builder)); // in the background, once the node runs
         ShutdownTimeout.Start(app);
+        app.Lifetime.ApplicationStarted.Register(() => LogUrls(app.Services));
         await app.RunAsync(stop);
         return Environment.ExitCode;
     });
@@ -51,6 +53,17 @@ internal static class ServeCommand
             ContentRootPath = AppContext.BaseDirectory, // where appsettings.json is, whatever the working directory
         });
         host.Invocation.AddSettings(builder.Configuration);
+        if (settings is [] && !FirstStart.HasNodeSettings(builder.Configuration))
+        {
+            throw new StartupException(FirstStart.Advice(host.Invocation));
+        }
+
         return host.Compose(builder, settings);
+    }
+
+    private static void LogUrls(IServiceProvider services)
+    {
+        var node = services.GetRequiredService<NodeOptions>();
+        services.GetRequiredService<ILogger<Node>>().Listens(node.Name, node.PublicUrl, node.PeerUrl);
     }
 }

@@ -6,6 +6,9 @@ internal static partial class NodeLogMessages
         1, LogLevel.Information, "{Node} starts with RestReplicas {Version}: log through {Last}, applied through {Applied}, disk {Disk}")]
     public static partial void Started(this ILogger log, NodeName node, string version, Position last, Position applied, DiskId disk);
 
+    [LoggerMessage(39, LogLevel.Information, "{Node} listens: clients use {PublicUrl} and peers use {PeerUrl}")]
+    public static partial void Listens(this ILogger log, string node, string publicUrl, string peerUrl);
+
     [LoggerMessage(2, LogLevel.Information, "Stopped")]
     public static partial void Stopped(this ILogger log);
 

@@ -8,9 +8,18 @@ namespace RestReplicas.Tests.Configuration;
 public sealed class StartTests : FolderTest
 {
     [Fact]
-    public async Task Starting_without_settings_lists_every_required_setting()
+    public async Task Starting_without_settings_advises_the_local_cluster_and_three_plain_instances()
     {
-        var errors = await Refusal();
+        var lines = await Refusal();
+
+        Assert.Contains("  dotnet run --project src/RestReplicas.Local", lines);
+        Assert.Equal(3, lines.Count(line => line.ContainsAll("RestReplicas.dll", "--Node:Name=", "--Lease:Redis:0=")));
+    }
+
+    [Fact]
+    public async Task Starting_with_too_few_settings_lists_every_required_setting()
+    {
+        var errors = await Refusal("--Node:Rehearse=false");
 
         Assert.Equal(
             ["Node:Name", "Node:PublicUrl", "Node:PeerUrl", "Node:DataDirectory", "Cluster:Voters"], errors.Select(line => line.Split(' ')[0]));
