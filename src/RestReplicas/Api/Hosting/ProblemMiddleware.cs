@@ -85,13 +85,15 @@ public static partial class ProblemMiddleware
 
     private static Problem Of(HttpRequest request, HttpResponse response) => response.StatusCode switch
     {
-        StatusCodes.Status404NotFound => NoSuchRoute(request),
+        StatusCodes.Status404NotFound => NoSuchRoute(),
         StatusCodes.Status405MethodNotAllowed => MethodNotAllowed(request, response),
         var status => Problems.InvalidRequest(status, "The request cannot be served as it is."),
     };
 
-    private static Problem NoSuchRoute(HttpRequest request) =>
-        Problems.NotFound($"There is no such route. /swagger lists them all.{RouteHints.OfPath(request.Path)}");
+    /// <summary>The first sentence must stay, because the JavaScript client looks for it.</summary>
+    private static Problem NoSuchRoute() => Problems.NotFound(
+        "There is no such route. Documents are under /v1, as /v1/{collection}/{id}. The status is at /cluster, and the health check at "
+        + "/health/ready. /swagger lists all routes, and /swagger/v1/swagger.json is their OpenAPI document.");
 
     private static Problem MethodNotAllowed(HttpRequest request, HttpResponse response)
     {

@@ -1,23 +1,10 @@
-using RestReplicas.Api.Http;
-
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>
-/// Suggests the route that a client may have meant by an unknown path or method. Each hint is empty, or a space and a sentence.
+/// Suggests the route that a client may have meant by an unsupported method. Each hint is empty, or a space and a sentence.
 /// </summary>
 internal static class RouteHints
 {
-    public static string OfPath(PathString path)
-    {
-        var names = NamesIn(path);
-        if (names.Length is 0 or > 2 || names[0] is "v1" or "cluster" or "health")
-        {
-            return "";
-        }
-
-        return NameRules.CheckCollection(names[0]) is null ? $" Documents are under /v1: /v1/{string.Join('/', names)}." : "";
-    }
-
     public static string OfMethod(string method, PathString path) => NamesIn(path) switch
     {
         ["v1", [not '_', ..] collection] => $" Name the document: /v1/{collection}/{{id}}.",

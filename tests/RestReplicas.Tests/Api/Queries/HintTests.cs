@@ -150,7 +150,9 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     }
 
     [Theory]
-    [InlineData("GET", "/hinted/d0", 404, "/v1/hinted/d0.")]
+    [InlineData("GET", "/hinted/d0", 404, "/v1/{collection}/{id}")]
+    [InlineData("GET", "/healthz", 404, "/cluster, and the health check at /health/ready")]
+    [InlineData("GET", "/openapi.json", 404, "/swagger/v1/swagger.json")]
     [InlineData("DELETE", "/v1/hinted", 400, "all=true")]
     [InlineData("PUT", "/v1/hinted", 405, "/v1/hinted/{id}")]
     [InlineData("GET", "/v1/hinted/_count", 400, "GET /v1/{collection}")]
