@@ -137,7 +137,7 @@ secured() { [[ $(curl -s --cacert compose/secure/shared/authority.pem "https://l
 until_true 300 secured '"made"'
 docker compose -f compose/compose.secure.yaml down
 docker volume rm compose_secure-n1 compose_secure-n2 compose_secure-n3 # the earlier releases had none
-page docs/operate/upgrades.md 'Compose volumes from before 1.0.817' | tee /tmp/said
+page docs/reference/upgrade-notes.md 'Compose volumes from before 1.0.817' | tee /tmp/said
 eval "$(sed -n 's/.*: docker volume rm/docker volume rm/p' /tmp/said)"
 docker compose -f compose/compose.secure.yaml up -d
 until_true 300 secured '"made"'

@@ -1,4 +1,4 @@
-// Code for 1.0.1785 and earlier. Exactly the marked lines no longer compile, and docs/operate/upgrades.md lists them. Each has its fix below it.
+// Code for 1.0.1785 and earlier. Exactly the marked lines no longer compile, and upgrade-notes.md lists them. Each has its fix below it.
 using Microsoft.AspNetCore.Http.HttpResults;
 using RestReplicas.Client;
 using Users = System.Collections.Generic.IAsyncEnumerable<RestReplicas.Client.Document<User>>;

@@ -1,4 +1,4 @@
-// Ordinary code for release 1.0.1785. Each expected error is a break that docs/operate/upgrades.md lists, followed by its fix.
+// Ordinary code for release 1.0.1785. Each expected error is a break that upgrade-notes.md lists, followed by its fix.
 import { ReplicaStore } from 'restreplicas';
 import type * as api from 'restreplicas';
 
