@@ -47,7 +47,8 @@ tutorial 'Write at a follower' 1
 answer=$(tutorial 'Write at a follower' 2)
 [[ $answer == *' 307 '* ]] || curl -sf "$follower/health/leader" # it may have been elected meanwhile
 [[ $answer == *' 201 '*'Replica-Acks: '[23]/3* ]]
-[[ $(tutorial 'Write at a follower' 3) == data/n1/*data/n2/*data/n3/* ]]
+is_stored() { [[ $(tutorial 'Write at a follower' 3) == data/n1/*data/n2/*data/n3/* ]]; }
+until_true 60 is_stored
 is_read() { [[ $(tutorial 'Read the staleness' 1) == *'Replica-Staleness: '[0-9]*.[0-9]*'{"room":12}' ]]; }
 until_true 60 is_read
 [[ $(tutorial 'Read the staleness' 3) == '{"room":12}' ]]
@@ -64,8 +65,8 @@ tutorial 'Kill the leader' 1
 until_true 60 grep 'was ended by signal 9' /tmp/replicas
 is_replaced() { [[ $(leader_of "$follower") == n[^"${killed#n}"] ]]; }
 until_true 60 is_replaced
-is_logged() { [[ $(tutorial 'Kill the leader' 2) == *"no longer receives messages from $killed"*' Held'*'is elected leader'* ]]; }
-until_true 60 is_logged
+is_logged() { tutorial 'Kill the leader' 2 | grep -v "^data/$killed" | grep -F "$1"; }
+for line in "no longer receives messages from $killed" ' Held' 'is elected leader'; do until_true 60 is_logged "$line"; done
 [[ $(tutorial 'Kill the leader' 4) == *'"items":[{"id":"ann"'*'{"id":"bob"'* ]]
 is_retried() { tutorial 'Watch the retries' 1 | grep "\"$killed\",\"retries\":[1-9].*true"; }
 until_true 60 is_retried

@@ -4,8 +4,8 @@ namespace RestReplicas.Peers;
 /// <param name="Follower">The follower's name.</param>
 /// <param name="Retries">The attempts to push entries after a failed one.</param>
 /// <param name="CircuitBreaks">How often the circuit breaker has paused the pushes.</param>
-/// <param name="Retrying">Whether the last push has failed.</param>
-public sealed record PushStatus(string Follower, long Retries, long CircuitBreaks, bool Retrying);
+/// <param name="Failing">Whether the last push has failed. A follower that needs a snapshot gets no push until it has that.</param>
+public sealed record PushStatus(string Follower, long Retries, long CircuitBreaks, bool Failing);
 
 /// <summary>
 /// Counts the retries of batches to one follower, and logs the beginning and the end of each series. A series lasts from a failure to the
@@ -18,13 +18,13 @@ internal sealed class PushRetries(NodeName follower, ILogger log)
     /// <summary>The counts when the last series began.</summary>
     private PushStatus? _beforeSeries;
 
-    public PushStatus Status { get; private set; } = new(follower.Value, Retries: 0, CircuitBreaks: 0, Retrying: false);
+    public PushStatus Status { get; private set; } = new(follower.Value, Retries: 0, CircuitBreaks: 0, Failing: false);
 
     public void RecordAttempt()
     {
         lock (_lock)
         {
-            if (Status.Retrying)
+            if (Status.Failing)
             {
                 Status = Status with { Retries = Status.Retries + 1 };
             }
@@ -36,10 +36,10 @@ internal sealed class PushRetries(NodeName follower, ILogger log)
     {
         lock (_lock)
         {
-            if (!Status.Retrying && !dropped.IsCancellationRequested)
+            if (!Status.Failing && !dropped.IsCancellationRequested)
             {
                 _beforeSeries = Status;
-                Status = Status with { Retrying = true };
+                Status = Status with { Failing = true };
                 log.PushRetriesBegan(follower, error.Message);
             }
         }
@@ -62,9 +62,9 @@ internal sealed class PushRetries(NodeName follower, ILogger log)
     {
         lock (_lock)
         {
-            if (Status.Retrying)
+            if (Status.Failing)
             {
-                Status = Status with { Retrying = false };
+                Status = Status with { Failing = false };
                 var retries = Status.Retries - _beforeSeries!.Retries;
                 var breaks = Status.CircuitBreaks - _beforeSeries.CircuitBreaks;
                 log.PushRetriesEnded(follower, outcome, retries, breaks);

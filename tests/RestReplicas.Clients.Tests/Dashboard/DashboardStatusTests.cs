@@ -38,11 +38,11 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         var heading = Page.GetByRole(AriaRole.Heading, new() { Name = stopped.Name });
         var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = heading });
 
-        await Expect(card).ToContainTextAsync(new Regex(@"Pushes fail, and are retried\. Retries: [1-9]\d*\. Circuit breaks: [1-9]"));
+        await Expect(card).ToContainTextAsync(new Regex(@"The last push failed\. Retries: [1-9]\d*\. Circuit breaks: [1-9]"));
         await Browser.SaveScreenshot(Page, "retries");
         stopped.Start();
         await stopped.WaitUntilLive();
-        await Expect(card).ToContainTextAsync("Pushes succeed again.");
+        await Expect(card).ToContainTextAsync("Earlier retries of pushes");
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed partial class PeerClientTests
             SendBatch();
         }
 
-        Assert.Equal(new PushStatus("n2", Retries: 3, CircuitBreaks: 0, Retrying: false), _client.PushesTo(Peer));
+        Assert.Equal(new PushStatus("n2", Retries: 3, CircuitBreaks: 0, Failing: false), _client.PushesTo(Peer));
         string[] expected =
         [
             "Pushes to n2 fail, and are retried: cut", "Pushes to n2 succeed again (retries: 2, circuit breaks: 0)",
@@ -38,7 +38,7 @@ public sealed partial class PeerClientTests
         }
 
         Assert.Equal(retries + 1, _wire.Sent.Count);
-        Assert.Equal(new PushStatus("n2", retries, breaks, Retrying: true), _client.PushesTo(Peer));
+        Assert.Equal(new PushStatus("n2", retries, breaks, Failing: true), _client.PushesTo(Peer));
 
         _client.CancelBatches();
 

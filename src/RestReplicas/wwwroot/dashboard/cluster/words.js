@@ -143,11 +143,11 @@ export function ago(at) {
 
 /** Describes the leader's retries for one follower. Returns an empty string if there were none. */
 export function retriesOf(pushes) {
-  if (!pushes?.retries && !pushes?.retrying) {
+  if (!pushes?.retries && !pushes?.failing) {
     return '';
   }
 
-  const state = pushes.retrying ? 'Pushes fail, and are retried.' : 'Pushes succeed again.';
+  const state = pushes.failing ? 'The last push failed. Retries' : 'Earlier retries of pushes';
   const [retries, breaks] = [pushes.retries, pushes.circuitBreaks].map(count => count.toLocaleString('en'));
-  return `${state} Retries: ${retries}. Circuit breaks: ${breaks}.`;
+  return `${state}: ${retries}. Circuit breaks: ${breaks}.`;
 }
