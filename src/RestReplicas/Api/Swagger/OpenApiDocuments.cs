@@ -72,6 +72,7 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
         document.SerializeAsV3(new OpenApiJsonWriter(text));
         var api = JsonNode.Parse(text.ToString())!.AsObject();
         rewrite(api);
+        NullableReferences.Rewrite(api);
         api.Remove("servers");
         api.Insert(api.IndexOf("info") + 1, "servers", new JsonArray());
         var json = api.ToJsonString(Readable);

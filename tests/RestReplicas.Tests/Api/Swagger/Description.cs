@@ -8,6 +8,8 @@ internal sealed class Description(JsonElement document)
         .SelectMany(path => path.Value.EnumerateObject().Select(operation => ($"{operation.Name.ToUpperInvariant()} {path.Name}", operation.Value)))
         .ToDictionary(o => o.Item1, o => o.Value);
 
+    public BodyValidator Bodies { get; } = new(document.GetProperty("components").GetProperty("schemas"));
+
     public static async Task<Description> Of(WebNode node, string name = "swagger.json") =>
         new((await node.Get($"/swagger/v1/{name}")).Is(200).Json);
 

@@ -1,8 +1,9 @@
+using RestReplicas.Tests.Api.Access;
 using RestReplicas.Tests.Api.Http;
 
 namespace RestReplicas.Tests.Api.Swagger;
 
-/// <summary>What nodes really answer stands in the OpenAPI document: the status, the media type, and every header.</summary>
+/// <summary>What nodes really answer stands in the OpenAPI document: the status, the media type, every header, and the body.</summary>
 public class OpenApiTruthTests
 {
     /// <summary>The standard HTTP headers that describe the connection and the body.</summary>
@@ -11,6 +12,9 @@ public class OpenApiTruthTests
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _undeclared = [];
 
+    /// <summary>The operations of which a successful response was compared with its schema.</summary>
+    private readonly HashSet<string> _validated = [];
+
     /// <summary>The requests that wait for their time limit. They run concurrently with the others.</summary>
     private readonly List<Task> _slow = [];
     private Description _description = null!;
@@ -18,11 +22,12 @@ public class OpenApiTruthTests
     [Theory]
     [InlineData("Redirect")]
     [InlineData("Forward")]
-    public async Task The_status_media_type_and_headers_of_real_responses_are_declared_in_the_OpenAPI_document(string onFollower)
+    public async Task The_status_headers_and_bodies_of_real_responses_are_declared_in_the_OpenAPI_document(string onFollower)
     {
         await using var cluster = await WebCluster.Start(
             3,
             [
+                .. WebCluster.LongTimeouts,
                 ("Sessions:Cookie", "true"), ("Writes:OnFollower", onFollower), ("Documents:MaxScan", "100"),
                 ("Logging:LogLevel:RestReplicas.Cluster", "Information"), ("Logging:Console:LogLevel:Default", "None"),
             ]);
@@ -39,7 +44,14 @@ public class OpenApiTruthTests
         }
 
         await Task.WhenAll(_slow);
-        Assert.Empty(_undeclared);
+        await OtherOperations(leader);
+        await ChangesOfTheCluster(cluster, follower);
+        await Revocations();
+        Assert.True(_undeclared.Count == 0, string.Join('\n', _undeclared));
+        var withJson = _description.Operations.Where(operation => ReturnsJson(operation.Value)).Select(operation => operation.Key);
+
+        // FormatTests validates that response, which needs an older cluster and half a minute.
+        Assert.Equal(["POST /cluster/level"], withJson.Except(_validated));
         string[] expected =
         [
             "GET /v1/{collection}/{id} 304 Last-Modified", "GET /v1/{collection}/{id} 200 Vary", "GET /v1/{collection} 200 Content-Encoding",
@@ -190,6 +202,56 @@ public class OpenApiTruthTests
         }
     }
 
+    private async Task OtherOperations(WebNode leader)
+    {
+        await Ask(leader, "PUT", "/v1/rooms/_schema", """{"required":["n"]}""");
+        await Ask(leader, "GET", "/v1/rooms/_schema");
+        await Ask(leader, "PUT", "/v1/rooms/a", "{}");
+        await Ask(leader, "PUT", "/v1/rooms/a", """{"n":1}""");
+        await Ask(leader, "DELETE", "/v1/books/_schema?acks=leader");
+        await Ask(leader, "PUT", "/v1/rooms/_indexes/n", """{"path":"n","unique":true}""");
+        await Ask(leader, "GET", "/v1/rooms/_indexes/n");
+        await Ask(leader, "GET", "/v1/rooms/_indexes");
+        await Ask(leader, "PUT", "/v1/rooms/b", """{"n":1}""");
+        await Ask(leader, "GET", "/v1/rooms/_summary?by=n&sum=n");
+        await Ask(leader, "POST", "/v1/rooms/_update", """{"where":{"n":1},"update":{"$set":{"free":true}}}""");
+        await Ask(leader, "PATCH", "/v1/rooms?n=1", """{"free":false}""");
+        await Ask(leader, "DELETE", "/v1/rooms?n=1");
+        await Ask(leader, "GET", "/v1/rooms/a/_versions");
+        await Ask(leader, "DELETE", "/v1/books/y/_versions?acks=leader");
+        await Ask(leader, "POST", "/v1/rooms/_summary", """{"by":"n"}""");
+    }
+
+    private async Task ChangesOfTheCluster(WebCluster cluster, WebNode follower)
+    {
+        await AskUntilAccepted(cluster.AnyLeader, "DELETE", $"/cluster/voters/{follower.Name}");
+        await AskUntilAccepted(cluster.AnyLeader, "PUT", $"/cluster/voters/{follower.Name}");
+        await AskUntilAccepted(cluster.AnyLeader, "POST", "/cluster/transfer");
+        await AskUntilAccepted(() => Task.FromResult(follower), "POST", $"/cluster/compact/{follower.Name}");
+    }
+
+    private async Task Revocations()
+    {
+        await using var cluster = await WebCluster.Start(1, RevocationRequests.BothKeys);
+        var node = await cluster.AnyLeader();
+        await Ask(node, "POST", "/cluster/revocations", """{"name":"leaver"}""", RevocationRequests.Admin);
+        await Ask(node, "GET", "/cluster/revocations", "", RevocationRequests.Admin);
+    }
+
+    private Task AskUntilAccepted(Func<Task<WebNode>> node, string method, string path) =>
+        Eventually.Holds(async () => (await Ask(await node(), method, path)).Status < 300);
+
+    /// <summary>No schema describes a returned document, because a union would take their types from generated clients.</summary>
+    private static bool HasDescribedBody(TestResponse answer) =>
+        answer.Bytes.Length > 0
+        && answer["Content-Type"]?.Split(';')[0] is "application/json" or "application/problem+json"
+        && answer["Content-Encoding"] is null
+        && answer["Preference-Applied"] != "return=representation";
+
+    private bool ReturnsJson(JsonElement operation) => _description.Responses(operation)
+        .Where(response => response.Status[0] == '2')
+        .Any(response => Description.Contents(response.Answer).Any(content => content.Name == "application/json"));
+
     private Task<TestResponse> Ask(
         WebNode node, string method, string path, string body = "", params (string Name, string Value)[] headers) =>
         Ask(node, method, path, "application/json", body, headers);
@@ -221,6 +283,16 @@ public class OpenApiTruthTests
         if (answer.Bytes.Length > 0 && Description.Contents(declared).All(content => content.Name != type))
         {
             _undeclared.Add($"{name} {type}");
+        }
+
+        foreach (var content in Description.Contents(declared).Where(content => content.Name == type && HasDescribedBody(answer)))
+        {
+            var errors = _description.Bodies.FindErrors(content.Value.GetProperty("schema"), answer.Json);
+            _undeclared.UnionWith(errors.Select(error => $"{name} {error}"));
+            if (answer.Status < 300)
+            {
+                _validated.Add(operation);
+            }
         }
 
         var headers = answer.Headers.Except(OfHttp, StringComparer.OrdinalIgnoreCase).ToList();

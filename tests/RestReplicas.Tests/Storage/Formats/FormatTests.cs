@@ -5,6 +5,7 @@ using Microsoft.Data.Sqlite;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Idempotency;
+using RestReplicas.Tests.Api.Swagger;
 
 namespace RestReplicas.Tests.Storage.Formats;
 
@@ -151,7 +152,10 @@ public sealed class FormatTests : FolderTest
         await using (var node = await WebNode.StartAlone(started, settings))
         {
             await Eventually.Holds(() => node.Node.Backup?.At is not null);
-            await Eventually.Holds(async () => (await node.Send("POST", "/cluster/level")).Status == 200); // half a minute after it began to lead
+            TestResponse raised = null!;
+            await Eventually.Holds(async () => (raised = await node.Send("POST", "/cluster/level")).Status == 200); // after half a minute
+            var description = await Description.Of(node);
+            Assert.Empty(description.Bodies.FindErrors(description.Schema("Level"), raised.Json));
             await node.Write("late");
             var written = DateTime.UtcNow;
             await Eventually.Holds(() => node.Node.RestorableUntil > written);
