@@ -34,7 +34,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             return new StepItem(document, decision.Change)
             {
                 Size = size,
-                MovesValues = released > 0 && bulkChange.Operation is not BulkDelete,
+                MovesValues = released > 0 && bulkChange.Operation.WritesDocuments,
             };
         }
 

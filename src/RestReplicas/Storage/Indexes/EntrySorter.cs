@@ -40,7 +40,9 @@ internal sealed class EntrySorter(string scratchFile, int runBytes) : IDisposabl
     public void StoreRun()
     {
         _storing.GetAwaiter().GetResult();
-        (_beingStored, _unsorted) = (_unsorted, _beingStored);
+        var spare = _beingStored;
+        _beingStored = _unsorted;
+        _unsorted = spare;
         _unsorted.ResetWrittenCount();
         _storing = Task.Factory.StartNew(
             () => _runs.Add(_scratch.Store(Sort(_beingStored.WrittenMemory))),
