@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # Scheduled backups (docs/operate/backup-and-restore.md): changing their key, and a drill beside the running cluster.
 

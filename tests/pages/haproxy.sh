@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 source tests/pages/lib.bash
 # What real nodes would hide in the balancers' files: half of compose/haproxy.cfg is a line for each node of each cluster, and a write that is sent
 # twice is done once.

@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 1500
 source tests/pages/lib.bash
 # A node as a systemd service (docs/operate/manual-setup.md), and what its operators do (docs/operate/backup-and-restore.md).

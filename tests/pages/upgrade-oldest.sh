@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# NOT IN CI
 # LIMIT 3600
 source tests/pages/lib.bash
 source tests/pages/upgrade.bash

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# For upgrade-newest.sh and upgrade-oldest.sh, which run side by side in CI, and for upgrade-others.sh.
+# For upgrade-newest.sh, upgrade-oldest.sh and upgrade-others.sh.
 # shellcheck disable=SC2154 # lib.bash sets "clone".
 unset Replication__KeepSlowLeader # earlier releases refuse a setting that they lack
 
