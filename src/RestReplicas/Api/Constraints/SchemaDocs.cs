@@ -59,7 +59,7 @@ public static class SchemaDocs
     public static readonly RouteDocs Delete = new("deleteSchema", "Remove the schema of a collection", "It then takes any document.")
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Delete.Parameters)],
-        Responses = [new(204, "Removed.")],
+        Responses = [Accepted(Version), new(204, "Removed.")],
         Problems = [.. WriteProblems, NoSchema, WriteResponse.NeedsLevel(ClusterLevel.Constraints)],
     };
 

@@ -204,7 +204,7 @@ public class OpenApiTruthTests
 
     private async Task OtherOperations(WebNode leader)
     {
-        await Ask(leader, "PUT", "/v1/rooms/_schema", """{"required":["n"]}""");
+        await Ask(leader, "PUT", "/v1/rooms/_schema?acks=leader", """{"required":["n"]}""");
         await Ask(leader, "GET", "/v1/rooms/_schema");
         await Ask(leader, "PUT", "/v1/rooms/a", "{}");
         await Ask(leader, "PUT", "/v1/rooms/a", """{"n":1}""");
@@ -215,6 +215,7 @@ public class OpenApiTruthTests
         await Ask(leader, "PUT", "/v1/rooms/b", """{"n":1}""");
         await Ask(leader, "GET", "/v1/rooms/_summary?by=n&sum=n");
         await Ask(leader, "POST", "/v1/rooms/_update", """{"where":{"n":1},"update":{"$set":{"free":true}}}""");
+        await Ask(leader, "PATCH", "/v1/rooms/a", """{"beds":2}""");
         await Ask(leader, "PATCH", "/v1/rooms?n=1", """{"free":false}""");
         await Ask(leader, "DELETE", "/v1/rooms?n=1");
         await Ask(leader, "GET", "/v1/rooms/a/_versions");
