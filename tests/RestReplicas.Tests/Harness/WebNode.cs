@@ -39,6 +39,13 @@ internal sealed class WebNode : IAsyncDisposable
         _app = app;
         Url = listens;
         _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false })) { BaseAddress = new(listens), Timeout = Eventually.Limit };
+
+        // The services are resolved now, because a test's hooks use them on the node's threads, also while the node is disposed.
+        Node = app.Services.GetRequiredService<Node>();
+        Data = app.Services.GetRequiredService<DataDirectory>();
+        Reader = app.Services.GetRequiredService<DocumentReader>();
+        Snapshots = app.Services.GetRequiredService<SnapshotCreator>();
+        Peers = app.Services.GetRequiredService<PeerClient>();
     }
 
     /// <summary>Where it listens for clients.</summary>
@@ -46,15 +53,15 @@ internal sealed class WebNode : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
-    public Node Node => _app.Services.GetRequiredService<Node>();
+    public Node Node { get; }
 
-    public DataDirectory Data => _app.Services.GetRequiredService<DataDirectory>();
+    public DataDirectory Data { get; }
 
-    public DocumentReader Reader => _app.Services.GetRequiredService<DocumentReader>();
+    public DocumentReader Reader { get; }
 
-    public SnapshotCreator Snapshots => _app.Services.GetRequiredService<SnapshotCreator>();
+    public SnapshotCreator Snapshots { get; }
 
-    public PeerClient Peers => _app.Services.GetRequiredService<PeerClient>();
+    public PeerClient Peers { get; }
 
     public NodeStatus Status => Node.Status;
 
