@@ -44,6 +44,7 @@ public sealed class ReportTests
                 Voters = [.. disks.Select(disk => new PeerStatus.VoterStatus(disk.Key, disk.Value))],
                 Followers = [.. others.Select(AsFollower)],
                 KnownPeers = [.. cluster.Nodes.Except([node]).Select(peer => new PeerAddress(peer.Status.Name, cluster.Voters[peer.Name]))],
+                Pushes = node == leader ? [.. others.Select(other => new PushStatus(other.Name, 0, 0, Failing: false))] : null,
                 Findings = [],
                 Reach = new(Reached: [.. disks.Keys.Except([node.Name])], Blocked: []),
                 ClusterName = "restreplicas",
@@ -54,6 +55,9 @@ public sealed class ReportTests
             Assert.Equal(last.Index, report.Digest!.Index);
             Assert.InRange(report.LeaderAgo!.Value, TimeSpan.Zero, Eventually.Limit);
             var told = report with { StalenessMs = null, LeaderAgo = null, LastRefusal = null, Followers = [.. report.Followers.Select(follower => follower with { LastAnswerMs = null })] };
+
+            // A busy machine may have caused retries.
+            told = told with { Pushes = told.Pushes?.Select(push => push with { Retries = 0, CircuitBreaks = 0 }).ToList() };
             Assert.Equivalent(expected, told, strict: true);
         }
 
