@@ -148,6 +148,7 @@ export function retriesOf(pushes) {
   }
 
   const state = pushes.failing ? 'The last push failed. Retries' : 'Earlier retries of pushes';
-  const [retries, breaks] = [pushes.retries, pushes.circuitBreaks].map(count => count.toLocaleString('en'));
+  const retries = pushes.retries.toLocaleString('en');
+  const breaks = pushes.circuitBreaks.toLocaleString('en');
   return `${state}: ${retries}. Circuit breaks: ${breaks}.`;
 }
