@@ -21,6 +21,7 @@ internal sealed class ComparedStores(Setup setup, ComparePlan plan) : IAsyncDisp
             await Begin(store, cancelled);
         }
 
+        await WarmUp(cancelled);
         if (stores.Contains(Store.Bare))
         {
             _bare = await BareKestrel.Begin(cancelled);
@@ -64,14 +65,37 @@ internal sealed class ComparedStores(Setup setup, ComparePlan plan) : IAsyncDisp
 
     private async Task Begin(Store store, CancellationToken cancelled)
     {
-        Console.WriteLine($"Starting three nodes ({store}) and writing {Samples.Keys:N0} documents {FirstWrites} times");
+        Console.WriteLine($"Starting three nodes ({store})");
         var testbed = setup.IsDistant ? new DistantLoopback() : new Loopback();
         var cluster = await Create(store, testbed);
         _clusters[store] = cluster;
         (testbed as DistantLoopback)?.Processes = () => cluster.MemberProcesses;
         await cluster.Begin(cancelled);
-        await cluster.WriteAll(FirstWrites, cancelled);
-        if (setup.IsDistant && cluster is Ours)
+    }
+
+    /// <summary>
+    /// The clusters take turns. One that waited for all the others would truncate its WAL, and syncs take longer while the file grows.
+    /// </summary>
+    private async Task WarmUp(CancellationToken cancelled)
+    {
+        for (var pass = 1; pass <= FirstWrites; pass++)
+        {
+            Console.WriteLine($"Writing {Samples.Keys:N0} documents to each cluster: {pass} of {FirstWrites}");
+            foreach (var cluster in _clusters.Values)
+            {
+                await cluster.WriteAll(times: 1, cancelled);
+            }
+        }
+
+        if (setup.IsDistant)
+        {
+            await CompileSingleRequests(cancelled);
+        }
+    }
+
+    private async Task CompileSingleRequests(CancellationToken cancelled)
+    {
+        foreach (var cluster in _clusters.Values.OfType<Ours>())
         {
             var leader = await cluster.Leader(cancelled);
             await cluster.Load(writes: 1).Drive(cluster.Urls[(leader + 1) % Testbed.Members], connections: 2, Compiling * 2, cancelled);
