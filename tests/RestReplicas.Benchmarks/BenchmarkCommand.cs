@@ -100,6 +100,7 @@ internal sealed class BenchmarkCommand(string name, string description, string e
         {
             try
             {
+                await Machine.WaitUntilIdle(cancelled);
                 await run(parsed, Path.GetFullPath(parsed.GetValue(folder)!), cancelled);
                 return 0;
             }

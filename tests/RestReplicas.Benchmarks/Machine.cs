@@ -3,17 +3,17 @@ namespace RestReplicas.Benchmarks;
 /// <summary>What the figures were taken on.</summary>
 internal static class Machine
 {
-    /// <summary>The share of the processors' time that other programs may take before a comparison.</summary>
+    /// <summary>The share of the processors' time that other programs may take before a benchmark.</summary>
     private const double MaxBusyShare = 0.1;
 
     private const int MaxIdleChecks = 60;
 
-    private static double LoadAverage => double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture);
-
     public static string InWords => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Model}, {Environment.ProcessorCount} processors, {Environment.OSVersion.VersionString}, .NET {Environment.Version}, "
-        + $"{DateTime.UtcNow:yyyy-MM-dd}; load average before: {LoadAverage:0.0}.");
+        $"RestReplicas {Build}. {Model}, {Environment.ProcessorCount} processors, {Environment.OSVersion.VersionString}, "
+        + $".NET {Environment.Version}, {DateTime.UtcNow:yyyy-MM-dd}.");
+
+    private static string? Build => FileVersionInfo.GetVersionInfo(Programs.Replica).ProductVersion?.Split('+')[0];
 
     private static string Model =>
         File.ReadLines("/proc/cpuinfo")

@@ -22,7 +22,6 @@ internal sealed class CompareBenchmark(ComparePlan plan)
 
     public async Task Run(CancellationToken cancelled)
     {
-        await Machine.WaitUntilIdle(cancelled);
         var machine = Machine.InWords;
         Console.WriteLine(machine);
         var rows = plan.Rows.Select(row => Wanted(plan.OtherBuild is null ? row : row.WithOtherBuild())).ToList();

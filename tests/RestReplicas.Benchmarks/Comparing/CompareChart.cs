@@ -41,7 +41,7 @@ internal static class CompareChart
         return $$"""
             <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {{Width}} {{y}}" width="{{Width}}" height="{{y}}" role="img"
                  font-family="system-ui, sans-serif" font-size="13">
-              <title>Operations in a second, RestReplicas beside its peers on one machine</title>
+              <title>Operations in a second, RestReplicas and its peers on one machine</title>
               <style>
                 text { fill: #1f2328 } .head { font-weight: 600 } .name { text-anchor: end } .figure, .unit { fill: #59636e }
                 .Ours, .OtherBuild { fill: #0969da }

@@ -38,8 +38,9 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
         $"""
         Longest time without an acknowledged write, from the fault to 3 s after it; "without a fault" is the same in the 2 s
         before it (median). Client: {Load.Loops} closed loops of 200-byte writes, {Load.Pause.TotalMilliseconds} ms between them,
-        {Load.RequestLimit.TotalMilliseconds} ms for a request, then the next member; the same for all. Three members on one machine with
-        {Environment.ProcessorCount} processors, {DateTime.UtcNow:yyyy-MM-dd}; {_cables}.
+        {Load.RequestLimit.TotalMilliseconds} ms for a request, then the next member; the same for all. Three members on one machine;
+        {_cables}.
+        {Machine.InWords}
         """);
 
     private async Task Measure(Fault fault, string store, Func<Testbed, string, HttpStore> make, CancellationToken cancelled)

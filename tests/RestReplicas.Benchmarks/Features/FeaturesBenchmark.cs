@@ -13,7 +13,6 @@ internal sealed class FeaturesBenchmark(int rounds, TimeSpan time, string? other
 
     public async Task Run(IReadOnlyList<Feature> features, CancellationToken cancelled)
     {
-        await Machine.WaitUntilIdle(cancelled);
         var report = new Report("features");
         foreach (var feature in features)
         {
