@@ -36,7 +36,7 @@ internal sealed record Check(string Name, string Holds, params string[] Topics)
 
     public static readonly Check Clocks = new("clocks", "The cluster's time is not ahead of the clocks.", "clocks");
 
-    public static readonly Check Releases = new("releases", "All nodes have the same release, and no upgrade is unfinished.", "level");
+    public static readonly Check Releases = new("releases", "No node reports another release, or an unfinished upgrade.", "level");
 
     public static readonly IReadOnlyList<Check> All =
         [Leader, Nodes, Voters, PeerPorts, PublicPorts, Redis, Storage, Backups, Credentials, Speed, Clocks, Releases];
