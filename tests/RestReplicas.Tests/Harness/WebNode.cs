@@ -1,6 +1,8 @@
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using RestReplicas.CommandLine;
 using RestReplicas.Peers;
 using RestReplicas.Replication;
@@ -33,10 +35,12 @@ internal sealed class WebNode : IAsyncDisposable
 
     private readonly WebApplication _app;
     private readonly HttpClient _http;
+    private readonly HostOptions _hostOptions;
 
     private WebNode(WebApplication app, string listens)
     {
         _app = app;
+        _hostOptions = app.Services.GetRequiredService<IOptions<HostOptions>>().Value;
         Url = listens;
         _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false })) { BaseAddress = new(listens), Timeout = Eventually.Limit };
 
@@ -258,6 +262,8 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>At once: nobody is handed what others, which end too, would not take.</summary>
     public async ValueTask DisposeAsync()
     {
+        // Disposing cancels the background services. The host would take that for a failure, and stop gracefully, with a handover.
+        _hostOptions.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;
         _http.Dispose();
         await _app.DisposeAsync();
     }

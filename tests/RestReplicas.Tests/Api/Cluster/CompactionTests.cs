@@ -104,8 +104,6 @@ public sealed class CompactionTests : FolderTest
         await follower.Until(status => status.LeaderElsewhere == successor.Status.Address);
         await AssertPassesOn(successor);
 
-        // Both end, because a survivor that became the leader would keep leading without a majority.
-        await cluster.Kill(leader.Name);
         await cluster.Kill(successor.Name);
 
         // One status without a leader proves nothing: a poll may have timed out, while the next one still found the leader.
