@@ -54,7 +54,7 @@ internal sealed class DocumentGenerator(Dice dice, bool isPortable)
             ("lines", Maybe(90, Lines)),
             ("x.y", isPortable ? null : Maybe(20, Scalar)),
             ("$type", isPortable ? null : Maybe(20, Scalar)));
-        return new($"d{serial:D3}", JsonElement.Parse(json));
+        return new($"d{serial:D3}", JsonElement.Parse(serial % 5 == 4 ? WithEscapes(json) : json));
     }
 
     public string Value(int depth) => dice.Below(depth == 0 ? 1 : 10) switch
@@ -72,6 +72,10 @@ internal sealed class DocumentGenerator(Dice dice, bool isPortable)
         < 19 => Quote(dice.Pick(Texts)),
         _ => Time(),
     };
+
+    /// <summary>Spells some letters of values in another way. No field's name has them.</summary>
+    private static string WithEscapes(string json) =>
+        string.Concat(json.Select(letter => letter is 'A' or 'B' or 'L' or 'M' or 'T' or 'é' ? $"\\u{(int)letter:x4}" : $"{letter}"));
 
     private string Time() => Quote(dice.Pick(isPortable ? PortableTimes : Times));
 

@@ -67,7 +67,7 @@ internal sealed record NaiveAggregation(string Array, string[] Group, string Sum
         value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Array or JsonValueKind.Object ? JsonElement.Parse("null") : value;
 
     private static string Spell(JsonElement value) =>
-        value.ValueKind == JsonValueKind.Number ? Normalize(value.GetDecimal()) : value.GetRawText();
+        value.ValueKind == JsonValueKind.Number ? Normalize(value.GetDecimal()) : JsonSerializer.Serialize(value);
 
     private static IEnumerable<Part> PartsOf(IEnumerable<JsonElement> items) =>
         from item in items

@@ -98,14 +98,14 @@ public sealed class ReleasedUrlFilterTests : FolderTest
         return isAggregation ? [.. SampleCollection.ItemsIn(pages).Select(DescribeGroup)] : SampleCollection.IdsIn(pages);
     }
 
-    /// <summary>A group of equal numbers is spelt as in the first document that is read, which depends on the plan.</summary>
+    /// <summary>A group of equal values is spelt as in the first document that is read, which depends on the plan.</summary>
     private static string DescribeGroup(JsonElement group)
     {
         var by = group.GetProperty("by");
         var value = by.EnumerateObject().Select(field => field.Value).FirstOrDefault();
         return value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out var number)
             ? group.GetRawText().Replace($"\"by\":{by}", number.ToString("G29", CultureInfo.InvariantCulture), StringComparison.Ordinal)
-            : group.GetRawText();
+            : JsonSerializer.Serialize(group);
     }
 
     private async Task<string> StartEarlierRelease()
