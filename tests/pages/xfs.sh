@@ -4,6 +4,7 @@
 source tests/pages/lib.bash
 # The tests of full disks on XFS, the default of RHEL and Amazon Linux. Otherwise they run on tmpfs and ext4.
 # Add each new test that uses SmallDisk or Disk. ExportFileTests is left out: it creates empty files on a full disk, which XFS refuses.
+# So is WalWriteBufferTests, which needs an exact amount of free space.
 
 # Mounting loads the kernel's module, so /proc/filesystems may not list XFS before.
 mounts_xfs() {

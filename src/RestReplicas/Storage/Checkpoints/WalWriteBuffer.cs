@@ -10,7 +10,7 @@ namespace RestReplicas.Storage.Checkpoints;
 /// thirty documents, which take longer than the sync. This class buffers appended data until the frame that commits. Other connections do
 /// not read these frames before the commit. When the writer itself reads from the WAL, the buffer is written first. On Linux it also syncs
 /// with fdatasync instead of fsync, so that journaling file systems need not commit the file's timestamps. <see cref="WalFrames"/> sees
-/// every write.
+/// each of SQLite's writes.
 /// </summary>
 internal sealed unsafe class WalWriteBuffer : FileHook
 {
@@ -19,7 +19,12 @@ internal sealed unsafe class WalWriteBuffer : FileHook
     /// </summary>
     private const int Capacity = (1 << 17) - 1;
 
+    /// <summary>Nothing is padded after more bytes since the last sync. Too few such syncs would fit into the padding.</summary>
+    private const int MaxPaddedBytes = Capacity / 4;
+
     private const int SyncFailed = SQLITE_IOERR | (4 << 8); // SQLITE_IOERR_FSYNC
+
+    private static readonly byte[] Padding = new byte[Capacity];
 
     /// <summary>
     /// The function fdatasync. It is looked up in the main program, where SQLite finds fsync too, so that tests can replace both.
@@ -34,6 +39,9 @@ internal sealed unsafe class WalWriteBuffer : FileHook
     private readonly byte* _buffer;
     private int _length;
     private long _end;
+
+    /// <summary>The file's length when it was last measured. It saves a system call for each commit.</summary>
+    private long _knownFileLength;
     private bool _isCommitFrame;
     private bool _directorySynced;
 
@@ -65,6 +73,7 @@ internal sealed unsafe class WalWriteBuffer : FileHook
 
     protected override int Truncate(long length)
     {
+        _knownFileLength = 0;
         var flushed = Flush();
         return flushed == SQLITE_OK ? base.Truncate(length) : flushed;
     }
@@ -112,7 +121,34 @@ internal sealed unsafe class WalWriteBuffer : FileHook
 
         Unsafe.CopyBlock(_buffer + _length, bytes, (uint)length);
         _length += length;
-        return _isCommitFrame && length != WalFrames.HeaderBytes ? Flush() : SQLITE_OK;
+        return _isCommitFrame && length != WalFrames.HeaderBytes ? FlushCommit() : SQLITE_OK;
+    }
+
+    private int FlushCommit()
+    {
+        var flushed = Flush();
+        if (flushed == SQLITE_OK && _end > _knownFileLength && _frames.UnsyncedBytes <= MaxPaddedBytes)
+        {
+            PadFile();
+        }
+
+        return flushed;
+    }
+
+    /// <summary>
+    /// Appends zeros if the commit ends the file. The next commits overwrite them, so their syncs need not save a new length and new
+    /// blocks. SQLite's recovery ends at the zeros, as at any invalid frame.
+    /// </summary>
+    private void PadFile()
+    {
+        _knownFileLength = RandomAccess.GetLength(_wal);
+        if (_knownFileLength == _end)
+        {
+            fixed (byte* zeros = Padding)
+            {
+                _ = base.Write(zeros, Padding.Length, _end); // the commit is valid without them, also on a full disk
+            }
+        }
     }
 
     private int Flush()

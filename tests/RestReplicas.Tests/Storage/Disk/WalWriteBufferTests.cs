@@ -21,7 +21,7 @@ public sealed class WalWriteBufferTests : FolderTest
     }
 
     [Fact]
-    public void A_commit_writes_to_the_WAL_with_a_single_system_call()
+    public void A_commit_writes_its_frames_with_a_single_system_call()
     {
         Fill(from: 1, rows: 40); // the header of the WAL
         using var commit = new SqliteStatement(_writer, "COMMIT");
@@ -30,6 +30,51 @@ public sealed class WalWriteBufferTests : FolderTest
         var before = Writes();
         commit.Run();
         Assert.Equal(1, Writes() - before);
+    }
+
+    [Fact]
+    public void Few_small_commits_make_the_file_longer_also_after_a_truncation()
+    {
+        Assert.InRange(CountLengths(firstRow: 0), 2, 10);
+        Assert.True(WalCopier.Checkpoint(_writer, SQLITE_CHECKPOINT_TRUNCATE, out _));
+        Assert.InRange(CountLengths(firstRow: 100), 2, 10);
+
+        using var recovered = Crashed(_file, round: 0);
+        Assert.Equal(200, recovered.QuerySingle<int>("SELECT count(*) FROM t"));
+
+        int CountLengths(int firstRow)
+        {
+            var lengths = new HashSet<long>();
+            foreach (var row in Enumerable.Range(firstRow, 100))
+            {
+                Fill(row, rows: 1);
+                lengths.Add(new FileInfo($"{_file}-wal").Length);
+            }
+
+            return lengths.Count;
+        }
+    }
+
+    [Fact]
+    public void Commits_use_the_last_space_of_a_disk_that_has_no_room_for_the_padding()
+    {
+        using var disk = SmallDisk.TryMount(megabytes: 1);
+        Needs.Root(disk is not null, "mount a file system");
+        var file = Path.Combine(disk.Path, "a.db");
+        using var writer = SqliteConnections.OpenWriter(file, create: true);
+        writer.Execute("CREATE TABLE t (body BLOB)");
+        using var buffer = new WalWriteBuffer(writer, new WalFrames(pageSize: 2048), joins: true);
+        File.WriteAllBytes(Path.Combine(disk.Path, "other"), new byte[new DriveInfo(disk.Path).AvailableFreeSpace - (64 << 10)]);
+
+        Insert(bytes: 100);
+        Assert.Equal(0, new DriveInfo(disk.Path).AvailableFreeSpace);
+        Insert(bytes: 100);
+        Assert.Equal(SQLITE_FULL, Assert.Throws<SqliteException>(() => Insert(bytes: 200_000)).SqliteErrorCode);
+
+        using var recovered = Crashed(file, round: 0);
+        Assert.Equal(2, recovered.QuerySingle<int>("SELECT count(*) FROM t"));
+
+        void Insert(int bytes) => writer.Execute("INSERT INTO t VALUES (zeroblob(@bytes))", new { bytes });
     }
 
     /// <summary>Transactions of all sizes, kept and rolled back, too large for the cache, beside checkpoints: as if there were no gathering.</summary>
@@ -69,7 +114,7 @@ public sealed class WalWriteBufferTests : FolderTest
 
             if (random.Next(10) == 0)
             {
-                AssertSame(model, Crashed(round));
+                AssertSame(model, Crashed(_file, round));
             }
         }
     }
@@ -79,11 +124,11 @@ public sealed class WalWriteBufferTests : FolderTest
         new { from, rows });
 
     /// <summary>Opens a copy of the files, as a process would find them after a crash at this point.</summary>
-    private SqliteConnection Crashed(int round)
+    private SqliteConnection Crashed(string file, int round)
     {
         var copy = Path.Combine(Folder, $"{round}.db");
-        File.Copy(_file, copy);
-        File.Copy(_file + "-wal", copy + "-wal");
+        File.Copy(file, copy);
+        File.Copy(file + "-wal", copy + "-wal");
         return SqliteConnections.OpenReader(copy);
     }
 
