@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Primitives;
 using RestReplicas.Peers;
+using RestReplicas.Replication;
 using RestReplicas.Tests.Peers;
 
 namespace RestReplicas.Tests.Api.Peers;
@@ -17,6 +18,7 @@ public sealed class PeerNodeTests : FolderTest
         await using var node = await WebNode.Start(
             "n1", Folder, WebNode.Voters(3),
             ("Replication:Heartbeat", "00:00:10"), ("Replication:QuorumTimeout", "00:00:40"), ("Replication:ElectionSilence", "00:00:50"), ("Lease:Ttl", "00:01:00"));
+        await node.Services.GetRequiredService<PortMonitor>().StopAsync(Cancelled); // it connects to the same port every second
         using var port = new TcpListener(IPAddress.Loopback, 0);
         port.Start();
         var heartbeat = (AppendRequest)Messages.Requests["heartbeat"] with
