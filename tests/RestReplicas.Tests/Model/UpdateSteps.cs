@@ -59,6 +59,9 @@ internal sealed class UpdateSteps(World world)
         }
     }
 
+    private static IEnumerable<(string Name, string Json)> FieldsOf(TestResponse answer) =>
+        answer.Json.EnumerateObject().Select(field => (field.Name, field.Value.GetRawText()));
+
     private bool HasIndex(UpsertStep step) => Model.UniqueIndexes.GetValueOrDefault(new(step.Collection, "u")) is { HasFailed: false };
 
     /// <param name="id">Null if the node generates it.</param>
@@ -106,7 +109,8 @@ internal sealed class UpdateSteps(World world)
         if (step.HasKey && answer.Status < 300)
         {
             var again = await Ask();
-            Assert.Equal((answer.Status, answer.Text, "true"), (again.Status, again.Text, again["Idempotency-Replayed"]));
+            Assert.Equal((answer.Status, "true"), (again.Status, again["Idempotency-Replayed"]));
+            Assert.Equal(FieldsOf(answer).Where(field => field.Name != "hint"), FieldsOf(again));
         }
 
         return answer;

@@ -74,7 +74,8 @@ public sealed class FirstMatchHandler(
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
-        if (response is WriteResponse { Problem: null } done && update is { Match: { } match, Cost: { } searched })
+        // The search of a retry did not choose the document, and sees what the update has already changed.
+        if (response is WriteResponse { Problem: null, Replayed: false } done && update is { Match: { } match, Cost: { } searched })
         {
             var hint = StopHints.Join(list!.Hint, await hints.OfSort(list, match, searched, context));
             return hint is null ? done : request.Answer(done, hint);

@@ -35,6 +35,19 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
+    public async Task A_retry_gets_no_hint_about_the_sort_field_that_its_update_removed()
+    {
+        const string Take = """{"where":{},"sort":"priority","update":{"$unset":{"priority":""}}}""";
+        await Node.Fill(_c, 1, UpdateRequests.Job(1));
+        var first = (await Node.Update(_c, Take, key: _c)).Is(200);
+
+        var retry = (await Node.Update(_c, Take, key: _c)).Is(200);
+
+        Assert.Null(retry.Field("hint"));
+        Assert.Equal(first.Text, retry.Text);
+    }
+
+    [Fact]
     public async Task Only_an_array_that_could_match_stops_an_upsert_and_the_refusal_names_its_document()
     {
         (await Node.Put($"/v1/{_c}/_indexes/key?timeout=60000", """{"path":"login.id","unique":true}""")).Is(201);
