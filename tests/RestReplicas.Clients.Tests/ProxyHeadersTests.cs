@@ -9,7 +9,7 @@ public sealed class ProxyHeadersTests : BrowserTest
     [Fact, Trait("Speed", "Slow")]
     public async Task Clients_write_read_update_and_delete_through_an_nginx_that_sets_Expires()
     {
-        var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward" } });
+        var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward", ["Documents__ExtendedIds"] = "true" } });
         Directory.CreateSymbolicLink(Path.Combine(Folder, "node_modules"), NodeTool.Modules);
         File.Copy(Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated", "typescript", "bookshop.mts"), Path.Combine(Folder, "bookshop.mts"));
         await NodeTool.Run("tsc", Folder, "--noCheck", "--module", "nodenext", "--target", "es2022", "bookshop.mts");
@@ -20,7 +20,9 @@ public sealed class ProxyHeadersTests : BrowserTest
             var suite = new JavaScriptSuite("cluster/documents.test.mjs", nginx.Url);
             await JavaScriptResults.AssertPassed(
                 suite.OnFetch(), suite.InPage(await Browser.NewPage(), Site.UrlFor("127.0.0.1"), nginx.Url));
-            Assert.Equal((0, "The bookshop is in order."), await NodeTool.Node(Folder, "bookshop.mjs", nginx.Url));
+            var (code, output) = await NodeTool.Node(Folder, "bookshop.mjs", nginx.Url);
+            Assert.True(code == 0, output);
+            Assert.Equal("The bookshop is in order.", output);
         }
     }
 

@@ -5,6 +5,7 @@
 //   npx tsc && node bookshop.mjs http://127.0.0.1:8082
 //
 // Any node will do: what it cannot answer itself it redirects to the leader, and fetch follows.
+// The nodes need Documents:ExtendedIds, which a new local cluster has.
 import assert from "node:assert/strict";
 import createClient from "openapi-fetch";
 import type { components, paths } from "./restreplicas.js";
@@ -34,6 +35,7 @@ await remove(id);
 assert.deepEqual(await history(id), ["created", "replaced", "replaced", "deleted"]);
 const reader = "+o'hara:a|b=c@example.org";
 const registered = await client.PUT("/v1/{collection}/{id}", { params: { path: { collection, id: reader } }, body: {} });
+assert.equal(registered.error, undefined);
 assert.equal(registered.data?.id, reader);
 console.log("The bookshop is in order.");
 
