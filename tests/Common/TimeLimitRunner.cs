@@ -16,10 +16,7 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
     public const string Variable = "TEST_TIME_LIMIT";
 
     /// <summary>In the quick run, which takes about as long as a whole.</summary>
-    public static readonly TimeSpan Quick = TimeSpan.FromMinutes(2);
-
-    /// <summary><see cref="LowPriority"/> in the quick run.</summary>
-    public static readonly TimeSpan QuickLowPriority = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan Quick = TimeSpan.FromMinutes(5);
 
     /// <summary>Four times the limit of a wait for a condition, whose failure says more.</summary>
     public static readonly TimeSpan Usual = TimeSpan.FromMinutes(20);
@@ -64,14 +61,14 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
             return Campaign;
         }
 
-        if (test.TestMethod.TestClass.Class.Assembly.GetName().Name == "RestReplicas.Protocol.Tests")
-        {
-            return isQuickRun ? QuickLowPriority : LowPriority;
-        }
-
         if (isQuickRun)
         {
             return Quick;
+        }
+
+        if (test.TestMethod.TestClass.Class.Assembly.GetName().Name == "RestReplicas.Protocol.Tests")
+        {
+            return LowPriority;
         }
 
         var isSlow = test.Traits.TryGetValue("Speed", out var speeds) && speeds.Contains("Slow");

@@ -52,11 +52,11 @@ public sealed class TimeLimitTests
     }
 
     [Fact]
-    public void Tests_in_the_quick_subset_have_a_two_minute_limit_unless_an_environment_variable_asks_for_a_long_run()
+    public void Tests_in_the_quick_subset_have_a_five_minute_limit_unless_an_environment_variable_asks_for_a_long_run()
     {
         var test = TestOf(nameof(Endless.NeverAwaits), []);
 
-        Assert.Equal(TimeSpan.FromMinutes(2), LimitOf(test, isQuickRun: true));
+        Assert.Equal(TimeSpan.FromMinutes(5), LimitOf(test, isQuickRun: true));
         Assert.Equal(TimeLimitRunner.Campaign, LimitOf(test, isCampaign: true, isQuickRun: true));
     }
 
