@@ -59,8 +59,8 @@ internal sealed class UpdateSteps(World world)
         }
     }
 
-    private static IEnumerable<(string Name, string Json)> FieldsOf(TestResponse answer) =>
-        answer.Json.EnumerateObject().Select(field => (field.Name, field.Value.GetRawText()));
+    private static IEnumerable<(string Name, string Json)> FieldsExceptHint(TestResponse answer) =>
+        answer.Json.EnumerateObject().Where(field => field.Name != "hint").Select(field => (field.Name, field.Value.GetRawText()));
 
     private bool HasIndex(UpsertStep step) => Model.UniqueIndexes.GetValueOrDefault(new(step.Collection, "u")) is { HasFailed: false };
 
@@ -110,7 +110,8 @@ internal sealed class UpdateSteps(World world)
         {
             var again = await Ask();
             Assert.Equal((answer.Status, "true"), (again.Status, again["Idempotency-Replayed"]));
-            Assert.Equal(FieldsOf(answer).Where(field => field.Name != "hint"), FieldsOf(again));
+            Assert.Equal(FieldsExceptHint(answer), FieldsExceptHint(again));
+            Assert.StartsWith(again.Field("hint") ?? "", answer.Field("hint") ?? "", StringComparison.Ordinal);
         }
 
         return answer;

@@ -67,22 +67,22 @@ public sealed class FirstMatchHandler(
             return problem;
         }
 
-        var request = new FirstMatchRequest(writer, update!, conditions with { Key = key });
+        var request = new FirstMatchRequest(writer, update!, conditions with { Key = key }) { FilterHint = list!.Hint };
         var response = await coordinator.Execute(context, request);
         if (update!.Cost is { } cost && !context.Response.HasStarted)
         {
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
-        // The search of a retry did not choose the document, and sees what the update has already changed.
+        // A retry gets no hint about the stored documents, which may have changed since its outcome was decided.
         if (response is WriteResponse { Problem: null, Replayed: false } done && update is { Match: { } match, Cost: { } searched })
         {
-            var hint = StopHints.Join(list!.Hint, await hints.OfSort(list, match, searched, context));
+            var hint = await hints.OfSort(list, match, searched, context);
             return hint is null ? done : request.Answer(done, hint);
         }
 
-        return response is Problem { Status: StatusCodes.Status404NotFound } noMatch
-            ? noMatch with { Hint = list!.Hint ?? await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
+        return response is Problem { Status: StatusCodes.Status404NotFound, Replayed: false } noMatch
+            ? noMatch with { Hint = list.Hint ?? await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
             : response;
     }
 

@@ -2,6 +2,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Replication.Pending;
@@ -15,15 +16,19 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
     private const string GoneHint =
         "The update was applied, but the version that it wrote is no longer stored. Read the document by its id.";
 
+    /// <summary>A possible mistake that the filter shows by itself, whatever is stored. A retry gets this hint, too.</summary>
+    public string? FilterHint { get; init; }
+
     public override bool HasPatches => true;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Update, reserve);
 
-    public override WriteResponse Answer(WriteResponse result) => Answer(result, OperatorHint.Of(Update.Template.Patch));
+    public override WriteResponse Answer(WriteResponse result) => Answer(result, sortHint: null);
 
-    public WriteResponse Answer(WriteResponse result, string? hint)
+    public WriteResponse Answer(WriteResponse result, string? sortHint)
     {
+        var requestHint = StopHints.Join(OperatorHint.Of(Update.Template.Patch), FilterHint);
         var collection = Update.Query.Collection;
         var id = result.Id!;
         var body = new UpdatedBody(id, result.At.ToString());
@@ -33,14 +38,14 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             UpdatedBy = written.UpdatedBy,
             ExpiresAt = written.ExpiresAt is { } time ? Rfc3339.Of(time) : null,
             Document = new RawJson(written.Body),
-            Hint = hint,
+            Hint = StopHints.Join(requestHint, sortHint),
         };
         return result.ForDocument(collection, id, Conditions, WriteResponse.Json(body));
     }
 
     public override Problem Refuse(Problem problem, int change) => problem.Status switch
     {
-        StatusCodes.Status404NotFound => problem with { Detail = Problems.NoMatch().Detail },
+        StatusCodes.Status404NotFound => problem with { Detail = Problems.NoMatch().Detail, Hint = FilterHint },
         StatusCodes.Status412PreconditionFailed => problem with
         {
             Detail = "The document exists, but does not match all conditions of 'where', so nothing was changed.",

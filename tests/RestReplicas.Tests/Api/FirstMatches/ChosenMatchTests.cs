@@ -48,6 +48,45 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
+    public async Task A_retry_without_a_match_gets_no_hint_about_later_documents()
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"state":"done","priority":1}""")).Is(201);
+        (await Node.Update(_c, UpdateRequests.Claim, key: _c)).IsProblem(404, "not-found");
+        (await Node.Put($"/v1/{_c}/a", """{"other":1}""")).Is(200);
+
+        var retry = (await Node.Update(_c, UpdateRequests.Claim, key: _c)).IsProblem(404, "not-found");
+
+        Assert.Null(retry.Field("hint"));
+    }
+
+    [Theory]
+    [InlineData("a", 200)]
+    [InlineData("b", 404)]
+    public async Task A_retry_keeps_the_hint_about_its_filter(string storedId, int status)
+    {
+        const string Count = """{"where":{".id":{"$in":["a","x/y"]}},"update":{"$inc":{"n":1}}}""";
+        (await Node.Put($"/v1/{_c}/{storedId}", "{}")).Is(201);
+        var first = (await Node.Update(_c, Count, key: _c)).Is(status);
+
+        var retry = (await Node.Update(_c, Count, key: _c)).Is(status);
+
+        Assert.Equal("'x/y' cannot be an id, so it selects or excludes no document.", first.Field("hint"));
+        Assert.Equal(first.Field("hint"), retry.Field("hint"));
+    }
+
+    [Fact]
+    public async Task A_hint_about_the_sort_does_not_hide_a_stored_operator()
+    {
+        const string Mistaken = """{"where":{},"sort":"priorty","update":{"$set":{"stats":{"n":{"$inc":1}}}}}""";
+        await Node.Fill(_c, 2, UpdateRequests.Job(1));
+
+        var hint = (await Node.Update(_c, Mistaken)).Is(200).Field("hint");
+
+        Assert.StartsWith("$inc was stored as the name of a field", hint, StringComparison.Ordinal);
+        Assert.EndsWith("They have 'priority'.", hint, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Only_an_array_that_could_match_stops_an_upsert_and_the_refusal_names_its_document()
     {
         (await Node.Put($"/v1/{_c}/_indexes/key?timeout=60000", """{"path":"login.id","unique":true}""")).Is(201);
