@@ -126,7 +126,8 @@ internal static class ClusterChecks
 
     private static string? FindIllness(ClusterBody cluster, ClusterNode node) => node switch
     {
-        { Reachable: false } => "The node does not answer. Its log may say why: journalctl -u restreplicas",
+        { Reachable: false } =>
+            "The node does not answer. Its log or console output may say why. For a systemd service, run: journalctl -u restreplicas",
         { Damage: { } damage } => $"The node's state is damaged: {damage}",
         { Draining: true } => "The node is stopping.",
         { LagMs: not < MaxLagMs } when cluster.Leader is not null =>

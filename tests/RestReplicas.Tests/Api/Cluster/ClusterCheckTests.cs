@@ -47,6 +47,14 @@ public sealed class ClusterCheckTests
     }
 
     [Fact]
+    public void The_advice_for_a_silent_node_does_not_assume_systemd()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node with { Reachable = node.Name != "n3" }));
+
+        Assert.Contains("n3: The node does not answer. Its log or console output may say why. For a systemd service,", Print(checks));
+    }
+
+    [Fact]
     public void A_stopped_voter_that_the_folder_lacks_gets_the_command_that_removes_it()
     {
         var description = new ClusterDescription { Nodes = [], Settings = [] };
