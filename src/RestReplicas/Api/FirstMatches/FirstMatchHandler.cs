@@ -81,9 +81,13 @@ public sealed class FirstMatchHandler(
             return hint is null ? done : request.Answer(done, hint);
         }
 
-        return response is Problem { Status: StatusCodes.Status404NotFound, Replayed: false } noMatch
-            ? noMatch with { Hint = list.Hint ?? await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context) }
-            : response;
+        if (response is Problem { Status: StatusCodes.Status404NotFound, Replayed: false } noMatch)
+        {
+            var hint = await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context);
+            return noMatch with { Hint = StopHints.Join(list.Hint, hint) };
+        }
+
+        return response;
     }
 
     private async ValueTask<(QueryRequest? List, FirstMatchUpdate? Update, Problem? Problem)> Read(

@@ -45,7 +45,15 @@ internal static class OperatorHint
     {
         Patch.Merge merge => [merge.Value],
         Patch.Operations list => list.Made.Where(operation => operation.Verb != PatchVerb.Test).Select(operation => operation.Value),
-        Patch.Update update => update.Tree.Operations.Where(each => each.Verb == UpdateVerb.Set).Select(each => each.Value),
+        Patch.Update update => update.Tree.Operations.SelectMany(ValuesOf),
+        _ => [],
+    };
+
+    /// <summary>The array that the parser puts around a single new element has no text of its own.</summary>
+    private static IEnumerable<EditableValue> ValuesOf(UpdateOperation operation) => operation.Verb switch
+    {
+        UpdateVerb.Push or UpdateVerb.AddToSet when operation.Value.IsEdited => operation.Value.Members.Select(element => element.Value),
+        UpdateVerb.Set or UpdateVerb.Push or UpdateVerb.AddToSet => [operation.Value],
         _ => [],
     };
 
