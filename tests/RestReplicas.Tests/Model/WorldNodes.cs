@@ -116,7 +116,7 @@ internal sealed class WorldNodes : IAsyncDisposable
             Assert.Fail($"{answer.Status} to {method} {path}: {answer.Text}\nDamage: {node.Status.Damage}\n{node.Status}");
         }
 
-        Assert.Equal((node.Name, node.Status.Leads ? "leader" : "follower", true), (answer["Replica-Node"], answer["Replica-Role"], _cluster.Nodes.Any(other => other.Url == answer["Replica-Leader"])));
+        AssertNodeHeaders(node, answer);
         if (method != "HEAD" && answer["Content-Length"] is { } length)
         {
             Assert.Equal($"{answer.Bytes.Length}", length);
@@ -277,6 +277,16 @@ internal sealed class WorldNodes : IAsyncDisposable
         {
             await Eventually.Holds(async () => (await leader.Send("PUT", $"/cluster/voters/{name}")).Status == 200);
         }
+    }
+
+    /// <summary>A follower names no leader while heartbeats are overdue, which a busy machine can cause at any time.</summary>
+    private void AssertNodeHeaders(WebNode node, TestResponse answer)
+    {
+        var leads = node.Status.Leads;
+        Assert.Equal((node.Name, leads ? "leader" : "follower"), (answer["Replica-Node"], answer["Replica-Role"]));
+
+        string?[] leaderUrls = leads ? [node.Url] : [null, .. _cluster.Nodes.Where(other => other != node).Select(other => other.Url)];
+        Assert.Contains(answer["Replica-Leader"], leaderUrls);
     }
 
     private void SetClocks()
