@@ -183,18 +183,17 @@ public sealed class BulkChangeHandler(
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        return StopHints.Join(list.Hint, await FindHint(list, write.Progress, done.Replayed, context)) is { } hint
+        return StopHints.Join(list.Hint, await FindHint(done, list, write.Progress, context)) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }
 
-    /// <summary>A retry gets no hint about the stored documents, which may have changed since its outcome was decided.</summary>
-    private async ValueTask<string?> FindHint(QueryRequest list, BulkChangeProgress progress, bool isReplayed, HttpContext context) =>
+    private async ValueTask<string?> FindHint(WriteResponse done, QueryRequest list, BulkChangeProgress progress, HttpContext context) =>
         progress switch
         {
             { Changed: > 0, BulkChange.Operation: BulkPatch bulk } => OperatorHint.Of(bulk.Patch),
-            { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null && !isReplayed =>
-                await hints.OfNoMatch(list, progress.Search.Cost, context),
+            { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null =>
+                await hints.OfNoMatch(done, list, progress.Search.Cost, context),
             _ => null,
         };
 }

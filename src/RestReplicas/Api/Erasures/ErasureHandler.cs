@@ -85,7 +85,7 @@ public sealed class ErasureHandler(
             return response;
         }
 
-        var ofFilter = await hints.OfNoMatch(parameters.List, new QueryCost(Rows: 0, Index: null), context);
+        var ofFilter = await hints.OfNoMatch(done, parameters.List, new QueryCost(Rows: 0, Index: null), context);
         return done with { Body = WriteResponse.Json(request.ToBody(ofFilter)) };
     }
 

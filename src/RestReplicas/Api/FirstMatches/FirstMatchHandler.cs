@@ -74,16 +74,15 @@ public sealed class FirstMatchHandler(
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
-        // A retry gets no hint about the stored documents, which may have changed since its outcome was decided.
-        if (response is WriteResponse { Problem: null, Replayed: false } done && update is { Match: { } match, Cost: { } searched })
+        if (response is WriteResponse { Problem: null } done && update is { Match: { } match, Cost: { } searched })
         {
-            var hint = await hints.OfSort(list, match, searched, context);
+            var hint = await hints.OfSort(done, list, match, searched, context);
             return hint is null ? done : request.Answer(done, hint);
         }
 
-        if (response is Problem { Status: StatusCodes.Status404NotFound, Replayed: false } noMatch)
+        if (response is Problem { Status: StatusCodes.Status404NotFound } noMatch)
         {
-            var hint = await hints.OfNoMatch(list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context);
+            var hint = await hints.OfNoMatch(noMatch, list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context);
             return noMatch with { Hint = StopHints.Join(list.Hint, hint) };
         }
 

@@ -1,3 +1,5 @@
+using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Scheduling;
@@ -13,17 +15,23 @@ namespace RestReplicas.Api.Queries.Hints;
 /// </summary>
 public sealed class WriteHints(RequestWork work, DocumentReader reader)
 {
-    internal ValueTask<string?> OfNoMatch(QueryRequest list, QueryCost cost, HttpContext context) =>
-        TryFind(context, () => QueryHints.OfEmpty(list, cost, isComplete: true, Advise, reader, context));
+    internal ValueTask<string?> OfNoMatch(IResult response, QueryRequest list, QueryCost cost, HttpContext context) =>
+        TryFind(response, context, () => QueryHints.OfEmpty(list, cost, isComplete: true, Advise, reader, context));
 
     /// <summary>A usual update, whose match has a plain value at each path of the sort, waits for no turn.</summary>
-    internal ValueTask<string?> OfSort(QueryRequest list, StoredDocument first, QueryCost cost, HttpContext context) =>
+    internal ValueTask<string?> OfSort(IResult response, QueryRequest list, StoredDocument first, QueryCost cost, HttpContext context) =>
         list.Query.Order.ValuePaths.Any(path => first.ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Missing or (byte)ValueKey.Kind.Array])
-            ? TryFind(context, () => QueryHints.OfSort(list, first, cost, reader))
+            ? TryFind(response, context, () => QueryHints.OfSort(list, first, cost, reader))
             : default;
 
-    private async ValueTask<string?> TryFind(HttpContext context, Func<string?> find)
+    private async ValueTask<string?> TryFind(IResult response, HttpContext context, Func<string?> find)
     {
+        // A retry gets no hint about the stored documents, which may have changed since its outcome was decided.
+        if (response is WriteResponse { Replayed: true } or Problem { Replayed: true })
+        {
+            return null;
+        }
+
         try
         {
             return await work.Run(context, find);
