@@ -19,6 +19,10 @@ internal static class OperatorHint
 
     private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
+    /// <summary>Names of objects in JSON Schema and in Extended JSON, which are no misspelt operators.</summary>
+    private static readonly string[] DataNames =
+        ["$defs", "$vocabulary", "$binary", "$date", "$dbPointer", "$regularExpression", "$timestamp"];
+
     private static ReadOnlySpan<byte> Space => " \t\r\n"u8;
 
     public static string? Of(Patch patch) =>
@@ -72,7 +76,7 @@ internal static class OperatorHint
         var value = after.TrimStart(Space);
         var isOperator = MistakenPatches.UpdateOperators.Contains(name)
             ? !value.StartsWith("null"u8)
-            : isFirstField && value.StartsWith("{"u8) && name != "$defs";
+            : isFirstField && value.StartsWith("{"u8) && !DataNames.Contains(name);
         return isOperator ? name : null;
     }
 }

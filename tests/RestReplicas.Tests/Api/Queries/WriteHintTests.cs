@@ -40,7 +40,9 @@ public sealed class WriteHintTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"$push":{"items":{"n":{"$inc":1}}}}""", "$inc was stored as the name of a field")]
     [InlineData("""{"$addToSet":{"items":{"$each":[1,{"n":{"$inc":1}}]}}}""", "$inc was stored as the name of a field")]
     [InlineData("""{"$push":{"items":{"$each":[{"n":1}],"$slice":5}}}""", null)]
-    public async Task A_new_element_gets_a_hint_if_it_contains_an_operator(string update, string? expected)
+    [InlineData("""{"$push":{"seen":{"$date":{"$numberLong":"1"}}}}""", null)]
+    [InlineData("""{"$set":{"seen":{"$date":{"$numberLong":"1"}}}}""", null)]
+    public async Task A_new_value_gets_a_hint_if_it_contains_an_operator(string update, string? expected)
     {
         (await Node.Put($"/v1/{_c}/a", "{}")).Is(201);
 
