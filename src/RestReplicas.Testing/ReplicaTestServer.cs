@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using RestReplicas.Client;
+using RestReplicas.Platform;
 
 namespace RestReplicas.Testing;
 

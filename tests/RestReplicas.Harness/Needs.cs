@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RestReplicas.Platform;
 using Xunit.Sdk;
 
 namespace RestReplicas.Harness;
@@ -10,10 +11,12 @@ namespace RestReplicas.Harness;
 internal static class Needs
 {
     /// <summary>Returns the path of a program, or null. /usr/sbin need not be on the PATH.</summary>
-    public static string? Find(string name) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
-            .Select(folder => Path.Combine(folder, name))
-            .FirstOrDefault(File.Exists);
+    public static string? Find(string name)
+    {
+        string[] folders = [.. Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [], "/usr/sbin", "/sbin"];
+        var file = CurrentSystem.IsWindows && !Path.HasExtension(name) ? $"{name}.exe" : name;
+        return folders.Select(folder => Path.Combine(folder, file)).FirstOrDefault(File.Exists);
+    }
 
     /// <summary>Returns the path of a program, which is given by its name or its path.</summary>
     public static string Program(string name) => Find(name) ?? throw NotInstalled(name);
@@ -37,6 +40,12 @@ internal static class Needs
         Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there. docs/contribute/testing.md says where to get it.");
         return path;
     }
+
+    /// <param name="action">What the test needs Linux for, such as "mount a file system".</param>
+    public static void Linux(string action) => Assert.SkipUnless(CurrentSystem.IsLinux, $"The test needs Linux, to {action}.");
+
+    /// <param name="action">What the test cannot do on Windows, such as "send a signal".</param>
+    public static void Unix(string action) => Assert.SkipWhen(CurrentSystem.IsWindows, $"The test needs Linux or macOS, to {action}.");
 
     /// <param name="has">Whether the test has what only root gets.</param>
     /// <param name="action">What the test needs root for, such as "mount a file system".</param>

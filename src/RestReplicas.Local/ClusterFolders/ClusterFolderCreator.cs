@@ -43,7 +43,7 @@ internal static class ClusterFolderCreator
                 Directory.Delete(root, recursive: false);
             }
 
-            Directory.Move(content, root);
+            Renames.MoveDirectory(content, root);
             FileCalls.SyncParentOf(root);
         }
 

@@ -1,4 +1,3 @@
-using Microsoft.Win32.SafeHandles;
 using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Common;
@@ -9,7 +8,6 @@ namespace RestReplicas.Local.Common;
 /// </summary>
 internal sealed class OutputFile : IDisposable
 {
-    private const string StandardOutput = "/dev/stdout";
     private const int BufferSize = 64 * 1024;
 
     /// <summary>The maximum age of an unfinished file. Older ones were left by runs that were killed, and are deleted.</summary>
@@ -22,12 +20,12 @@ internal sealed class OutputFile : IDisposable
     /// <param name="path">The file's path; null for standard output.</param>
     public OutputFile(string? path)
     {
-        _target = Follow(path ?? StandardOutput);
-        if (_target == Follow(StandardOutput))
+        _target = Follow(path ?? StandardOutput.Path);
+        if (_target == Follow(StandardOutput.Path))
         {
-            _stream = OpenStandardOutput();
+            _stream = StandardOutput.Open(BufferSize);
         }
-        else if (Path.Exists(_target) && (IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
+        else if (Path.Exists(_target) && (FileStatus.IsOpenFile(_target) || !FileStatus.IsPlainFile(_target)))
         {
             var mode = FileStatus.IsPlainFile(_target) ? FileMode.Append : FileMode.Open;
             _stream = new FileStream(_target, mode, FileAccess.Write, FileShare.ReadWrite, BufferSize);
@@ -52,8 +50,6 @@ internal sealed class OutputFile : IDisposable
     /// <summary>The file's name until it is complete; null if the output is not a regular file.</summary>
     public string? Unfinished { get; }
 
-    private static SafeFileHandle StandardOutputHandle => new(1, ownsHandle: false);
-
     /// <summary>Brings the content to the disk, if the output is on one. Nothing can be written afterwards.</summary>
     public void Sync()
     {
@@ -68,9 +64,9 @@ internal sealed class OutputFile : IDisposable
         {
             FileCalls.Sync(opened.SafeFileHandle, _target);
         }
-        else if (_stream is BufferedStream && !OperatingSystem.IsWindows())
+        else if (_stream is BufferedStream)
         {
-            FileCalls.Sync(StandardOutputHandle, StandardOutput);
+            StandardOutput.Sync();
         }
     }
 
@@ -84,22 +80,6 @@ internal sealed class OutputFile : IDisposable
     {
         _signals.ForEach(signal => signal.Dispose());
         _stream.Dispose();
-    }
-
-    private static Stream OpenStandardOutput()
-    {
-        // For a pipe, use a FileStream: .NET's console stream hides that the reader has ended.
-        if (!OperatingSystem.IsWindows())
-        {
-            var stream = new FileStream(StandardOutputHandle, FileAccess.Write, BufferSize);
-            if (!stream.CanSeek)
-            {
-                return stream;
-            }
-        }
-
-        // For a file, use the console stream: a FileStream would not move the position from which other programs continue.
-        return new BufferedStream(Console.OpenStandardOutput(), BufferSize);
     }
 
     private static List<PosixSignalRegistration> DeleteOnSignals(string file)
@@ -127,19 +107,17 @@ internal sealed class OutputFile : IDisposable
     private static string Follow(string path, int left = 40)
     {
         path = Path.GetFullPath(path);
-        if (left == 0 || Path.GetDirectoryName(path) is not { } folder || IsOpenFile(path))
+        if (left == 0 || Path.GetDirectoryName(path) is not { } folder || FileStatus.IsOpenFile(path))
         {
             return path;
         }
 
         path = Path.Combine(Follow(folder, left), Path.GetFileName(path));
-        if (IsOpenFile(path) || new FileInfo(path).LinkTarget is not { } target)
+        if (FileStatus.IsOpenFile(path) || new FileInfo(path).LinkTarget is not { } target)
         {
             return path;
         }
 
         return Follow(Path.Combine(Path.GetDirectoryName(path)!, target), left - 1);
     }
-
-    private static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);
 }

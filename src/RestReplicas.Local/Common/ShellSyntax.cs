@@ -9,7 +9,7 @@ internal abstract class ShellSyntax
     /// <summary>Windows PowerShell 5.1, which Windows includes, and PowerShell 7.</summary>
     public static ShellSyntax PowerShell { get; } = new PowerShellSyntax();
 
-    public static ShellSyntax Current => OperatingSystem.IsWindows() ? PowerShell : Posix;
+    public static ShellSyntax Current => StandardOutput.IsReadInPowerShell ? PowerShell : Posix;
 
     /// <summary>Where the user runs the commands, as the end of a sentence.</summary>
     public abstract string OtherTerminal { get; }

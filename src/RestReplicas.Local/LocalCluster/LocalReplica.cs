@@ -37,9 +37,9 @@ internal sealed class LocalReplica : IDisposable
 
     public bool Ended => _process.HasExited;
 
-    /// <summary>How the process ended, in words. Except on Windows, exit codes above 128 mean 128 + signal, as in a shell.</summary>
-    public string Ending => !OperatingSystem.IsWindows() && _process.ExitCode > 128
-        ? $"was ended by signal {_process.ExitCode - 128}"
+    /// <summary>How the process ended, in words.</summary>
+    public string Ending => Processes.SignalOf(_process.ExitCode) is { } signal
+        ? $"was ended by signal {signal}"
         : $"ended with exit code {_process.ExitCode}";
 
     /// <summary>Starts the process, or starts a new one after it has ended.</summary>

@@ -1,7 +1,6 @@
 using RestReplicas.Configuration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
-using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Systemd;
 
@@ -81,7 +80,7 @@ internal sealed class ProgramInstaller
             SystemCommand.Run("cp", "--recursive", "--dereference", "--no-target-directory", _folder, unfinished);
             SystemCommand.Run("chmod", "-R", "u=rwX,go=rX", unfinished);
             SystemCommand.Run("sync", "--file-system", unfinished);
-            Directory.Move(unfinished, Target);
+            Renames.MoveDirectory(unfinished, Target);
             FileCalls.SyncParentOf(Target);
         }
 

@@ -42,9 +42,9 @@ internal sealed class KeyRevocationRecord
     {
         var isNew = !File.Exists(FilePath);
         DurableFile.Overwrite(FilePath, Encoding.UTF8.GetBytes(Text));
-        if (isNew && !OperatingSystem.IsWindows())
+        if (isNew)
         {
-            File.SetUnixFileMode(FilePath, File.GetUnixFileMode(FilePath) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+            FilePermissions.AllowReading(FilePath);
         }
     }
 }

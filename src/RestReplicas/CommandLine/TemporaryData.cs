@@ -115,7 +115,7 @@ internal sealed class TemporaryData : IDisposable
         try
         {
             var lockFile = new FileInfo(Path.Combine(root, LockName));
-            var isOfOtherUser = OperatingSystem.IsLinux() && FileStatus.Of(root).User != FileStatus.Of(_root).User;
+            var isOfOtherUser = FileOwners.Of(root) != FileOwners.Of(_root);
             if (isOfOtherUser || lockFile is not { Exists: true, Length: > 0 }) // without content, its process is about to take the lock
             {
                 return false;

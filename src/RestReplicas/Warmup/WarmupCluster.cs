@@ -11,12 +11,7 @@ internal sealed class WarmupCluster : IAsyncDisposable
     private const int Voters = 3;
     private readonly string _directory;
     private readonly List<WebApplication> _replicas;
-
-    /// <summary>
-    /// Sockets that are bound but do not listen. They reserve the ports: the kernel does not assign them to a process that asks for any
-    /// free port, and on Linux the replicas can still listen on them.
-    /// </summary>
-    private readonly List<Socket> _ports = [.. Enumerable.Range(0, 2 * Voters).Select(_ => ReservePort())];
+    private readonly List<ReservedPort> _ports = [.. Enumerable.Range(0, 2 * Voters).Select(_ => new ReservedPort())];
 
     /// <param name="directory">
     /// The directory for all files. It is deleted first, because an earlier process may have ended during its warmup.
@@ -30,12 +25,7 @@ internal sealed class WarmupCluster : IAsyncDisposable
     {
         _directory = directory;
         Clear();
-        string[] urls = [.. _ports.Select(port => $"http://{port.LocalEndPoint}")];
-        if (!OperatingSystem.IsLinux())
-        {
-            _ports.ForEach(port => port.Dispose());
-        }
-
+        string[] urls = [.. _ports.Select(port => port.Url)];
         var name = $"rehearsal-{RandomNumberGenerator.GetHexString(16, lowercase: true)}";
         var common = new Dictionary<string, string?>
         {
@@ -62,8 +52,11 @@ internal sealed class WarmupCluster : IAsyncDisposable
         }))];
     }
 
-    public Task Start(CancellationToken cancellationToken) =>
-        Task.WhenAll(_replicas.Select(replica => replica.StartAsync(cancellationToken)));
+    public Task Start(CancellationToken cancellationToken)
+    {
+        _ports.ForEach(port => port.AllowListening());
+        return Task.WhenAll(_replicas.Select(replica => replica.StartAsync(cancellationToken)));
+    }
 
     /// <summary>Waits until a leader accepts writes, and returns it.</summary>
     public async Task<WebApplication> WaitForLeader(CancellationToken cancellationToken)
@@ -110,11 +103,4 @@ internal sealed class WarmupCluster : IAsyncDisposable
     }
 
     private static Node NodeOf(WebApplication replica) => replica.Services.GetRequiredService<Node>();
-
-    private static Socket ReservePort()
-    {
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return socket;
-    }
 }

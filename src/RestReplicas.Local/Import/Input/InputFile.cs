@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using RestReplicas.Local.Common;
-using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Import.Input;
 

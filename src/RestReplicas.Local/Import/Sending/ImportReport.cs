@@ -1,7 +1,6 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
 using RestReplicas.Queries;
-using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Local.Import.Sending;
 

@@ -13,20 +13,10 @@ public static class OpenFiles
     public static int MaxConnections(int forwarding)
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 / BytesPerConnection;
-        var files = Limit() is { } most ? most - Math.Min(Room, most / 4) - Math.Min(forwarding, most / 4) : long.MaxValue;
+        var files = Processes.MaxOpenFiles() is { } most ? most - Math.Min(Room, most / 4) - Math.Min(forwarding, most / 4) : long.MaxValue;
         return (int)Math.Clamp(Math.Min(memory, files), 16, 1_000_000);
     }
 
     /// <summary>An eighth of the files that the process may open, from 16 to 1,024: far more than the peers of a cluster need.</summary>
-    public static int MaxPeerConnections() => (int)Math.Clamp((Limit() ?? long.MaxValue) / 8, 16, 1024);
-
-    /// <summary>The limit of this process (<c>ulimit -n</c>); null if the system does not report it.</summary>
-    private static long? Limit()
-    {
-        const string Name = "Max open files";
-        var lines = File.Exists("/proc/self/limits") ? File.ReadLines("/proc/self/limits") : [];
-        var line = lines.FirstOrDefault(line => line.StartsWith(Name, StringComparison.Ordinal));
-        var softLimit = line?[Name.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0];
-        return long.TryParse(softLimit, NumberStyles.None, CultureInfo.InvariantCulture, out var most) ? most : null;
-    }
+    public static int MaxPeerConnections() => (int)Math.Clamp((Processes.MaxOpenFiles() ?? long.MaxValue) / 8, 16, 1024);
 }

@@ -1,16 +1,8 @@
-using RestReplicas.Storage.Files;
-using RestReplicas.Storage.Sqlite;
-
 namespace RestReplicas.Backups.Locations;
 
 /// <summary>Says what a failed access to a directory of backups means, and what to do.</summary>
 internal static class DirectoryFailure
 {
-    private const int NoSpace = 28; // ENOSPC
-    private const int QuotaExceededOnMac = 69; // EDQUOT
-    private const int DiskFullOnWindows = unchecked((int)0x80070070); // ERROR_DISK_FULL
-    private const int QuotaExceededOnWindows = unchecked((int)0x8007050F); // ERROR_DISK_QUOTA_EXCEEDED
-
     /// <summary>
     /// Runs work on a file or folder, and explains the errors of the operating system. A missing path is left to the caller.
     /// </summary>
@@ -25,7 +17,7 @@ internal static class DirectoryFailure
         {
             throw new UnauthorizedAccessException($"'{path}' cannot be {action}: permission is denied. {PermissionAdvice(path)}", e);
         }
-        catch (IOException e) when (IsFull(e))
+        catch (IOException e) when (SystemErrors.IsDiskFull(e.HResult))
         {
             throw new LocationFullException(
                 $"'{path}' has no space: its disk is full, or a quota is used up. Free some, or lower Backups:Keep and restart a node.", e);
@@ -36,20 +28,11 @@ internal static class DirectoryFailure
         }
     }
 
-    /// <summary>Except on Windows, the HResult of a failed system call is its errno.</summary>
-    private static bool IsFull(IOException e) => e.HResult switch
-    {
-        NoSpace or DiskFullOnWindows or QuotaExceededOnWindows => true,
-        StorageErrors.QuotaExceeded => OperatingSystem.IsLinux(),
-        QuotaExceededOnMac => OperatingSystem.IsMacOS(),
-        _ => false,
-    };
-
     private static string PermissionAdvice(string path)
     {
-        if (OperatingSystem.IsLinux() && NearestOwner(path) is var (owned, owner) && owner != EffectiveUser())
+        if (FileOwners.CurrentUser is { } user && NearestOwner(path) is var (owned, owner) && owner != user)
         {
-            return $"'{owned}' belongs to user {owner}, and this process runs as user {EffectiveUser()}. "
+            return $"'{owned}' belongs to user {owner}, and this process runs as user {user}. "
                 + "Give the nodes' user the same number on all machines that share the directory, "
                 + "and make that user the owner of all files in it.";
         }
@@ -58,13 +41,13 @@ internal static class DirectoryFailure
     }
 
     /// <summary>Returns the path's owner. If a folder above the path hides it, returns that folder and its owner.</summary>
-    private static (string Path, uint Owner)? NearestOwner(string path)
+    private static (string Path, uint? Owner)? NearestOwner(string path)
     {
         for (var nearest = Path.GetFullPath(path); nearest is not null; nearest = Path.GetDirectoryName(nearest))
         {
             try
             {
-                return (nearest, FileStatus.Of(nearest).User);
+                return (nearest, FileOwners.Of(nearest));
             }
             catch (IOException)
             {
@@ -74,7 +57,4 @@ internal static class DirectoryFailure
 
         return null;
     }
-
-    [DllImport("libc", EntryPoint = "geteuid")]
-    private static extern uint EffectiveUser();
 }

@@ -28,7 +28,7 @@ internal static class DirectoryPlaces
             }
 
             var drive = new DriveInfo(path);
-            return Of(path, drive.DriveFormat, drive.DriveType, OperatingSystem.IsLinux() ? File.ReadAllLines("/proc/self/mounts") : []);
+            return Of(path, drive.DriveFormat, drive.DriveType, Mounts.Read());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -36,7 +36,7 @@ internal static class DirectoryPlaces
         }
     }
 
-    /// <param name="mounts">The lines of /proc/self/mounts.</param>
+    /// <param name="mounts">The lines of <see cref="Mounts.Read"/>.</param>
     internal static DirectoryPlace Of(string path, string format, DriveType type, IEnumerable<string> mounts)
     {
         if (Opaque.Any(start => format.StartsWith(start, StringComparison.Ordinal)))

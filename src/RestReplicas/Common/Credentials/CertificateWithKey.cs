@@ -96,9 +96,7 @@ internal sealed class CertificateWithKey
         try
         {
             var joined = X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
-
-            // Windows cannot use a key that exists only in memory.
-            return OperatingSystem.IsWindows() ? X509CertificateLoader.LoadPkcs12(joined.Export(X509ContentType.Pkcs12), null) : joined;
+            return TlsCertificates.WithUsableKey(joined);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {

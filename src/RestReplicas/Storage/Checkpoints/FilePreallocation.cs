@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
 namespace RestReplicas.Storage.Checkpoints;
@@ -8,15 +7,13 @@ namespace RestReplicas.Storage.Checkpoints;
 /// Preallocates space in the database file for every page in the WAL, before the commit. So on a full disk a write can fail, but never a
 /// checkpoint or a start. On other systems than Linux, and on file systems without preallocation, only the disk reserve helps.
 /// </summary>
-internal sealed class FilePreallocation(string file) : IDisposable
+internal sealed class FilePreallocation : IDisposable
 {
     /// <summary>Bytes to allocate at a time, if available: enough for some thousand commits.</summary>
     private const long ChunkBytes = 1 << 20;
 
-    /// <summary>FALLOC_FL_KEEP_SIZE: the length of the file stays the same.</summary>
-    private const int KeepSize = 1;
-
-    private readonly SafeFileHandle _file = File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+    private readonly string _path;
+    private readonly FileStream _file;
 
     /// <summary>The offset up to which the file is known to have its space. Only the writer thread uses it.</summary>
     private long _reserved;
@@ -26,8 +23,15 @@ internal sealed class FilePreallocation(string file) : IDisposable
     private long _needed;
     private bool _mayBeTruncated;
 
+    public FilePreallocation(string file)
+    {
+        _path = file;
+        _file = SqliteFiles.Open(file, FileAccess.Write);
+        Handle = _file.SafeFileHandle;
+    }
+
     /// <summary>A handle of the database file that stays open for as long as SQLite's.</summary>
-    public SafeFileHandle Handle => _file;
+    public SafeFileHandle Handle { get; }
 
     /// <summary>
     /// Preallocates space if needed. Throws <see cref="SqliteException"/> with SQLITE_FULL if the disk is full. Runs on the writer thread.
@@ -44,7 +48,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
         if (bytes > _reserved && !TryReserve(Math.Min(neededBefore, bytes), bytes))
         {
             Volatile.Write(ref _needed, neededBefore);
-            throw new SqliteException($"There is not enough disk space for {bytes} bytes in '{file}'.", SQLITE_FULL);
+            throw new SqliteException($"There is not enough disk space for {bytes} bytes in '{_path}'.", SQLITE_FULL);
         }
     }
 
@@ -61,7 +65,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
     public void Restore()
     {
         Interlocked.Exchange(ref _mayBeTruncated, true);
-        _ = TryAllocateInChunks(RandomAccess.GetLength(_file), Volatile.Read(ref _needed));
+        _ = TryAllocateInChunks(RandomAccess.GetLength(Handle), Volatile.Read(ref _needed));
     }
 
     /// <summary>
@@ -75,7 +79,7 @@ internal sealed class FilePreallocation(string file) : IDisposable
     /// </summary>
     private bool TryReserve(long neededBefore, long bytes)
     {
-        var known = Math.Max(_reserved, RandomAccess.GetLength(_file));
+        var known = Math.Max(_reserved, RandomAccess.GetLength(Handle));
         if (!TryAllocateInChunks(known, neededBefore))
         {
             return false;
@@ -113,19 +117,5 @@ internal sealed class FilePreallocation(string file) : IDisposable
         return true;
     }
 
-    /// <summary>Returns false if the disk is full. Does nothing on 32-bit Linux, where <c>fallocate</c> takes 32-bit lengths.</summary>
-    private bool TryAllocate(long start, long end)
-    {
-        if (start >= end || !OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
-        {
-            return true;
-        }
-
-        var failed = Allocate(_file, KeepSize, start, end - start) != 0;
-        var isFull = failed && Marshal.GetLastPInvokeError() is (StorageErrors.NoSpace or StorageErrors.QuotaExceeded);
-        return !isFull;
-    }
-
-    [DllImport("libc", EntryPoint = "fallocate", SetLastError = true)]
-    private static extern int Allocate(SafeFileHandle file, int mode, long offset, long length);
+    private bool TryAllocate(long start, long end) => DiskBlocks.TryPreallocate(Handle, start, end);
 }

@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Pacing;
 using RestReplicas.Storage.Sqlite;
 
@@ -15,7 +14,6 @@ internal sealed unsafe class PacedWrites : FileHook
     private const double PartOperations = 32;
 
     private const long PrefetchBytes = 64 << 10;
-    private const int WillNeed = 3; // POSIX_FADV_WILLNEED
 
     private readonly SafeFileHandle _handle;
     private readonly string _path;
@@ -90,13 +88,10 @@ internal sealed unsafe class PacedWrites : FileHook
     /// </summary>
     private void Prefetch(long start)
     {
-        if (start == _end && start / PrefetchBytes != _prefetched && OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+        if (start == _end && start / PrefetchBytes != _prefetched)
         {
             _prefetched = start / PrefetchBytes;
-            _ = Advise(_handle, start, PrefetchBytes - (start % PrefetchBytes), WillNeed);
+            DiskBlocks.Prefetch(_handle, start, PrefetchBytes - (start % PrefetchBytes));
         }
     }
-
-    [DllImport("libc", EntryPoint = "posix_fadvise")]
-    private static extern int Advise(SafeFileHandle file, long offset, long length, int advice);
 }

@@ -26,15 +26,9 @@ internal sealed unsafe class WalWriteBuffer : FileHook
 
     private static readonly byte[] Padding = new byte[Capacity];
 
-    /// <summary>
-    /// The function fdatasync. It is looked up in the main program, where SQLite finds fsync too, so that tests can replace both.
-    /// </summary>
-    private static readonly delegate* unmanaged[Cdecl]<int, int> SyncData = OperatingSystem.IsLinux()
-        ? (delegate* unmanaged[Cdecl]<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fdatasync")
-        : null;
-
     private readonly WalFrames _frames;
     private readonly bool _joins;
+    private readonly FileStream _walStream;
     private readonly SafeFileHandle _wal;
     private readonly byte* _buffer;
     private int _length;
@@ -53,7 +47,8 @@ internal sealed unsafe class WalWriteBuffer : FileHook
         _frames = frames;
         _joins = joins;
         var database = sqlite3_db_filename(writer.Handle, "main").utf8_to_string();
-        _wal = File.OpenHandle(database + "-wal", FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        _walStream = SqliteFiles.Open(database + "-wal", FileAccess.Write);
+        _wal = _walStream.SafeFileHandle;
         _buffer = (byte*)NativeMemory.Alloc(Capacity);
         Attach();
     }
@@ -62,7 +57,7 @@ internal sealed unsafe class WalWriteBuffer : FileHook
     {
         base.Dispose();
         NativeMemory.Free(_buffer);
-        _wal.Dispose();
+        _walStream.Dispose();
     }
 
     protected override int Read(byte* bytes, int length, long offset)
@@ -160,9 +155,9 @@ internal sealed unsafe class WalWriteBuffer : FileHook
 
     private int SyncFile(int flags)
     {
-        if (_joins && _directorySynced && SyncData is not null)
+        if (_joins && _directorySynced && FileCalls.CanSyncData)
         {
-            return SyncData((int)_wal.DangerousGetHandle()) == 0 ? SQLITE_OK : SyncFailed;
+            return FileCalls.TrySyncData(_wal) ? SQLITE_OK : SyncFailed;
         }
 
         // The first sync is left to SQLite, which also syncs the directory. Otherwise a power failure could lose a new file.

@@ -94,7 +94,7 @@ public sealed partial class DataDirectory
 
         DataFolders.Create(nameless);
         DurableFile.Replace(Path.Combine(nameless, Unfinished), []);
-        Directory.Move(nameless, created);
+        Renames.MoveDirectory(nameless, created);
         FileCalls.SyncDirectory(path);
         try
         {

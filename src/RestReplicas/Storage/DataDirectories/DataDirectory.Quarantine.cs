@@ -116,12 +116,12 @@ public sealed partial class DataDirectory
         DurableFile.Replace(pointer, Encoding.UTF8.GetBytes(QuarantinePrefix + "\n"));
         foreach (var generation in Directory.EnumerateDirectories(path, "gen-*").ToList())
         {
-            Directory.Move(generation, Path.Combine(quarantine, Path.GetFileName(generation)));
+            Renames.MoveDirectory(generation, Path.Combine(quarantine, Path.GetFileName(generation)));
         }
 
         if (File.Exists(Path.Combine(path, OwnerFile)))
         {
-            File.Move(Path.Combine(path, OwnerFile), Path.Combine(quarantine, OwnerFile));
+            Renames.MoveFile(Path.Combine(path, OwnerFile), Path.Combine(quarantine, OwnerFile));
         }
 
         FileCalls.SyncDirectory(quarantine);

@@ -171,7 +171,7 @@ public sealed partial class DataDirectory
                 RemoveFolder(ScratchName);
                 WriteLineage(recovered, origin);
                 revoked.Save();
-                DataDirectoryOwner.GiveAll(Root);
+                FileOwners.GiveAllToOwnerOf(Root);
 
                 // The mark itself becomes the pointer, so that one rename ends the recovery.
                 DurableFile.Rename(pointer, Mark);
@@ -241,7 +241,7 @@ public sealed partial class DataDirectory
                 var lockFile = LockDirectory(root);
                 try
                 {
-                    DataDirectoryOwner.GiveAll(root); // a refused recovery leaves the new lock file
+                    FileOwners.GiveAllToOwnerOf(root); // a refused recovery leaves the new lock file
                     return new Recovery(root, lockFile, readCurrent(root));
                 }
                 catch

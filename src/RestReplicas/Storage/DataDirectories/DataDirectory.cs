@@ -1,4 +1,3 @@
-using RestReplicas.Common.Credentials;
 using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Revocations;

@@ -1,4 +1,3 @@
-using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.DataDirectories;
@@ -35,7 +34,7 @@ internal sealed class DatabaseFiles
         var wal = $"{SQLitePCL.raw.sqlite3_db_filename(_spares.First().Handle, "main").utf8_to_string()}-wal";
         lock (_lock)
         {
-            _watched = [(database, InodeOf(database)), (wal, InodeOf(wal))];
+            _watched = [(database, FileStatus.InodeOf(database)), (wal, FileStatus.InodeOf(wal))];
         }
     }
 
@@ -78,24 +77,12 @@ internal sealed class DatabaseFiles
     {
         try
         {
-            var isReplaced = opened is not null && InodeOf(path) is { } present && present != opened;
+            var isReplaced = opened is not null && FileStatus.InodeOf(path) is { } present && present != opened;
             return isReplaced || !FileStatus.Exists(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return false; // a failed stat says nothing about the file
-        }
-    }
-
-    private static ulong? InodeOf(string path)
-    {
-        try
-        {
-            return OperatingSystem.IsLinux() ? FileStatus.Of(path).Inode : null;
-        }
-        catch (Exception e) when (e is IOException or EntryPointNotFoundException)
-        {
-            return null;
         }
     }
 }

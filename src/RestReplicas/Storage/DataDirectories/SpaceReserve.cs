@@ -1,5 +1,3 @@
-using Microsoft.Win32.SafeHandles;
-
 namespace RestReplicas.Storage.DataDirectories;
 
 /// <summary>
@@ -73,7 +71,7 @@ internal sealed partial class SpaceReserve
         {
             using (var handle = File.OpenHandle(_file, FileMode.Create, FileAccess.Write))
             {
-                if (AllocateBlocks(handle, bytesNeeded))
+                if (DiskBlocks.TryAllocate(handle, bytesNeeded))
                 {
                     RandomAccess.SetLength(handle, _bytes);
                     return true;
@@ -90,29 +88,6 @@ internal sealed partial class SpaceReserve
 
         return false;
     }
-
-    /// <summary>Allocates blocks. Setting only the length would create a sparse file, which reserves nothing.</summary>
-    private static bool AllocateBlocks(SafeFileHandle file, long bytes)
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
-        {
-            // NTFS allocates the full length unless a file is sparse. macOS has no posix_fallocate, and on 32-bit Linux it has another
-            // name.
-            RandomAccess.SetLength(file, bytes);
-            return true;
-        }
-
-        return IsNoLackOfSpace(PosixFAllocate(file, 0, bytes));
-    }
-
-    /// <summary>
-    /// Whether space was allocated, or the file system cannot allocate any (EINVAL, ENOSYS and EOPNOTSUPP). musl returns these errors;
-    /// glibc writes to every block instead. Such a disk has no reserve, but does not count as full.
-    /// </summary>
-    internal static bool IsNoLackOfSpace(int error) => error is 0 or 22 or 38 or 95;
-
-    [DllImport("libc", EntryPoint = "posix_fallocate")]
-    private static extern int PosixFAllocate(SafeFileHandle file, long offset, long length);
 
     [LoggerMessage(LogLevel.Error, "The disk of '{Directory}' is full: the reserve is released")]
     private static partial void LogReleased(ILogger log, string directory);

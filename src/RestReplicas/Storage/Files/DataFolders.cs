@@ -20,14 +20,14 @@ internal static class DataFolders
                 throw new IOException("The process is ending.");
             }
 
-            if (!isPrivate || OperatingSystem.IsWindows() || Directory.Exists(path))
+            if (isPrivate)
+            {
+                FilePermissions.CreatePrivateDirectory(path);
+            }
+            else
             {
                 Directory.CreateDirectory(path);
-                return;
             }
-
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class DurableFile
     /// <exception cref="UnsyncedNameException">The target is replaced. After any other exception, it is unchanged.</exception>
     public static void Rename(string temporary, string path)
     {
-        File.Move(temporary, path, overwrite: true);
+        Renames.MoveFile(temporary, path);
         SyncName(path);
     }
 

@@ -12,8 +12,6 @@ internal sealed partial class DurableFile : Stream
     public const int PartBytes = 1 << 20;
 
     private const int BufferBytes = 64 << 10;
-    private const UnixFileMode ForOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode ForAll = ForOwner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     private readonly FileStream _stream;
     private readonly SafeFileHandle _handle;
@@ -24,20 +22,8 @@ internal sealed partial class DurableFile : Stream
 
     private DurableFile(string path, FileMode mode, UnixFileMode? permissions = null)
     {
-        var options = new FileStreamOptions
-        {
-            Mode = mode,
-            Access = FileAccess.Write,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-            BufferSize = BufferBytes,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = permissions;
-        }
-
         Name = path;
-        _stream = new FileStream(path, options);
+        _stream = SqliteFiles.Open(path, FileAccess.Write, mode, permissions, BufferBytes); // SQLite writes the copies of databases
         _handle = _stream.SafeFileHandle;
     }
 
@@ -66,13 +52,13 @@ internal sealed partial class DurableFile : Stream
     public static DurableFile Create(string temporary, bool isPrivate = true)
     {
         File.Delete(temporary);
-        return new DurableFile(temporary, FileMode.CreateNew, isPrivate ? ForOwner : ForAll);
+        return new DurableFile(temporary, FileMode.CreateNew, isPrivate ? FilePermissions.ForOwner : FilePermissions.ForAll);
     }
 
     /// <summary>Like <see cref="Create"/>, but appends to an existing file.</summary>
     public static DurableFile Resume(string temporary)
     {
-        var file = new DurableFile(temporary, FileMode.OpenOrCreate, ForAll);
+        var file = new DurableFile(temporary, FileMode.OpenOrCreate, FilePermissions.ForAll);
         file._writtenBack = file._stream.Seek(0, SeekOrigin.End);
         return file;
     }

@@ -1,5 +1,4 @@
 using System.IO.Hashing;
-using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
@@ -18,7 +17,7 @@ internal sealed class ScratchRuns(string path) : IDisposable
     {
         try
         {
-            _file ??= Create();
+            _file ??= PrivateFile.CreateScratch(path);
             var stored = chunks.ConvertAll(Append);
             FileCalls.Sync(_file.SafeFileHandle, path);
             return stored.Select(Read);
@@ -30,21 +29,6 @@ internal sealed class ScratchRuns(string path) : IDisposable
     }
 
     public void Dispose() => _file?.Dispose();
-
-    private FileStream Create()
-    {
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite, BufferSize = 0 };
-        if (OperatingSystem.IsWindows())
-        {
-            options.Options = FileOptions.DeleteOnClose;
-            return new(path, options);
-        }
-
-        options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var file = new FileStream(path, options);
-        File.Delete(path);
-        return file;
-    }
 
     private StoredChunk Append(byte[] chunk)
     {

@@ -8,13 +8,7 @@ internal static class LowPriorityThread
     private const int Niceness = 10;
 
     /// <summary>Lowers the priority of the calling thread permanently.</summary>
-    public static void Become()
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            _ = Nice(Niceness);
-        }
-    }
+    public static void Become() => Processes.LowerThreadPriority(Niceness);
 
     public static Task<T> Run<T>(string name, Func<T> work) => Task.Factory.StartNew(
         () =>
@@ -26,7 +20,4 @@ internal static class LowPriorityThread
         CancellationToken.None,
         TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
         TaskScheduler.Default);
-
-    [DllImport("libc", EntryPoint = "nice")]
-    private static extern int Nice(int by);
 }

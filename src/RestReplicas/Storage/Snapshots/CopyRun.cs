@@ -110,7 +110,7 @@ internal sealed class CopyRun(CancellationToken cancellation = default) : IDispo
         Advanced?.Invoke();
         if (_step.Writes && Owner?.Measure().Bytes < Reserve)
         {
-            throw new IOException("the disk has filled up to Storage:Reserve meanwhile", StorageErrors.NoSpace);
+            throw new IOException("the disk has filled up to Storage:Reserve meanwhile", SystemErrors.NoSpace);
         }
 
         if (bytes - _pausedAtBytes >= DurableFile.PartBytes)

@@ -14,9 +14,6 @@ internal sealed class ReadFailureException(string message, SqliteException cause
     private const int ReadFailed = SQLITE_IOERR | (1 << 8);
     private const int FileSystemCorrupt = SQLITE_IOERR | (33 << 8);
 
-    /// <summary>EIO, ENXIO and ERANGE. SQLite reports other errors as failed reads.</summary>
-    private static readonly int[] _reportedAsDamage = [5, 6, 34];
-
     /// <summary>The system's message if a read failed. Null if the failure has another cause, such as damaged data.</summary>
     /// <param name="connection">The connection that failed, still open; null if it could not be opened.</param>
     public static string? ReadErrorOf(Exception failure, sqlite3? connection) => failure switch
@@ -52,7 +49,7 @@ internal sealed class ReadFailureException(string message, SqliteException cause
         var walError = NativeFile.LastError(NativeFile.WalOf(connection));
         foreach (var error in (int[])[databaseError, walError])
         {
-            if (!OperatingSystem.IsWindows() && _reportedAsDamage.Contains(error))
+            if (SystemErrors.IsDamageForSqlite(error))
             {
                 return Marshal.GetPInvokeErrorMessage(error);
             }

@@ -123,7 +123,7 @@ internal static class SqliteConnections
         // Disable the driver's pool, because closing the last connection must copy the WAL to the file.
         var settings = new SqliteConnectionStringBuilder
         {
-            DataSource = DataSourceOf(file),
+            DataSource = SqliteFiles.DataSourceOf(file),
             Mode = mode,
             Pooling = false,
         };
@@ -144,24 +144,6 @@ internal static class SqliteConnections
     }
 
     private static string VersionText(int version) => $"{version / 1_000_000}.{version / 1000 % 1000}.{version % 1000}";
-
-    /// <summary>
-    /// On Unix, the process locks the file as a whole. Connections then lock each other without system calls, and the index of the WAL is
-    /// in memory. As a memory-mapped file, the index could crash the process when the disk is full.
-    /// </summary>
-    private static string DataSourceOf(string file)
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return file;
-        }
-
-        var escaped = Path.GetFullPath(file)
-            .Replace("%", "%25", StringComparison.Ordinal)
-            .Replace("?", "%3f", StringComparison.Ordinal)
-            .Replace("#", "%23", StringComparison.Ordinal);
-        return $"file:{escaped}?vfs=unix-excl";
-    }
 
     /// <summary>Disposes its statements when it closes, because a remaining one would keep the file open.</summary>
     private sealed class OwningConnection(string settings) : SqliteConnection(settings)

@@ -1,4 +1,3 @@
-using RestReplicas.Storage.Files;
 using SQLitePCL;
 using static SQLitePCL.raw;
 
@@ -7,23 +6,14 @@ namespace RestReplicas.Storage.Sqlite;
 /// <summary>Distinguishes a full disk from a failing one.</summary>
 internal static class StorageErrors
 {
-    /// <summary>ENOSPC on Linux.</summary>
-    public const int NoSpace = 28;
-
-    /// <summary>EDQUOT on Linux. SQLite reports it like any failed write, as on a damaged disk.</summary>
-    public const int QuotaExceeded = 122;
-
     /// <summary>SQLITE_IOERR_SHMSIZE: the index of the WAL could not grow. On Windows it is a separate file.</summary>
     private const int IndexCannotGrow = SQLITE_IOERR | (19 << 8);
-
-    /// <summary>ERROR_DISK_FULL as an HRESULT.</summary>
-    private const int WindowsDiskFull = unchecked((int)0x80070070);
 
     private const int WriteFailed = SQLITE_IOERR | (3 << 8);
 
     public static bool IsFull(SqliteException e) => e.SqliteErrorCode == SQLITE_FULL || e.SqliteExtendedErrorCode == IndexCannotGrow;
 
-    public static bool IsFull(IOException e) => e.HResult is NoSpace or QuotaExceeded or WindowsDiskFull;
+    public static bool IsFull(IOException e) => SystemErrors.IsDiskFull(e.HResult);
 
     public static bool IsCausedByFullDisk(Exception e) => e.GetBaseException() is SqliteException cause && IsFull(cause);
 
@@ -42,9 +32,8 @@ internal static class StorageErrors
     /// On a full XFS, even creating the empty file fails.
     /// </summary>
     public static bool IsRefusedCopy(Exception e) =>
-        e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR }
-            or IOException { HResult: NoSpace or QuotaExceeded }
-            or FileWriteException;
+        e is SqliteException { SqliteErrorCode: SQLITE_FULL or SQLITE_IOERR } or FileWriteException
+        || (e is IOException failure && IsFull(failure));
 
     /// <summary>Creates the exception for the last failure of a connection that was using its WAL.</summary>
     public static unsafe SqliteException Failure(sqlite3 connection, int result) =>
@@ -58,7 +47,9 @@ internal static class StorageErrors
     {
         var message = sqlite3_errmsg(connection).utf8_to_string();
         var extendedCode = sqlite3_extended_errcode(connection);
-        if (extendedCode == WriteFailed && OperatingSystem.IsLinux() && NativeFile.LastError(written) == QuotaExceeded)
+
+        // SQLite reports an exceeded quota like any failed write, as on a damaged disk.
+        if (extendedCode == WriteFailed && SystemErrors.IsQuotaExceeded(NativeFile.LastError(written)))
         {
             return new SqliteException("The disk quota is exceeded.", SQLITE_FULL);
         }

@@ -1,4 +1,3 @@
-using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Sqlite;
 using static SQLitePCL.raw;
 
@@ -42,6 +41,9 @@ public sealed class LibraryTests : FolderTest
     [InlineData(95, true)] // EOPNOTSUPP
     [InlineData(38, true)] // ENOSYS
     [InlineData(22, true)] // EINVAL
-    public void A_file_system_that_does_not_support_preallocation_does_not_count_as_full(int error, bool isFree) =>
-        Assert.Equal(isFree, SpaceReserve.IsNoLackOfSpace(error));
+    public void A_file_system_that_does_not_support_preallocation_does_not_count_as_full(int error, bool isFree)
+    {
+        Needs.Linux("preallocate a file");
+        Assert.Equal(isFree, DiskBlocks.IsNoLackOfSpace(error));
+    }
 }

@@ -1,4 +1,4 @@
-namespace RestReplicas.Testing;
+namespace RestReplicas.Platform;
 
 /// <summary>
 /// A free port on the loopback address. A node needs its addresses before it listens. Meanwhile a socket that is bound, but does not
@@ -11,15 +11,17 @@ internal sealed class ReservedPort : IDisposable
     public ReservedPort()
     {
         _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        Url = $"http://{_socket.LocalEndPoint}";
+        Number = ((IPEndPoint)_socket.LocalEndPoint!).Port;
     }
 
-    public string Url { get; }
+    public int Number { get; }
+
+    public string Url => $"http://{IPAddress.Loopback}:{Number}";
 
     /// <summary>Call this just before the node listens. Only Linux lets it listen on a port that is still reserved.</summary>
     public void AllowListening()
     {
-        if (!OperatingSystem.IsLinux())
+        if (!CurrentSystem.IsLinux)
         {
             _socket.Dispose();
         }

@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Hosting;
+namespace RestReplicas.Platform;
 
 /// <summary>
 /// A listening socket that can refuse new connections and still accept those in the kernel's queue. Closing the socket would reset them,
@@ -24,7 +24,7 @@ internal sealed class ListenSocket(Socket socket)
     /// <summary>Closes the socket where the system offers no other way.</summary>
     public void RefuseNewConnections()
     {
-        if (!OperatingSystem.IsLinux() || !TryBindToNoInterface())
+        if (!CurrentSystem.IsLinux || !TryBindToNoInterface())
         {
             socket.Dispose();
         }

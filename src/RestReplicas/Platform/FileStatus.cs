@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Files;
+namespace RestReplicas.Platform;
 
 /// <summary>Properties of a file on Linux that .NET does not provide: struct statx, which is the same on every architecture.</summary>
 [StructLayout(LayoutKind.Explicit, Size = 256)]
@@ -16,14 +16,30 @@ public readonly struct FileStatus
     internal readonly uint Group;
 
     [FieldOffset(32)]
-    internal readonly ulong Inode;
+    private readonly ulong _inode;
 
     [FieldOffset(28)]
     private readonly ushort _mode;
 
     /// <summary>False for directories, pipes, devices and sockets. On systems other than Linux, false only for paths in /dev/.</summary>
     public static bool IsPlainFile(string path) =>
-        OperatingSystem.IsLinux() ? (Of(path)._mode & KindBits) == PlainFile : !path.StartsWith("/dev/", StringComparison.Ordinal);
+        CurrentSystem.IsLinux ? (Of(path)._mode & KindBits) == PlainFile : !path.StartsWith("/dev/", StringComparison.Ordinal);
+
+    /// <summary>Whether the path names a file that is already open, such as /proc/self/fd/3. Its link need not lead to a file.</summary>
+    internal static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);
+
+    /// <summary>Returns the number that identifies a file on its disk; null if it cannot be read, and on other systems than Linux.</summary>
+    internal static ulong? InodeOf(string path)
+    {
+        try
+        {
+            return CurrentSystem.IsLinux ? Of(path)._inode : null;
+        }
+        catch (Exception e) when (e is IOException or EntryPointNotFoundException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Returns whether the file exists. Unlike <see cref="File.Exists"/>, throws if the disk cannot be read.</summary>
     internal static bool Exists(string file)
@@ -39,18 +55,14 @@ public readonly struct FileStatus
         }
     }
 
-    /// <summary>Reads the properties of a file, following links.</summary>
+    /// <summary>Reads the properties of a file, following links. Only Linux can.</summary>
     internal static FileStatus Of(string path)
     {
-        if (Read(CurrentFolder, path, flags: 0, Fields, out var status) != 0)
+        if (Libc.ReadStatus(CurrentFolder, path, flags: 0, Fields, out var status) != 0)
         {
             throw new IOException($"'{path}' cannot be examined: {Marshal.GetLastPInvokeErrorMessage()}.");
         }
 
         return status;
     }
-
-    [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
-    private static extern int Read(
-        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint fields, out FileStatus status);
 }
