@@ -11,11 +11,18 @@ internal sealed class ChildProcess : IAsyncDisposable
     private volatile bool _frozen;
 
     /// <param name="log">Where its output goes, appended; null: only kept in memory.</param>
-    public ChildProcess(string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string?>? environment = null, string? log = null)
+    /// <param name="folder">Its working directory; null: that of the tests.</param>
+    public ChildProcess(
+        string program,
+        IEnumerable<string> arguments,
+        IReadOnlyDictionary<string, string?>? environment = null,
+        string? log = null,
+        string? folder = null)
     {
         _program = program;
         var start = new ProcessStartInfo(Needs.Program(program))
         {
+            WorkingDirectory = folder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -32,7 +39,9 @@ internal sealed class ChildProcess : IAsyncDisposable
 
         if (log is not null)
         {
-            _log = new StreamWriter(log, append: true) { AutoFlush = true };
+            // Windows lets the node's next process write the log only if it is shared.
+            _log = new StreamWriter(new FileStream(log, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete));
+            _log.AutoFlush = true;
         }
 
         _process = new Process { StartInfo = start };
@@ -106,7 +115,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         _frozen = true;
 
         // On a busy machine its threads may answer once more before they stop.
-        SpinWait.SpinUntil(() => _process.HasExited || File.ReadAllText($"/proc/{Id}/stat").Split(") ")[^1][0] is 'T' or 'Z', TimeSpan.FromSeconds(5));
+        SpinWait.SpinUntil(() => _process.HasExited || ProcessTable.IsStopped(Id), TimeSpan.FromSeconds(5));
     }
 
     public void Thaw()
@@ -119,7 +128,7 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public async Task Kill()
     {
-        Signal(Posix.SigKill);
+        _process.Kill();
         await WaitForExit();
     }
 

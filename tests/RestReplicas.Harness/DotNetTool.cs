@@ -15,5 +15,5 @@ internal static class DotNetTool
 
     /// <param name="folder">Where it works.</param>
     public static Task<(int Code, string Output)> Run(string folder, params string[] arguments) =>
-        Cli.Run([.. Cli.In(folder), Programs.DotNet, .. arguments], Quiet);
+        Cli.Run([Programs.DotNet, .. arguments], Quiet, folder);
 }

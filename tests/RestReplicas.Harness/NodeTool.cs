@@ -23,5 +23,5 @@ internal static class NodeTool
     }
 
     public static Task<(int Code, string Output)> Node(string folder, params string[] arguments) =>
-        Cli.Run([.. Cli.In(folder), Needs.Program("node"), .. arguments], Quiet);
+        Cli.Run([Needs.Program("node"), .. arguments], Quiet, folder);
 }

@@ -1,5 +1,8 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness;
 
+/// <summary>The signals of Linux and macOS.</summary>
 internal static class Posix
 {
     public const int SigHup = 1;
@@ -8,11 +11,23 @@ internal static class Posix
     public const int SigKill = 9;
     public const int SigAlrm = 14;
     public const int SigTerm = 15;
-    public const int SigCont = 18;
-    public const int SigStop = 19;
 
-    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
-    public static extern int Kill(int process, int signal);
+    /// <summary>The C library, with the functions that a preloaded library replaces.</summary>
+    private const string MainProgram = "main program";
+
+    static Posix() => NativeLibrary.SetDllImportResolver(
+        typeof(Posix).Assembly, (name, _, _) => name == MainProgram ? NativeLibrary.GetMainProgramHandle() : 0);
+
+    public static int SigStop => CurrentSystem.IsMacOS ? 17 : 19;
+
+    public static int SigCont => CurrentSystem.IsMacOS ? 19 : 18;
+
+    /// <summary>Returns 0 if the signal was sent. Skips the test on Windows.</summary>
+    public static int Kill(int process, int signal)
+    {
+        Needs.Unix("send a signal");
+        return SendSignal(process, signal);
+    }
 
     /// <summary>Gives a signal its default action again if this process ignores it. Child processes inherit what is ignored.</summary>
     public static void StopIgnoring(int signal)
@@ -22,15 +37,18 @@ internal static class Posix
 
         // Larger than struct sigaction, which begins with the handler.
         var action = new nint[64];
-        if (ReadAction(signal, 0, action) == 0 && action[0] == Ignore)
+        if (!CurrentSystem.IsWindows && ReadAction(signal, 0, action) == 0 && action[0] == Ignore)
         {
             _ = SetHandler(signal, Default);
         }
     }
 
-    [DllImport("libc", EntryPoint = "sigaction")]
+    [DllImport(MainProgram, EntryPoint = "kill")]
+    private static extern int SendSignal(int process, int signal);
+
+    [DllImport(MainProgram, EntryPoint = "sigaction")]
     private static extern int ReadAction(int signal, nint none, [Out] nint[] action);
 
-    [DllImport("libc", EntryPoint = "signal")]
+    [DllImport(MainProgram, EntryPoint = "signal")]
     private static extern nint SetHandler(int signal, nint handler);
 }

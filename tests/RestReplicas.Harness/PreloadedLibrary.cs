@@ -7,7 +7,14 @@ internal sealed class PreloadedLibrary(string source)
     private readonly Lazy<Task<string>> _file = new(() => Compile(source));
 
     /// <summary>The path of the compiled library.</summary>
-    public Task<string> Compiled => _file.Value;
+    public Task<string> Compiled
+    {
+        get
+        {
+            Needs.Linux("preload a library");
+            return _file.Value;
+        }
+    }
 
     /// <summary>Before the replica starts.</summary>
     public async Task PreloadInto(ReplicaProcess node) => node.Preload(await Compiled);

@@ -1,3 +1,5 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness;
 
 /// <summary>The kernel's table of processes.</summary>
@@ -6,12 +8,7 @@ internal static class ProcessTable
     /// <summary>Children, their children, and so on.</summary>
     public static IReadOnlyList<int> Descendants(int process)
     {
-        var table = Directory.EnumerateDirectories("/proc")
-            .Select(folder => int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
-            .Where(id => id > 0)
-            .Select(id => (Id: id, Stat: Stat(id)))
-            .Where(p => p.Stat is not null)
-            .ToLookup(p => p.Stat!.Value.Parent, p => p.Id);
+        var table = All().ToLookup(entry => entry.Parent, entry => entry.Id);
         var found = new List<int>(table[process]);
         for (var i = 0; i < found.Count; i++)
         {
@@ -22,11 +19,15 @@ internal static class ProcessTable
     }
 
     /// <summary>A zombie does not run: it only waits for somebody to ask how it ended.</summary>
-    public static bool Runs(int process) => Stat(process) is { State: not 'Z' };
+    public static bool Runs(int process) => CurrentSystem.IsWindows ? RunsOnWindows(process) : Find(process) is { State: not 'Z' };
+
+    /// <summary>Whether a signal has stopped the process.</summary>
+    public static bool IsStopped(int process) => Find(process) is { State: 'T' };
 
     /// <summary>For how long its threads, all together, were ready to run and had no processor, because others were busy on them.</summary>
     public static TimeSpan CpuWaitTime(int process)
     {
+        Needs.Linux("see how long a process waits for a processor");
         try
         {
             return TimeSpan.FromMicroseconds(Directory.GetDirectories($"/proc/{process}/task").Sum(MicrosecondsWaited));
@@ -50,18 +51,57 @@ internal static class ProcessTable
         }
     }
 
-    private static (char State, int Parent)? Stat(int process)
+    private static IEnumerable<Entry> All() => CurrentSystem.IsLinux
+        ? Directory.EnumerateDirectories("/proc").Where(folder => Path.GetFileName(folder).All(char.IsAsciiDigit)).SelectMany(ReadProc)
+        : AskPs("-A");
+
+    private static Entry? Find(int process) => (CurrentSystem.IsLinux ? ReadProc($"/proc/{process}") : AskPs("-p", $"{process}")).FirstOrDefault();
+
+    /// <summary>A small Linux system has no <c>ps</c>. Returns nothing if the process has ended.</summary>
+    private static Entry[] ReadProc(string folder)
     {
         try
         {
             // "123 (a name, with anything in it) S 1 …"
-            var text = File.ReadAllText($"/proc/{process}/stat");
+            var text = File.ReadAllText($"{folder}/stat");
             var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-            return (fields[0][0], int.Parse(fields[1], CultureInfo.InvariantCulture));
+            return [Entry.Parse(Path.GetFileName(folder), parent: fields[1], state: fields[0])];
         }
         catch (IOException)
         {
-            return null;
+            return [];
         }
+    }
+
+    private static Entry[] AskPs(params string[] selection)
+    {
+        Needs.Unix("list processes");
+        string[] arguments = [.. selection, "-o", "pid=", "-o", "ppid=", "-o", "state="];
+        var start = new ProcessStartInfo(Needs.Program("ps"), arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var ps = Process.Start(start)!;
+        var lines = ps.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return [.. lines
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(fields => Entry.Parse(fields[0], parent: fields[1], state: fields[2]))
+            .Where(entry => entry.Id != ps.Id)];
+    }
+
+    private static bool RunsOnWindows(int process)
+    {
+        try
+        {
+            Process.GetProcessById(process).Dispose();
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    private sealed record Entry(int Id, int Parent, char State)
+    {
+        public static Entry Parse(string id, string parent, string state) =>
+            new(int.Parse(id, CultureInfo.InvariantCulture), int.Parse(parent, CultureInfo.InvariantCulture), state[0]);
     }
 }

@@ -6,7 +6,7 @@ namespace RestReplicas.Harness;
 internal static class Programs
 {
     public static string DotNet { get; } =
-        Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet"));
+        Needs.Program(Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet")));
 
     public static string Replica => Compiled("RestReplicas");
 

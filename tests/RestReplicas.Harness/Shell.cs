@@ -1,6 +1,6 @@
 namespace RestReplicas.Harness;
 
-/// <summary>Short commands of the system: the network's, the disks'.</summary>
+/// <summary>Short commands of a Linux system: the network's, the disks'.</summary>
 internal static class Shell
 {
     public static async Task Do(string program, string arguments, string input = "")
@@ -15,6 +15,7 @@ internal static class Shell
     /// <param name="arguments">With blanks between them.</param>
     public static async Task<(int Code, string Output)> Try(string program, string arguments, string input = "")
     {
+        Needs.Linux($"run {Path.GetFileName(program)}");
         using var process = new Process
         {
             StartInfo = new(Needs.Program(program), arguments.Split(' '))

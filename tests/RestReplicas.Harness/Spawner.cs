@@ -1,14 +1,16 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness;
 
 /// <summary>
 /// Starts processes that the kernel kills when the test run ends, however it ends (<c>setpriv --pdeathsig</c>). It does so
-/// at the end of the *thread* that started them, hence one thread that never ends. Without setpriv, a run that is killed may leave
-/// processes behind.
+/// at the end of the *thread* that started them, hence one thread that never ends. Without setpriv, which only Linux has, a run
+/// that is killed may leave processes behind.
 /// </summary>
 internal static class Spawner
 {
     private static readonly BlockingCollection<Action> Work = [];
-    private static readonly string? SetPriv = Needs.Find("setpriv");
+    private static readonly string? SetPriv = CurrentSystem.IsLinux ? Needs.Find("setpriv") : null;
 
     static Spawner()
     {

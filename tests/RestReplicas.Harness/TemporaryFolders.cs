@@ -1,3 +1,5 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness;
 
 /// <summary>What a test leaves on disk.</summary>
@@ -15,12 +17,14 @@ internal static class TemporaryFolders
     /// <param name="temporary">The folder that has the temporary ones.</param>
     public static void DeleteAbandoned(string temporary)
     {
-        var mounts = File.ReadAllText("/proc/mounts");
+        var mounts = Mounts.Read();
         foreach (var folder in Directory.GetDirectories(temporary, $"{Prefix}*-*"))
         {
             var name = Path.GetFileName(folder);
             var isOfTest = int.TryParse(name[Prefix.Length..name.LastIndexOf('-')], CultureInfo.InvariantCulture, out var process);
-            var hasDisk = mounts.Contains(name, StringComparison.Ordinal); // it may be frozen, and a deletion would never end
+
+            // A disk may be frozen, and a deletion would never end.
+            var hasDisk = mounts.Any(mount => mount.Contains(name, StringComparison.Ordinal));
             if (!isOfTest || ProcessTable.Runs(process) || hasDisk)
             {
                 continue;
@@ -50,10 +54,13 @@ internal static class TemporaryFolders
             {
                 Directory.Delete(folder, recursive: true);
             }
-            catch (IOException) when (watch.Elapsed < Limit)
+            catch (Exception error) when (IsInUse(error) && watch.Elapsed < Limit)
             {
                 Thread.Sleep(Pause);
             }
         }
     }
+
+    /// <summary>Windows denies access to a file that is still open, or mapped.</summary>
+    private static bool IsInUse(Exception error) => error is IOException || (CurrentSystem.IsWindows && error is UnauthorizedAccessException);
 }

@@ -78,6 +78,11 @@ internal sealed class TestCluster
 
     public TestCluster(ClusterShape shape)
     {
+        if (shape.HasSeparateAddresses)
+        {
+            Needs.Linux("listen on several loopback addresses");
+        }
+
         (Testbed, _hasDiskFaults) = (shape.Testbed, shape.HasDiskFaults);
         HasLongTimeouts = !shape.HasDefaultTimeouts || shape.HasStableLeader;
         var timing = shape.HasStableLeader ? LongTimeouts.Concat(StableLeaderTimeouts) : LongTimeouts;
@@ -270,7 +275,7 @@ internal sealed class TestCluster
             File.Copy(log, copy, overwrite: true);
             if (show)
             {
-                TestContext.Current.TestOutputHelper?.WriteLine($"--- the end of {copy}\n{string.Join('\n', File.ReadLines(log).TakeLast(40))}");
+                TestContext.Current.TestOutputHelper?.WriteLine($"--- the end of {copy}\n{string.Join('\n', File.ReadLines(copy).TakeLast(40))}");
             }
         }
     }

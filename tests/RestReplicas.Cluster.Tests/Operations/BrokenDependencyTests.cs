@@ -122,10 +122,7 @@ public sealed class BrokenDependencyTests : ClusterTest
         }
 
         _authority.Issue(node.Name);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(_authority.Key(node.Name), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        }
+        Permissions.MakePrivate(_authority.Key(node.Name));
 
         settings["Tls__PeerCertificate"] = _authority.Certificate(node.Name);
         settings["Tls__PeerKey"] = _authority.Key(node.Name);

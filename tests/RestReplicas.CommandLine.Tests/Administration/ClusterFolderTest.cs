@@ -15,7 +15,11 @@ public abstract class ClusterFolderTest : FolderTest
     /// Hides the system's root certificates, which a cluster with its own authority does not need. Loading them takes a third or more of
     /// a command's processor time, and counts towards the ten seconds in which the command expects a status.
     /// </summary>
-    private static readonly string[] NoSystemRoots = ["SSL_CERT_FILE=/nonexistent", "SSL_CERT_DIR=/nonexistent"];
+    private static readonly Dictionary<string, string?> NoSystemRoots = new()
+    {
+        ["SSL_CERT_FILE"] = "/nonexistent",
+        ["SSL_CERT_DIR"] = "/nonexistent",
+    };
 
     /// <summary>Each poll starts a process, which competes with the nodes for the processors.</summary>
     private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(500);
@@ -27,7 +31,7 @@ public abstract class ClusterFolderTest : FolderTest
     protected static string Address(string host = "127.0.0.1") => $"{host}:{Ports.FreeForLocal()}";
 
     protected static Task<string> RunIn(string folder, string words, int code = 0) =>
-        Cli.Output(CommandIn(folder, words.Split(' ')), code);
+        Cli.Output([.. Cli.Local, .. words.Split(' ')], code, NoSystemRoots, folder);
 
     protected Task<string> Run(string words, int code = 0) => RunIn(Shop, words, code);
 
@@ -78,7 +82,7 @@ public abstract class ClusterFolderTest : FolderTest
 
         async Task<bool> IsWell()
         {
-            var (code, output) = await Cli.Run(CommandIn(folder ?? Shop, ["cluster", "status", "--json"]));
+            var (code, output) = await Cli.Run([.. Cli.Local, "cluster", "status", "--json"], NoSystemRoots, folder ?? Shop);
             status = JsonNode.Parse(output)!;
             var warnings = status["warnings"]!.AsArray().GetValues<string>().ToList();
             Assert.Equal(warnings.Count == 0 ? 0 : 1, code);
@@ -92,11 +96,6 @@ public abstract class ClusterFolderTest : FolderTest
         }
     }
 
-    private protected ChildProcess Serve(string node, params string[] settings)
-    {
-        var command = CommandIn(PathOf(node), ["serve", .. Patience, .. settings]);
-        return Own(new ChildProcess(command[0], command[1..]));
-    }
-
-    private static string[] CommandIn(string folder, string[] words) => [.. Cli.In(folder), .. NoSystemRoots, .. Cli.Local, .. words];
+    private protected ChildProcess Serve(string node, params string[] settings) =>
+        Own(new ChildProcess(Programs.DotNet, [Programs.Local, "serve", .. Patience, .. settings], NoSystemRoots, folder: PathOf(node)));
 }

@@ -60,7 +60,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
         await Put("piped", new { n = 1 });
         await Task.WhenAll(Enumerable.Range(0, 4).Select(i => Put("large", new { text = new string('x', 1_000_000) }, $"{i}")));
         string[] export = [Programs.DotNet, Programs.Local, "export", "--from", served.Urls[0].ToString(), "--collection", "piped"];
-        await using var shell = new ChildProcess("/usr/bin/env", ["--chdir", Folder, "sh", "-c", line, "sh", .. export]);
+        await using var shell = new ChildProcess("sh", ["-c", line, "sh", .. export], folder: Folder);
         await shell.WaitForExit();
         Assert.True(
             expected.Length == shell.Output.Count && expected.Zip(shell.Output).All(pair => FileSystemName.MatchesSimpleExpression(pair.First, pair.Second)),

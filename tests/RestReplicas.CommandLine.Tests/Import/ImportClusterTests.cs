@@ -161,7 +161,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         Assert.Equal(2, (await Import(Path.Combine(Folder, "x.ndjson"), "secrets")).Code);
         foreach (var file in new[] { exported, backup, Path.Combine(Folder, "x.rejected.ndjson") })
         {
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
+            Permissions.AssertPrivate(file);
         }
     }
 
@@ -237,8 +237,9 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     private ChildProcess Start(string file, string collection, params string[] options) => new(
-        "/usr/bin/env",
-        ["--chdir", Folder, Programs.DotNet, Programs.Local, "import", file, "--to", served.Urls[0].ToString(), "--collection", collection, .. options]);
+        Programs.DotNet,
+        [Programs.Local, "import", file, "--to", served.Urls[0].ToString(), "--collection", collection, .. options],
+        folder: Folder);
 
     private async Task<(int Code, string Output)> Import(string file, string collection, params string[] options)
     {

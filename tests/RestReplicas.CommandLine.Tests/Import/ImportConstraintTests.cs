@@ -179,7 +179,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
         }
 
         string[] import = ["import", Input, "--to", served.Urls[0].AbsoluteUri, "--collection", _name, $"--replace={replaces}"];
-        return await Cli.Output([.. Cli.In(Folder), .. Cli.Local, .. import], code);
+        return await Cli.Output([.. Cli.Local, .. import], code, folder: Folder);
     }
 
     private async Task<List<string>> Export()

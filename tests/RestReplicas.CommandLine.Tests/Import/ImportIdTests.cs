@@ -104,7 +104,7 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     }
 
     private Task<string> Run(string words, int code = 0) =>
-        Cli.Output([.. Cli.In(served.Folder), .. Cli.Local, .. words.Split(' ', StringSplitOptions.RemoveEmptyEntries)], code);
+        Cli.Output([.. Cli.Local, .. words.Split(' ', StringSplitOptions.RemoveEmptyEntries)], code, folder: served.Folder);
 
     private async Task<IEnumerable<string?>> ReadIds() => (await Read(_name)).Select(item => item.GetProperty("id").GetString());
 

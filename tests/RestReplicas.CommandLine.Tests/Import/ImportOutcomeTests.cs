@@ -127,10 +127,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 
         var corrected = (await File.ReadAllTextAsync(kept, Cancelled)).Replace("Otto", $"Otto{separator}Jena{separator}Markt", StringComparison.Ordinal);
         Assert.Equal(["""{"name":"Otto","town":"Jena","street":"Markt"}"""], ImportReader.Documents("corrected.csv", corrected));
-        if (!OperatingSystem.IsWindows())
-        {
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(kept));
-        }
+        Permissions.AssertPrivate(kept);
     }
 
     [Fact]

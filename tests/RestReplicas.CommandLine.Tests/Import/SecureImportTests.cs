@@ -85,7 +85,7 @@ public sealed class SecureImportTests : ClusterTest
 
     /// <returns>What the command prints.</returns>
     private Task<string> Run(Dictionary<string, string?> environment, string[] arguments) =>
-        Cli.Output([.. Cli.In(Folder), .. Cli.Local, .. arguments], environment: environment);
+        Cli.Output([.. Cli.Local, .. arguments], environment: environment, folder: Folder);
 
     /// <summary>Beside the address that the harness knows, each node has one with TLS, which is its public one.</summary>
     private async Task<TestCluster> StartWithTls(TestAuthority authority)

@@ -173,7 +173,7 @@ public sealed class LocalTests : FolderTest
 
     /// <summary>Without warmups, which are most of what a start takes.</summary>
     private ChildProcess Start(string[]? options = null, Dictionary<string, string?>? environment = null) =>
-        new("/usr/bin/env", ["Node__Rehearse=false", .. Cli.Local, "--port", $"{_port}", "--data", Folder, .. options ?? []], environment);
+        new(Programs.DotNet, [Programs.Local, "--port", $"{_port}", "--data", Folder, .. options ?? []], Cli.WithoutWarmup(environment));
 
     /// <summary>The one that was announced last.</summary>
     private static string Leader(ChildProcess local) => local.Output.Last(l => l.Contains(" leads (", StringComparison.Ordinal))[..2];

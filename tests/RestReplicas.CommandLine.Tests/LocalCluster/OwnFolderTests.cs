@@ -31,8 +31,8 @@ public sealed class OwnFolderTests : FolderTest
     public async Task A_local_cluster_starts_and_stops_cleanly_despite_an_invalid_appsettings_json_in_the_working_directory()
     {
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), """{"Documents":{"MaxBytes":"those of another program"}}""", TestContext.Current.CancellationToken);
-        string[] command = ["--chdir", Folder, "Node__Rehearse=false", Programs.DotNet, Programs.Local, "--replicas", "1", "--redis", "none"];
-        await using var local = new ChildProcess("/usr/bin/env", [.. command, "--port", Ports.FreeForLocal().ToString(CultureInfo.InvariantCulture)]);
+        string[] arguments = [Programs.Local, "--replicas", "1", "--redis", "none", "--port", $"{Ports.FreeForLocal()}"];
+        await using var local = new ChildProcess(Programs.DotNet, arguments, Cli.WithoutWarmup(), folder: Folder);
         await local.WaitForLine("Ctrl-C");
         Assert.Contains(local.Output, line => line.StartsWith("Redis: no Redis", StringComparison.Ordinal));
         await local.Stop(Posix.SigInt);
@@ -43,6 +43,7 @@ public sealed class OwnFolderTests : FolderTest
     [Fact]
     public async Task The_printed_restart_command_quotes_the_data_folder_as_one_shell_argument()
     {
+        Needs.Unix("run a command in sh");
         const string data = "/home/O'Brien/my $data";
         var line = StartCommand.LineFor(new Member("n2", "n2", 8082, 9082, $"{data}/n2"));
         var lastArgument = await Cli.Output(["/bin/sh", "-c", $"for word in {line}; do :; done; echo \"$word\""]);

@@ -39,8 +39,7 @@ public sealed class SeveralClustersTests : FolderTest
         Assert.Matches("^.*--port 64400 .*65602.*$", await Cli.Output([.. Cli.Local, "--clusters", "3", "--port", "64400", "--data", Folder], code: 1));
 
     private ChildProcess Start(params string[] options) => new(
-        "/usr/bin/env",
-        ["Node__Rehearse=false", Programs.DotNet, Programs.Local, .. options, "--port", _port.ToString(CultureInfo.InvariantCulture), "--data", Folder]);
+        Programs.DotNet, [Programs.Local, .. options, "--port", $"{_port}", "--data", Folder], Cli.WithoutWarmup());
 
     private static async Task<HttpStatusCode> Put(HttpClient http, Uri cluster) => (await http.Put($"{cluster}v1/orders/1?timeout=60000", "{}")).Status;
 

@@ -1,3 +1,5 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness.Disks;
 
 /// <summary>A small file system of its own for one replica, in an image on a loop device: it can be full, and it can hang.</summary>
@@ -21,7 +23,8 @@ internal sealed class Disk : IAsyncDisposable
     /// <returns>Null if this machine or user cannot mount a disk.</returns>
     public static async Task<Disk?> TryMake(string folder)
     {
-        if (Environment.UserName != "root" || Needs.Find("mkfs.ext4") is null || Needs.Find("fsfreeze") is null)
+        var isRootOfLinux = CurrentSystem.IsLinux && Environment.UserName == "root";
+        if (!isRootOfLinux || Needs.Find("mkfs.ext4") is null || Needs.Find("fsfreeze") is null)
         {
             return null;
         }

@@ -16,9 +16,10 @@ internal sealed class SmallDisk : IDisposable
 
     private string Filler => System.IO.Path.Combine(Path, "filler");
 
-    /// <summary>Returns null if this user or machine cannot mount a file system.</summary>
+    /// <summary>Returns null if this user or machine cannot mount a file system. Skips the test on other systems than Linux.</summary>
     public static SmallDisk? TryMount(int megabytes)
     {
+        Needs.Linux("mount a file system");
         if (Xfs.IsSelected)
         {
             return MountXfs(megabytes);

@@ -17,6 +17,7 @@ internal sealed class DelayProxy : IDisposable
     /// <param name="roundTripOf">Takes the port of a new caller, and returns the function for its current round trip.</param>
     public DelayProxy(int target, Func<int, Func<TimeSpan>> roundTripOf)
     {
+        Needs.Linux("wait for fractions of a millisecond");
         _target = target;
         _roundTripOf = roundTripOf;
         _listener.Start();

@@ -1,3 +1,5 @@
+using RestReplicas.Platform;
+
 namespace RestReplicas.Harness.Networks;
 
 /// <summary>
@@ -27,7 +29,8 @@ internal sealed class Namespaces : IAsyncDisposable
     /// <returns>Null: this machine, or this user, cannot have them.</returns>
     public static async Task<Namespaces?> TryCreate(int members)
     {
-        if (Environment.UserName != "root" || Needs.Find("ip") is null || Needs.Find("nft") is null || Needs.Find("tc") is null)
+        var isRootOfLinux = CurrentSystem.IsLinux && Environment.UserName == "root";
+        if (!isRootOfLinux || Needs.Find("ip") is null || Needs.Find("nft") is null || Needs.Find("tc") is null)
         {
             return null;
         }

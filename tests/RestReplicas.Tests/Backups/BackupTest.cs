@@ -7,11 +7,7 @@ public abstract class BackupTest : FolderTest
     protected string Write(string name, string text)
     {
         File.WriteAllText(Path.Combine(Folder, name), text);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(Path.Combine(Folder, name), UnixFileMode.UserRead | UnixFileMode.UserWrite); // nodes warn of other secrets
-        }
-
+        Permissions.MakePrivate(Path.Combine(Folder, name));
         return Path.Combine(Folder, name);
     }
 

@@ -33,14 +33,14 @@ public sealed class LostFileTests : FolderTest
         await Delete(node, "replica.db-wal");
 
         await UntilRestartIsAdvised(node);
-        var database = await File.ReadAllBytesAsync(node.Data.Database, Cancelled);
+        var database = LiveFile.ReadAllBytes(node.Data.Database);
         Assert.True(database.AsSpan().IndexOf("in the WAL"u8) >= 0);
     }
 
     [Fact]
     public void A_database_behind_a_link_is_not_lost()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege there.");
+        Needs.Unix("create a link");
         var target = Path.Combine(Directory.CreateDirectory(Folder).FullName, "elsewhere.db");
         using var writer = SqliteConnections.OpenWriter(target, create: true);
         var files = new DatabaseFiles();
@@ -79,7 +79,7 @@ public sealed class LostFileTests : FolderTest
     [Fact]
     public void A_failed_stat_is_no_loss_but_another_file_with_the_same_name_is()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has inodes here.");
+        Needs.Linux("compare inodes");
         var generation = Directory.CreateDirectory(Path.Combine(Folder, "gen-1")).FullName;
         var database = Path.Combine(generation, "replica.db");
         using var writer = SqliteConnections.OpenWriter(database, create: true);
@@ -105,7 +105,7 @@ public sealed class LostFileTests : FolderTest
 
     private static async Task Delete(WebNode node, string files)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows does not delete an open database.");
+        Needs.Unix("delete an open database");
         Array.ForEach(Directory.GetFiles(node.Data.Generation, files), File.Delete);
         await node.Until(status => status.Warnings.Any(warning => warning.ContainsAll("replica.db", "was deleted")));
     }

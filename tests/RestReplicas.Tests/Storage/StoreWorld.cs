@@ -395,7 +395,7 @@ internal sealed class StoreWorld : IDisposable
         // Skip the lock file, which this process holds.
         foreach (var file in Directory.EnumerateFiles(Path, "*", SearchOption.AllDirectories).Where(f => System.IO.Path.GetFileName(f) != "lock"))
         {
-            File.Copy(file, System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, file)));
+            LiveFile.Copy(file, System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, file)));
         }
 
         return root;

@@ -137,7 +137,7 @@ public sealed class DrainingTests : FolderTest
     [Fact]
     public async Task A_connection_in_the_listen_backlog_is_still_accepted_while_draining()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems cannot refuse new connections and keep the queue.");
+        Needs.Linux("refuse new connections and keep the queue");
         var factory = new ConnectionListenerFactory(Options.Create(new SocketTransportOptions()), new(), new(), NullLoggerFactory.Instance);
         factory.Time = _clock;
         var port = Ports.Free();

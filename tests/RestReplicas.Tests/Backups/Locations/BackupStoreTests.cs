@@ -69,7 +69,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         await store.RemoveUnfinished("shop", Name("shop", 2).At, Cancelled);
 
         Assert.Equal(Name("shop", 2), Assert.Single(await store.List("shop", Cancelled)).Name);
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(Folder, Name("shop", 2).ToString())));
+        Permissions.AssertPrivate(Path.Combine(Folder, Name("shop", 2).ToString()));
         Assert.False(File.Exists(left));
         Assert.True(File.Exists(running));
     }

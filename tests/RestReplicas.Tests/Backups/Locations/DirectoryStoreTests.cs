@@ -67,7 +67,8 @@ public sealed class DirectoryStoreTests : BackupTest
     [InlineData("log/shop/a")]
     public async Task Denied_access_to_another_users_folder_is_reported_with_both_user_ids(string name)
     {
-        Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
+        Needs.Linux("give files away");
+        Needs.Root(Environment.IsPrivilegedProcess, "give files away");
         await Store.AddSmall("log/shop/a/1.log", [1], Cancelled);
         var path = Path.Combine(Folder, name);
         Utility.Run("chmod", "-R", "a+rwx", Folder);

@@ -25,6 +25,7 @@ public sealed class DirectoryTests : FolderTest
     [Fact, UnsupportedOSPlatform("windows")]
     public void A_new_data_directory_is_owner_only_and_an_existing_directory_keeps_its_permissions()
     {
+        Needs.Unix("set permissions");
         const UnixFileMode own = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, shared = own | UnixFileMode.OtherExecute;
         using (var directory = DataDirectory.Open(Root, "test"))
         {
@@ -78,7 +79,7 @@ public sealed class DirectoryTests : FolderTest
     [Fact]
     public void A_data_directory_path_may_contain_special_characters()
     {
-        var path = Path.Combine(Root, OperatingSystem.IsWindows() ? "a b%20#c;é&" : "a b%20#c?d;é&'\\e");
+        var path = Path.Combine(Root, CurrentSystem.IsWindows ? "a b%20#c;é&" : "a b%20#c?d;é&'\\e");
         using (var directory = DataDirectory.Open(path, "test"))
         {
             Assert.True(File.Exists(Path.Combine(path, "gen-1", "replica.db")));
@@ -94,7 +95,7 @@ public sealed class DirectoryTests : FolderTest
     [Fact, UnsupportedOSPlatform("windows")]
     public void A_data_directory_opens_without_read_permission_on_its_parent()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows opens no directories.");
+        Needs.Linux("run a thread as another user");
         const UnixFileMode passable = UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
             | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
         File.SetUnixFileMode(Folder, passable);
@@ -117,7 +118,7 @@ public sealed class DirectoryTests : FolderTest
     [Fact, UnsupportedOSPlatform("windows")]
     public void Startup_fails_without_quarantining_the_data_if_the_database_directory_lacks_read_permission()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has other permissions.");
+        Needs.Linux("run a thread as another user");
         File.SetUnixFileMode(Folder, (UnixFileMode)0b111_111_111);
         AsNobody(() =>
         {

@@ -127,8 +127,8 @@ public sealed class WalWriteBufferTests : FolderTest
     private SqliteConnection Crashed(string file, int round)
     {
         var copy = Path.Combine(Folder, $"{round}.db");
-        File.Copy(file, copy);
-        File.Copy(file + "-wal", copy + "-wal");
+        LiveFile.Copy(file, copy);
+        LiveFile.Copy(file + "-wal", copy + "-wal");
         return SqliteConnections.OpenReader(copy);
     }
 

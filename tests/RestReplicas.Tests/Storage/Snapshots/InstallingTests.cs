@@ -233,6 +233,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_snapshot_install_leaves_no_file_of_the_old_database_open()
     {
+        Needs.Linux("list the open files");
         await _target.Run(Put("mine"));
         Assert.NotNull(_target.Body("mine"));
         _target.Install(await _source.SendSnapshot(_target), _hard);

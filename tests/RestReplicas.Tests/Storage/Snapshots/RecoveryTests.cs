@@ -158,7 +158,8 @@ public sealed class RecoveryTests : StoreTest, IAsyncLifetime
     [Fact]
     public async Task Files_recovered_by_root_belong_to_the_owner_of_the_data_directory()
     {
-        Needs.Root(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "give files away");
+        Needs.Linux("give files away");
+        Needs.Root(Environment.IsPrivilegedProcess, "give files away");
         World.Close();
         Utility.Run("chown", "4321:1234", World.Path);
         DataDirectory.Recover(World.Path, null, "test", new("n1"), _ => { }, force: false);

@@ -218,7 +218,7 @@ public sealed class SavingTests : StoreTest
     [Fact]
     public async Task The_WAL_checkpoint_thread_has_a_lower_priority_than_the_writer_thread()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "only there has a thread a priority of its own");
+        Needs.Linux("give a thread a priority of its own");
         const int lowest = 19; // the test itself may have been started with it
         await Eventually.Holds(() => (Niceness("checkpoint"), Niceness("storage")) is ([_, ..] copying, [_, ..] writing)
                 && copying.TrueForAll(n => n == lowest || n > writing.Max()));
