@@ -1,0 +1,42 @@
+using Dapper;
+using RestReplicas.Storage.Sqlite;
+
+namespace RestReplicas.Tests.Platform;
+
+/// <summary>On Linux, .NET's own methods would pass, too. <c>MacOSTests</c> shows the difference there.</summary>
+public sealed class SqliteFilesTests : FolderTest
+{
+    private string Database => Path.Combine(Folder, "replica.db");
+
+    [Fact]
+    public void A_database_that_SQLite_has_locked_can_be_opened()
+    {
+        using var writer = SqliteConnections.OpenWriter(Database, create: true);
+        writer.Run("CREATE TABLE books (title)");
+        var header = new byte[15];
+
+        using var file = SqliteFiles.Open(Database, FileAccess.Read);
+        file.ReadExactly(header);
+
+        Assert.Equal("SQLite format 3", Encoding.ASCII.GetString(header));
+    }
+
+    [Fact]
+    public void SQLite_can_write_a_new_file_that_is_still_open()
+    {
+        using var file = SqliteFiles.Open(Database, FileAccess.Write, FileMode.CreateNew);
+
+        using var writer = SqliteConnections.OpenScratch(Database);
+        writer.Run("CREATE TABLE books (title); INSERT INTO books VALUES ('Edda')");
+
+        Assert.Equal("Edda", writer.QuerySingle<string>("SELECT title FROM books"));
+    }
+
+    [Fact]
+    public void The_error_for_a_missing_file_names_the_file()
+    {
+        var error = Assert.ThrowsAny<IOException>(() => SqliteFiles.Open(Database, FileAccess.Write));
+
+        Assert.Contains(Database, error.Message, StringComparison.Ordinal);
+    }
+}
