@@ -9,17 +9,26 @@ public sealed class DirectoryTests : FolderTest
     private string Root => Path.Combine(Folder, "n1");
 
     [Fact]
-    public void A_data_directory_in_use_is_locked_against_a_second_open_and_other_processes()
+    public void A_data_directory_in_use_is_locked_against_a_second_open()
     {
         using (DataDirectory.Open(Root, "test"))
         {
             Assert.Contains("in use", Refusal(), StringComparison.Ordinal);
             Assert.Contains(Root, Refusal(), StringComparison.Ordinal);
+        }
+
+        DataDirectory.Open(Root, "test").Dispose();
+    }
+
+    [Fact]
+    public void A_data_directory_in_use_is_locked_against_other_processes()
+    {
+        using (DataDirectory.Open(Root, "test"))
+        {
             Assert.Equal(1, Flock());
         }
 
         Assert.Equal(0, Flock());
-        DataDirectory.Open(Root, "test").Dispose();
     }
 
     [Fact, UnsupportedOSPlatform("windows")]
@@ -85,7 +94,9 @@ public sealed class DirectoryTests : FolderTest
             Assert.True(File.Exists(Path.Combine(path, "gen-1", "replica.db")));
             StoreWorld.Load(directory);
             using var reader = SqliteConnections.OpenReader(directory.Database);
-            Assert.Equal(directory.Database, reader.DataSource);
+
+            // SQLite follows links, and on macOS the folder for temporary files is behind one.
+            Assert.EndsWith(Path.GetRelativePath(Folder, directory.Database), reader.DataSource, StringComparison.Ordinal);
         }
 
         Assert.Equal([path], Directory.GetDirectories(Root));
