@@ -5,7 +5,7 @@ WORKDIR /source
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY src/RestReplicas.Protocol/RestReplicas.Protocol.csproj src/RestReplicas.Protocol/
 COPY src/RestReplicas/RestReplicas.csproj src/RestReplicas/JavaScriptClient.targets src/RestReplicas/
-COPY src/BannedSymbols.txt src/CompileAhead.targets src/ThirdPartyNotices.targets src/CollectNotices.cs src/
+COPY src/BannedSymbols.txt src/CompileAhead.targets src/Crossgen.targets src/ThirdPartyNotices.targets src/CollectNotices.cs src/
 RUN dotnet restore src/RestReplicas
 COPY .editorconfig* appsettings.json ./
 COPY src/RestReplicas.Protocol src/RestReplicas.Protocol
