@@ -43,7 +43,7 @@ internal sealed class ClusterFolder(string root, ClusterDescription? description
         .OrderBy(file => file.Name, StringComparer.Ordinal);
 
     public IEnumerable<(string Path, string Hash)> HashFiles(string subfolder) => ListFiles(PathOf(subfolder))
-        .Select(file => ($"{subfolder}/{file.Name}", Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file.FullName)))));
+        .Select(file => ($"{subfolder}/{file.Name}", Convert.ToHexStringLower(SHA256.HashData(PortableFile.Read(file.FullName)))));
 
     public string PathOf(string file) => Path.Combine(root, file);
 

@@ -84,7 +84,7 @@ internal sealed class Machines(DeploymentSetup setup) : IDisposable
 
     private static Dictionary<string, byte[]> ReadFiles(NodeFolder node, byte[] record)
     {
-        var files = ClusterFolder.ListFiles(node.Root).ToDictionary(file => file.Name, file => File.ReadAllBytes(file.FullName));
+        var files = ClusterFolder.ListFiles(node.Root).ToDictionary(file => file.Name, file => PortableFile.Read(file.FullName));
         files[FileNames.Deployed] = record;
         if (node.Permits.IsFirstStart)
         {

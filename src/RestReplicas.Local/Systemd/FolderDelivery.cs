@@ -63,9 +63,10 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
     private string? FindCopied(string path) =>
         Content.FirstOrDefault(name => Installed.PathOf(name) == Path.GetFullPath(path, Installed.Root));
 
+    /// <summary>Whether the installed file is missing, or differs in more than its line ends.</summary>
     public bool IsChanged(string name) =>
         !File.Exists(Installed.PathOf(name))
-        || !File.ReadAllBytes(Installed.PathOf(name)).AsSpan().SequenceEqual(File.ReadAllBytes(Source.PathOf(name)));
+        || !PortableFile.Read(Installed.PathOf(name)).AsSpan().SequenceEqual(PortableFile.Read(Source.PathOf(name)));
 
     private void MergeRevokedKeys(Action<string>? setAccess)
     {

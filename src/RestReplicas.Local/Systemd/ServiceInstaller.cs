@@ -31,7 +31,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     /// <summary>The node's view before its restart; null if it gave none.</summary>
     private ClusterState? _before;
 
-    private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile))}\n";
+    private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile).ReplaceLineEndings("\n"))}\n";
 
     /// <summary>Whether <c>cluster deploy</c> installs. It has no --force, and checks itself that all nodes become ready.</summary>
     public bool IsDeployment { get; init; }

@@ -7,9 +7,11 @@ namespace RestReplicas.CommandLine;
 /// <summary>Creates and reads the entries of a keys file as JSON, so that all other entries stay as they are.</summary>
 internal static class KeyEntries
 {
+    /// <summary>Has Linux's line ends on every system, so that a file does not depend on the computer that wrote it.</summary>
     public static readonly JsonSerializerOptions Readable = new()
     {
         WriteIndented = true,
+        NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 

@@ -31,6 +31,19 @@ public sealed class RolloutTests : ClusterFolderTest
     }
 
     [Fact]
+    public async Task A_folder_whose_line_ends_were_converted_changes_no_machine()
+    {
+        await DeployFirst();
+        foreach (var file in Directory.GetFiles(Shop, "*", SearchOption.AllDirectories))
+        {
+            File.WriteAllText(file, File.ReadAllText(file).ReplaceLineEndings("\r\n"));
+        }
+
+        await Expect(0, "");
+        Assert.Equal("1", Read("revision"));
+    }
+
+    [Fact]
     public async Task A_voter_that_was_added_before_the_first_deployment_is_promoted_only_when_there_is_a_leader()
     {
         await Init("n2=127.0.0.2");
@@ -233,7 +246,8 @@ public sealed class RolloutTests : ClusterFolderTest
     }
 
     private bool HasFolder(SimulatedMachine machine, NodeFolder node) => machine.Program == _program
-        && ClusterFolder.ListFiles(node.Root).All(file => machine.Files.GetValueOrDefault(file.Name) == File.ReadAllText(file.FullName));
+        && ClusterFolder.ListFiles(node.Root)
+            .All(file => machine.Files.GetValueOrDefault(file.Name) == File.ReadAllText(file.FullName).ReplaceLineEndings("\n"));
 
     private void ChangeSetting() =>
         EditDescription(description => description["Settings"]!["Documents"] = new JsonObject { ["MaxBytes"] = 5000 });

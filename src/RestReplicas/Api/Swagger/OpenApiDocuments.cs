@@ -25,6 +25,7 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
     private static readonly JsonSerializerOptions Readable = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
+        NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
