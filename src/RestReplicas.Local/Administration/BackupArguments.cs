@@ -12,6 +12,11 @@ namespace RestReplicas.Local.Administration;
 /// <param name="S3Secret">The secret access key; null for a directory.</param>
 internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
 {
+    private const string Usage = "--backups takes s3://bucket/prefix, or an absolute path on the nodes, such as /mnt/backups.";
+
+    private const string GitBashAdvice =
+        "Git Bash rewrites arguments that begin with '/'. To prevent that, put MSYS_NO_PATHCONV=1 before the command.";
+
     private static readonly Option<string> Location = new("--backups")
     {
         Description = "The backup location: s3://bucket/prefix, or a directory on the nodes, best one that all have mounted",
@@ -39,7 +44,7 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
         S3Options.ForEach(command.Add);
     }
 
-    public static BackupArguments Read(ParseResult parsed)
+    public static BackupArguments Read(ParseResult parsed, NodePaths paths)
     {
         var location = parsed.GetValue(Location)!;
         var settings = new JsonObject { ["To"] = location, ["KeyFile"] = FileNames.BackupKey, ["GuardBootstrap"] = true };
@@ -48,9 +53,14 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
             return ReadS3(parsed, settings);
         }
 
-        if (!Path.IsPathRooted(location))
+        if (paths.IsForeign(location))
         {
-            throw new UserErrorException("--backups takes s3://bucket/prefix, or an absolute path on the nodes, such as /mnt/backups.");
+            throw new UserErrorException($"{Usage} '{location}' {NodePaths.ForeignReason} Nothing was written.\n{GitBashAdvice}");
+        }
+
+        if (!paths.IsAbsolute(location))
+        {
+            throw new UserErrorException(Usage);
         }
 
         return S3Options.Find(option => parsed.GetValue(option) is not null) is { } unused

@@ -54,10 +54,11 @@ internal static class InitCommand
         ClusterFolderCreator.RefuseExisting(root);
 
         var balancer = BalancerOption.Read(parsed);
-        var backups = BackupArguments.Read(parsed);
+        var voters = nodes.ToDictionary(node => node.Key, node => new NodeDescription { Address = node.Value.ToString(), Voter = true });
+        var backups = BackupArguments.Read(parsed, NodePaths.Of(voters.Values));
         var description = new ClusterDescription
         {
-            Nodes = nodes.ToDictionary(node => node.Key, node => new NodeDescription { Address = node.Value.ToString(), Voter = true }),
+            Nodes = voters,
             Balancer = balancer,
             Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
         };

@@ -121,9 +121,10 @@ internal sealed class ClusterDescription
         }
 
         Balancer?.Validate(Nodes);
+        var paths = NodePaths.Of(Nodes.Values);
         foreach (var name in Nodes.Keys)
         {
-            NodeFolder.ValidateSettings(SettingsOf(name), $"The settings of {name}");
+            NodeFolder.ValidateSettings(SettingsOf(name), $"The settings of {name}", paths);
         }
     }
 

@@ -16,6 +16,10 @@ internal sealed partial record NodeEndpoint(string Host, int Port)
 
     public string UrlHost => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host;
 
+    public bool IsLoopback => IPAddress.TryParse(Host, out var address)
+        ? IPAddress.IsLoopback(address)
+        : Host == "localhost" || Host.EndsWith(".localhost", StringComparison.Ordinal);
+
     /// <exception cref="UserErrorException">Other machines cannot connect to such an address.</exception>
     public static NodeEndpoint Parse(string text)
     {

@@ -40,11 +40,12 @@ internal sealed class NodeFolder(string root)
     public static Settings ParseSettings(string json, string source, Dictionary<string, string?>? overrides = null) =>
         Explain(source, () => Settings.Read(Load(json).AddInMemoryCollection(overrides).Build()));
 
-    /// <summary>Like <see cref="ParseSettings"/>, and also refuses the settings that only .NET reads.</summary>
-    public static void ValidateSettings(string json, string source) => Explain(source, () =>
+    /// <summary>Like <see cref="ParseSettings"/>, and also checks the paths, and the settings that only .NET reads.</summary>
+    public static void ValidateSettings(string json, string source, NodePaths paths) => Explain(source, () =>
     {
         var configuration = Load(json).Build();
         LoggingSettings.Check(configuration);
+        RefuseForeignPaths(configuration, paths);
         return Settings.Read(configuration);
     });
 
@@ -145,6 +146,20 @@ internal sealed class NodeFolder(string root)
         key.StartsWith("Tls:", StringComparison.OrdinalIgnoreCase)
         || key.EndsWith("File", StringComparison.OrdinalIgnoreCase)
         || key.Equals("Node:DataDirectory", StringComparison.OrdinalIgnoreCase);
+
+    private static void RefuseForeignPaths(IConfiguration configuration, NodePaths paths)
+    {
+        string[] otherPaths = ["Backups:To", "Lease:Authority"];
+        foreach (var (key, value) in configuration.AsEnumerable())
+        {
+            var isPath = IsPath(key) || otherPaths.Contains(key, StringComparer.OrdinalIgnoreCase);
+            if (isPath && value is not null && paths.IsForeign(value))
+            {
+                throw new StartupException(
+                    $"{key} '{value}' {NodePaths.ForeignReason} In {FileNames.Description}, write the path as the nodes see it.");
+            }
+        }
+    }
 
     private IEnumerable<KeyValuePair<string, string?>> ReadValues() =>
         Explain(SettingsFile, () => Load(File.ReadAllText(SettingsFile)).Build()).AsEnumerable().Where(pair => pair.Value is not null);
