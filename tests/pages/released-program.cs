@@ -43,7 +43,7 @@ internal static class Habits
         builder.Services.AddRestReplicas(options => options.Nodes = "http://127.0.0.1:8081");
         builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolver = Json.Default);
         await using var app = builder.Build();
-#if R5edd1175 || R1b186caa
+#if R5edd1175 || R1b186caa || R8ca6f05b
         app.MapGet("/", () => some);
 #else
         app.MapGet("/", () => query.Take(5));

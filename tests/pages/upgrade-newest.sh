@@ -2,9 +2,9 @@
 # LIMIT 3600
 source tests/pages/lib.bash
 source tests/pages/upgrade.bash
-# docs/operate/upgrades.md, from the newest release. After the next release, this commit moves to both lists of upgrade-others.sh.
+# docs/operate/upgrades.md, from the newest release. After the next release, this commit moves to the lists of upgrade-others.sh.
 
-released=1b186caa
+released=8ca6f05b
 upgrade_from $released
 grow_with $released
 replay_with $released

@@ -22,6 +22,9 @@ public sealed class UpgradeTests : ClusterTest
     /// <summary>The first release with queries in JSON and with the setting <c>Replication:KeepSlowLeader</c>.</summary>
     private static readonly Version ReleaseOfLevel6 = new(1, 0, 1785);
 
+    /// <summary>The first release whose nodes refuse no request while they stop.</summary>
+    private static readonly Version ReleaseOfLevel8 = new(1, 0, 2216);
+
     /// <summary>The oldest releases have the version 1.0.0, followed by a plus sign and their commit.</summary>
     private static Version EarlierVersion => Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
 
@@ -222,7 +225,7 @@ public sealed class UpgradeTests : ClusterTest
         {
             var stopping = load.Now;
             await node.Process.Stop();
-            if (node.Program == Earlier)
+            if (node.Program == Earlier && EarlierVersion < ReleaseOfLevel8)
             {
                 _stopsOfEarlier.Add((node.Name, stopping, load.Now));
             }
