@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes what compose.secure.yaml needs, in the folder secure/ beside this file: a certificate authority, certificates, the
-# cluster's secret and API keys. Needs openssl. Existing files are kept.
+# cluster's secret and API keys. Needs openssl, from OpenSSL or LibreSSL. Existing files are kept.
 #
 #   compose/secure.sh         prints the operators' key, once
 #   compose/secure.sh renew   makes new certificates; nodes load them while they run, HAProxy when it is restarted
@@ -31,32 +31,66 @@ mkdir -p secure && chmod 700 secure && cd secure
 umask 022
 mkdir -p n1 n2 n3 haproxy shared prometheus
 
+# Files are made in this folder, and moved to their places when they are complete. So the next run repeats a step that has failed.
+mkdir -p new
+trap 'rm -r new' EXIT
+
+# quietly ARGUMENT...: runs openssl, and shows its messages only if it fails. It also reports successes on standard error.
+quietly() {
+    openssl "$@" 2>new/messages && return
+    cat new/messages >&2
+    echo "This command failed: openssl $*" >&2
+    exit 1
+}
+
+# issue NAME OPTION...: makes the key new/key, and its certificate new/pem with the extensions on standard input. The options say who signs.
+# It relies on no default for the curve's encoding, the digest or the extensions, because those of LibreSSL (macOS) and OpenSSL differ.
+issue() {
+    cat >new/extensions
+    quietly req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -nodes -subj "/CN=$1" \
+        -keyout new/key -out new/request
+    shift
+    quietly x509 -req -in new/request -sha256 -extfile new/extensions -out new/pem "$@"
+}
+
 if [ ! -e authority.key ]; then
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=restreplicas authority" \
-        -addext "keyUsage=critical,keyCertSign,cRLSign" -keyout authority.key -out shared/authority.pem 2>/dev/null
-    cp shared/authority.pem haproxy/ && cp shared/authority.pem prometheus/
+    issue "restreplicas authority" -signkey new/key -days 3650 <<END
+basicConstraints=critical,CA:TRUE
+keyUsage=critical,keyCertSign,cRLSign
+subjectKeyIdentifier=hash
+END
+    for folder in shared haproxy prometheus; do cp new/pem "$folder/authority.pem"; done
+    chmod 600 new/key
+    mv new/key authority.key
 fi
 
 # certificate NAME: creates a certificate for that host name, also valid for clients on this machine.
 certificate() {
     [ -e "$1/tls.pem" ] && [ "${renew-}" != renew ] && return
-    openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$1" -keyout "$1/new.key" -out "$1/new.csr" 2>/dev/null
-    printf 'subjectAltName=DNS:%s,DNS:localhost,IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n' "$1" >"$1/new.ext"
-    openssl x509 -req -in "$1/new.csr" -CA shared/authority.pem -CAkey authority.key -days 365 -extfile "$1/new.ext" -out "$1/new.pem" 2>/dev/null
-    cat "$1/new.key" >>"$1/new.pem"
-    chmod 644 "$1/new.pem" && mv "$1/new.pem" "$1/tls.pem"
-    rm "$1/new.key" "$1/new.csr" "$1/new.ext"
+    issue "$1" -CA shared/authority.pem -CAkey authority.key -CAcreateserial -CAserial "new/$1.serial" -days 365 <<END
+subjectAltName=DNS:$1,DNS:localhost,IP:127.0.0.1
+extendedKeyUsage=serverAuth,clientAuth
+subjectKeyIdentifier=hash
+authorityKeyIdentifier=keyid
+END
+    cat new/key >>new/pem
+    mv new/pem "$1/tls.pem"
 }
 
 renew=${1-}
 for name in n1 n2 n3 haproxy; do certificate "$name"; done
 
-[ -e shared/secret ] || openssl rand -hex 32 >shared/secret
+if [ ! -e shared/secret ]; then
+    quietly rand -hex 32 >new/secret
+    mv new/secret shared/secret
+fi
 
 # key NAME SCOPES: sets "key" to a new API key and "entry" to its entry in the keys file, as 'RestReplicas key create' does.
 key() {
-    key=rr_$1_$(openssl rand -base64 32 | tr '+/' '-_' | tr -d '=\n')
-    entry=$(printf '"%s": { "Hash": "%s", "Scopes": "%s" }' "$1" "$(printf %s "$key" | openssl dgst -sha256 -r | cut -d' ' -f1)" "$2")
+    random=$(quietly rand -base64 32)
+    key=rr_$1_$(printf %s "$random" | tr '+/' '-_' | tr -d =)
+    digest=$(printf %s "$key" | quietly dgst -sha256) # the hash is its last word
+    entry=$(printf '"%s": { "Hash": "%s", "Scopes": "%s" }' "$1" "${digest##* }" "$2")
 }
 
 if [ ! -e shared/keys.json ]; then
@@ -65,6 +99,7 @@ if [ ! -e shared/keys.json ]; then
     printf %s "$key" >prometheus/key
     monitor=$entry
     key operator read,write,monitor,admin
-    printf '{\n  %s,\n  %s\n}\n' "$monitor" "$entry" >shared/keys.json
+    printf '{\n  %s,\n  %s\n}\n' "$monitor" "$entry" >new/keys.json
+    mv new/keys.json shared/keys.json
     echo "The operators' key, which is kept nowhere: $key"
 fi
