@@ -1,7 +1,8 @@
 # Like compose.yaml, but for a machine that others can reach: clients need a key, and TLS is used with clients, between the
-# replicas, and between HAProxy and the replicas.
+# replicas, and between HAProxy and the replicas. secure.sh makes the certificates, the cluster's secret and the keys, and prints
+# the operator key.
 #
-#   compose/secure.sh                                               # certificates, the cluster's secret, keys; prints the operator key
+#   compose/secure.sh
 #   docker compose -f compose/compose.secure.yaml up --build
 #   curl --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books/edda \
 #       -X PUT -H "Authorization: Bearer rr_operator_…" -H 'Content-Type: application/json' -d '{"title":"Edda"}'

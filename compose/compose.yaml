@@ -1,9 +1,10 @@
 # Three replicas, the Redis for their lease, HAProxy in front of them, and Prometheus:
 #
-#   (umask 022 && openssl rand -hex 32 > compose/secret)   # the containers' user has to read it
+#   (umask 022 && openssl rand -hex 32 > compose/secret)
 #   docker compose -f compose/compose.yaml up --build
 #   curl -X PUT http://127.0.0.1:8080/v1/books/edda -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 #
+# The umask lets the containers' user read the secret.
 # Port 8080 is HAProxy: writes to the leader, reads to all. Port 9090 is Prometheus. Ports 8081 to 8083 are the replicas
 # themselves; they use the host names n1, n2 and n3, also in redirects. To follow those from outside, map the names to
 # 127.0.0.1 in /etc/hosts. Anybody who reaches one of these ports can read and change everything: compose.secure.yaml has keys and TLS.

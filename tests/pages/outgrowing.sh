@@ -36,7 +36,7 @@ page docs/operate/scaling.md 'Migrating to PostgreSQL' 2 | grep 'edda | Edda'
 
 step "An export of what has changed"
 cd /tmp
-said=$(block docs/build/import-and-export.md 'What export writes' 1 | sed -n 1p) && eval "${said%%#*}" 2>&1 | tee /tmp/said
+eval "$(block docs/build/import-and-export.md 'What export writes' 1 | sed -n 1p)" 2>&1 | tee /tmp/said
 position=$(sed -n 's/.* position \(.*\)\.$/\1/p' /tmp/said)
 curl -sfo /dev/null -L -X DELETE http://127.0.0.1:8081/v1/books/edda
 here() { sed "1d; s/7\.48213/$position/"; }

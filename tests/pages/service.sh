@@ -56,7 +56,7 @@ step "docs/operate/backup-and-restore.md: root restores the backup, and the serv
 systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
 install -g restreplicas -m 640 "$clone/keys.json.revoked" /etc/restreplicas/ # the installed keys.json still has the key
-here() { grep -v 'disk that is left'; }
+here() { grep -v 'recover --data'; }
 page docs/operate/backup-and-restore.md 'From a disk or a file'
 systemctl start restreplicas
 until_true 180 document

@@ -60,6 +60,10 @@ internal sealed partial class ManualPage
 
     public IEnumerable<PageBlock> Blocks() => NamedBlocks().Select(found => found.Name);
 
+    public IEnumerable<(PageBlock Name, string Commands)> ShellBlocks() => NamedBlocks()
+        .Where(found => found.Name.Language is "sh" or "bash" or "zsh" or "shell")
+        .Select(found => (found.Name, found.Code.Lines.ToString()));
+
     public IEnumerable<PageExample> Examples()
     {
         foreach (var (name, code) in NamedBlocks())
