@@ -5,16 +5,16 @@ source tests/pages/lib.bash
 # 'cluster deploy' after the loss of machines, on the machines of three-hosts.sh.
 
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
+installed
+cp artifacts/linux-x64/restreplicas ~/restreplicas-linux
 source tests/pages/hosts.bash
 source tests/pages/ssh.bash
 mkdir ~/operator && cd ~/operator
-cp "$clone/artifacts/linux-x64/restreplicas" .
 here() { sed 's,s3://bucket/shop,/mnt/backups,; s/^curl/curl -sf/'; }
 
 step "A cluster takes a write"
 for i in 1 2 3; do boot_with_ssh $i; done
 page docs/operate/deployment.md Deployment 1
-PATH=$PWD:$PATH
 (cd shop && until_true 60 is_well)
 page docs/operate/deployment.md Deployment 2
 
@@ -34,7 +34,7 @@ page docs/operate/scaling.md 'Replacing a machine'
 step "All machines are lost, and the write comes back"
 for i in 1 2 3; do destroy $i; done
 for i in 1 2 3; do boot_with_ssh $i; done
-fails_with 'has backups of' restreplicas cluster deploy
+fails_with 'has backups of' deploy
 block docs/operate/backup-and-restore.md "With a cluster's folder" 1 | run_on 1
-restreplicas cluster deploy
+deploy
 curl -sf --cacert authority.pem -H "X-Api-Key: $(<admin.key)" https://n3.example.org:8081/v1/books/edda

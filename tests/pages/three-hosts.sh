@@ -7,12 +7,13 @@ source tests/pages/lib.bash
 publish=$(block docs/start/installation.md 'Single file' | grep ^dotnet)
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$publish"
 [[ -e artifacts/newer-file ]] || eval "${publish% -o *} -p:Version=9.0.0 -o artifacts/newer-file"
+installed
 source tests/pages/hosts.bash
 source tests/pages/ssh.bash
 echo '10.0.0.5 db.example.org' >>/etc/hosts
 mkdir ~/"the operator's" && cd ~/"the operator's"
 cp "$clone/artifacts/linux-x64/restreplicas" .
-PATH=$PWD:$PATH
+ln -s "$PWD/restreplicas" ~/restreplicas-linux
 
 request() { curl -sSf --max-time 60 --cacert ../shop/authority.pem -H "X-Api-Key: ${key:-$(<../shop/admin.key)}" "$@"; }
 processes() { for i; do on "$i" systemctl show --property MainPID restreplicas; done; }
@@ -43,6 +44,7 @@ for i in 1 2 3 4; do boot_with_ssh $i; done
 boot 5
 start_package 5 haproxy
 prints balancer/haproxy.cfg page README.md Production
+PATH=$PWD:$PATH # from here on, the single file stands in for the tool, and needs no --program
 cd shop
 [[ ! -e n1/data/first-start ]]
 install_balancer
