@@ -48,15 +48,15 @@ internal static class StartupSummary
         return $$"""
             {{leader.Name}} leads ({{leader.Url}}). Try, in {{shell.OtherTerminal}}:
 
-              # send a write to a follower: it reaches the leader
+            Send a write to a follower. It reaches the leader:
               {{shell.Put($"{follower.Url}/v1/books/edda", """{"title":"Edda"}""")}}
-              # read from another replica; the headers show how stale it may be
+            Read from another replica. The headers show how stale it may be:
               {{shell.Curl}} -i {{other.Url}}/v1/books/edda
-              # linearizable read: always the newest version, from any replica
+            A linearizable read returns the newest version, from any replica:
               {{shell.Curl}} -i '{{follower.Url}}/v1/books/edda?consistency=linearizable'
-              # the state of the cluster
+            Show the state of the cluster:
               {{shell.Curl}} {{leader.Url}}/cluster
-              # what happens when the leader dies, and starts again
+            See what happens when the leader dies, and starts again:
               {{shell.Kill(leading.ProcessId)}}
               {{StartCommand.LineFor(leader)}}
 
@@ -73,10 +73,10 @@ internal static class StartupSummary
         return $$"""
             Each cluster has a leader and collections of its own. Try, in {{shell.OtherTerminal}}:
 
-              # customers in one, orders in another
+            Store customers in one cluster, and orders in another:
               {{shell.Put($"{first}/v1/customers/egill", """{"name":"Egill"}""")}}
               {{shell.Put($"{second}/v1/orders/1", """{"customer":"egill"}""")}}
-              # their leaders: within minutes, they move to nodes with different names, which stand for different machines
+            Show the leaders. Within minutes, they move to nodes with different names, which stand for different machines:
               {{shell.Curl}} {{first}}/cluster
 
             One address for all, from HAProxy: docs/operate/load-balancing.md, "Several clusters".
