@@ -34,7 +34,7 @@ page docs/operate/scaling.md 'Replacing a machine'
 step "All machines are lost, and the write comes back"
 for i in 1 2 3; do destroy $i; done
 for i in 1 2 3; do boot_with_ssh $i; done
-fails_with 'has backups of' deploy
+fails_with 'has backups of' restreplicas cluster deploy --program ~/restreplicas-linux
 block docs/operate/backup-and-restore.md "With a cluster's folder" 1 | run_on 1
-deploy
+restreplicas cluster deploy --program ~/restreplicas-linux
 curl -sf --cacert authority.pem -H "X-Api-Key: $(<admin.key)" https://n3.example.org:8081/v1/books/edda

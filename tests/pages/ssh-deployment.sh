@@ -22,7 +22,7 @@ request -X PUT https://10.0.0.1:8081/v1/books/edda --json '{}'
 
 step "Two voters are added, and the first node restarts with its new settings"
 restreplicas cluster add n2=10.0.0.2 n3=n3.example.org --voter
-prints 'n3 is a voter.' deploy
+prints 'n3 is a voter.' restreplicas cluster deploy --program ~/restreplicas-linux
 grep -q '^Checks that hold: ' /tmp/printed
 cmp n1/appsettings.json "$hosts/1/etc/restreplicas/appsettings.json"
 until_true 60 is_well

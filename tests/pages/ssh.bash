@@ -13,9 +13,6 @@ printf 'Defaults !fqdn\ndeployer ALL=(ALL) NOPASSWD: ALL\ncareful ALL=(ALL) ALL\
 echo "127.0.0.1 $HOSTNAME" >>/etc/hosts
 for user in deployer careful; do useradd --home-dir / --password "$(openssl passwd -6 "$password")" $user; done
 
-# deploy ARGUMENT...: with the single file at the place that the pages use.
-deploy() { restreplicas cluster deploy --program ~/restreplicas-linux "$@"; }
-
 boot_with_ssh() {
     boot "$1"
     printf '[Service]\nRuntimeDirectory=sshd\nExecStart=/usr/sbin/sshd -D -e\n' >"$hosts/$1/etc/systemd/system/sshd.service"
