@@ -32,6 +32,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1517", 5)]
     [InlineData("1.0.1785", 6)]
     [InlineData("1.0.1931", 7)]
+    [InlineData("1.0.2216", 8)]
     public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_before_and_after_format_upgrades(string version, int level)
     {
         await Extract(version);
@@ -52,6 +53,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1785", 6)]
     [InlineData("1.0.1931", 7)]
+    [InlineData("1.0.2216", 8)]
     public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version, int level)
     {
         await Extract(version);
@@ -72,6 +74,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1210", 4)]
     [InlineData("1.0.1785", 6)]
     [InlineData("1.0.1931", 7)]
+    [InlineData("1.0.2216", 8)]
     public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version, int level)
     {
         await Extract(version);
@@ -98,6 +101,7 @@ public sealed class FormatTests : FolderTest
     [Theory]
     [InlineData("1.0.1785")]
     [InlineData("1.0.1931")]
+    [InlineData("1.0.2216")]
     public async Task The_unique_index_and_the_schema_of_an_earlier_release_are_still_enforced(string version)
     {
         await Extract(version);
@@ -123,6 +127,19 @@ public sealed class FormatTests : FolderTest
         (await node.Get("/v1/books/egil", ("X-Api-Key", revoked))).Is(401);
         var stored = (await node.Get("/cluster/revocations", ("X-Api-Key", valid))).Is(200).Json.GetProperty("stored");
         Assert.Equal([HashOf(revoked)], stored.EnumerateArray().Select(hash => hash.GetString()));
+    }
+
+    [Fact]
+    public async Task A_bulk_change_of_an_earlier_release_can_be_undone_by_its_name()
+    {
+        await Extract("1.0.2216");
+        using var expected = ReadExpected();
+        var request = Uri.EscapeDataString(expected.RootElement.GetProperty("bulkRequest").GetString()!);
+        await using var node = await Start();
+
+        (await node.Send("POST", $"/v1/prices/_restore?.request={request}")).Is(200);
+
+        Assert.Equal("""{"shop":1,"cents":90}""", (await node.Get("/v1/prices/tea")).Text);
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>

@@ -168,6 +168,18 @@ def use_level_7(directory):
     return API_KEYS["leaked"]
 
 
+def use_level_8(directory):
+    """Uses an extended id, an erasure by a filter, and a bulk change. Returns the reads that show them, and the change's name."""
+    with node(directory, "--Documents:ExtendedIds=true"):
+        call("PUT", "/v1/members/ann@example.org", '{"name":"Ann"}')
+        call("PUT", "/v1/visits/erased", '{"guest":"eve"}')
+        call("PUT", "/v1/visits/erased", '{"guest":"nobody"}')
+        call("POST", "/v1/visits/_erase", '{"where":{"guest":"eve"}}')
+        call("PUT", "/v1/prices/tea", '{"shop":1,"cents":90}')
+        request = send("PATCH", "/v1/prices?shop=1", '{"cents":0}').getheader("Replica-Request")
+    return ["/v1/members", "/v1/members/ann@example.org", "/v1/visits/erased/_versions", "/v1/prices/tea"], request
+
+
 def write(directory):
     """Returns the content of expected.json."""
     with node(directory, *SHORT_LOG):
@@ -182,6 +194,8 @@ def write(directory):
         reads = [path for level, use in features.items() if level <= status["level"] for path in use()]
 
     revoked_key = use_level_7(directory) if status["level"] >= 7 else None
+    more_reads, bulk_request = use_level_8(directory) if status["level"] >= 8 else ([], None)
+    reads += more_reads
     with node(directory, *SHORT_LOG):
         saved_keys = use_keys("saved")
         for number in range(200):
@@ -195,6 +209,7 @@ def write(directory):
         return {
             "replay": {"key": "order-1", "position": order["version"]},
             "revokedKey": revoked_key,
+            "bulkRequest": bulk_request,
             "savedKeys": saved_keys,
             "loggedKeys": use_keys("logged"),
             "documents": {path: {"etag": response.getheader("ETag"), "body": response.text} for path, response in documents.items()},
