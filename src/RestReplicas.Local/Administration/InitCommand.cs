@@ -80,7 +80,7 @@ internal static class InitCommand
             Wrote {output}: a cluster with TLS, API keys and encrypted backups. Of its nodes, {tolerated} may fail.
 
             Install it on the machines, over SSH:
-              restreplicas cluster deploy {ShellWord.Of(output)}
+              restreplicas cluster deploy {ShellWord.Of(output)}{ProgramPaths.DeployedProgram}
             Without SSH or systemd, see docs/operate/manual-setup.md.
 
             {folder.OtherDeliveryAdvice()}

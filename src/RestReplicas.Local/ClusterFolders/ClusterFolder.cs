@@ -8,7 +8,8 @@ namespace RestReplicas.Local.ClusterFolders;
 /// <summary>The folder that <c>cluster init</c> writes. Its subfolders can always be made again from its other files.</summary>
 internal sealed class ClusterFolder(string root, ClusterDescription? description = null)
 {
-    public const string DeliveryAdvice = "The machines get the change with: restreplicas cluster deploy";
+    public static readonly string DeliveryAdvice =
+        $"The machines get the change with: restreplicas cluster deploy{ProgramPaths.DeployedProgram}";
 
     /// <summary>The working directory, if it is a cluster's folder; otherwise null.</summary>
     public static ClusterFolder? Current => Find(".");

@@ -17,6 +17,7 @@ internal static class DeployCommand
           restreplicas cluster deploy --dry-run     shows what would change
           restreplicas cluster deploy --program linux-arm64/restreplicas
 
+        The machines get the single file that --program names. Only a single file for their platform can deploy itself without it.
         It connects with your ssh and its configuration, and runs 'service install' with sudo, on one machine after the other.
         If a machine has another address or user for SSH, add "Ssh": "admin@203.0.113.7" to its node in cluster.json.
 

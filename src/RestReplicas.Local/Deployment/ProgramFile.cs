@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using RestReplicas.Local.Common;
-using RestReplicas.Local.Systemd;
 
 namespace RestReplicas.Local.Deployment;
 
@@ -31,7 +30,7 @@ internal sealed class ProgramFile(string path, byte[] content)
     /// <param name="given">Null for the running program.</param>
     public static ProgramFile Read(string? given)
     {
-        if (given is null && !new ProgramInstaller().IsSingleFile)
+        if (given is null && !ProgramPaths.IsSingleFile)
         {
             throw new UserErrorException($"This program is not a single file, so it cannot be copied. Nothing was changed. {Advice}");
         }

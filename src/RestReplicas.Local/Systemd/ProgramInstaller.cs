@@ -40,21 +40,18 @@ internal sealed class ProgramInstaller
     /// <summary>The runtime's folder is <c>shared/Microsoft.NETCore.App/VERSION</c> beside the host.</summary>
     private static string DotNetHost => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
 
-    private bool IsSelfContained => File.Exists(Path.Combine(_folder, "System.Private.CoreLib.dll"));
-
-    public bool IsSingleFile => IsSelfContained && Path.GetDirectoryName(_executable) != _folder;
-
     private string Target => Path.Combine(Builds, Fingerprint);
 
     /// <summary>Returns the installed program's release; null if there is none, or if it is the running program.</summary>
     public static string? ReadOtherVersion() =>
         File.Exists(Command) && Environment.ProcessPath != Command ? SystemCommand.Read(Command, "--version") : null;
 
-    public bool DiffersFromInstalledFile() => IsSingleFile && !(File.Exists(Command) && HashOf(Command).SequenceEqual(HashOf(_executable)));
+    public bool DiffersFromInstalledFile() =>
+        ProgramPaths.IsSingleFile && !(File.Exists(Command) && HashOf(Command).SequenceEqual(HashOf(_executable)));
 
-    public void Validate()
+    public static void Validate()
     {
-        if (!IsSelfContained && SystemdService.Hides(DotNetHost))
+        if (!ProgramPaths.IsSelfContained && SystemdService.Hides(DotNetHost))
         {
             throw new UserErrorException(
                 $"This program needs {DotNetHost}, but the service cannot see home folders and temporary folders. Nothing was changed. "
@@ -64,7 +61,7 @@ internal sealed class ProgramInstaller
 
     public void Install()
     {
-        if (IsSingleFile)
+        if (ProgramPaths.IsSingleFile)
         {
             AtomicFile.Copy(_executable, Command, MakeExecutable);
             SystemdService.CreateOwnDirectory(Cache);
@@ -84,7 +81,7 @@ internal sealed class ProgramInstaller
             FileCalls.SyncParentOf(Target);
         }
 
-        string[] words = IsSelfContained
+        string[] words = ProgramPaths.IsSelfContained
             ? [Path.Combine(Target, Path.GetFileName(_executable))]
             : [DotNetHost, Path.Combine(Target, $"{ProgramPaths.Assembly}.dll")];
         AtomicFile.Write(Command, $"#!/bin/sh\nexec {string.Join(' ', words.Select(ShellWord.Of))} \"$@\"\n", MakeExecutable);
@@ -121,7 +118,7 @@ internal sealed class ProgramInstaller
     private string ComputeFingerprint()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var files = IsSingleFile ? [_executable] : Directory.GetFiles(_folder);
+        var files = ProgramPaths.IsSingleFile ? [_executable] : Directory.GetFiles(_folder);
         foreach (var file in files.Order(StringComparer.Ordinal))
         {
             hash.AppendData(HashOf(file));

@@ -66,7 +66,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     {
         InstallChecks.CheckMachine();
         InstallChecks.CheckFolder(_delivery);
-        _program.Validate();
+        ProgramInstaller.Validate();
         SystemdService.CreateUser();
         SystemCommand.Run("install", "-d", "-g", User, "-m", "750", _installed.Root);
         using var folderLock = FolderLock.Acquire(_installed.Root);

@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
@@ -6,7 +5,6 @@ using RestReplicas.Local.Common;
 namespace RestReplicas.CommandLine.Tests.Administration;
 
 /// <summary>The commands that need no running node.</summary>
-[SupportedOSPlatform("linux")]
 public sealed class ClusterInitTests : ClusterFolderTest
 {
     private const string TwoNodes = "n1=127.0.0.1 n2=127.0.0.2";
@@ -31,6 +29,13 @@ public sealed class ClusterInitTests : ClusterFolderTest
     [InlineData("fe80::1%eth0")]
     public void An_address_that_others_cannot_use_is_refused(string address) =>
         Assert.Throws<UserErrorException>(() => NodeEndpoint.Parse(address));
+
+    [Fact]
+    public async Task A_program_that_cannot_deploy_itself_advises_a_deployment_with_the_program_option()
+    {
+        Assert.Contains("restreplicas cluster deploy shop --program ", await Init(TwoNodes));
+        Assert.Contains("restreplicas cluster deploy --program ", await Run("cluster add n3=127.0.0.3"));
+    }
 
     [Theory]
     [InlineData("n1=localhost:8081 n2=localhost:9081", "would both listen")]
@@ -59,7 +64,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.Equal(secrets, files.Select(Read));
         Assert.Equal("the-secret-of-s3", Read("n1/s3.secret"));
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, output));
-        Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(PathOf(file))));
+        Assert.All(files, file => Permissions.AssertPrivate(PathOf(file)));
         var ofNode = string.Concat(Directory.GetFiles(PathOf("n1")).Select(File.ReadAllText));
         Assert.DoesNotContain(Read("authority.key"), ofNode);
         Assert.DoesNotContain(Read("admin.key"), ofNode);
