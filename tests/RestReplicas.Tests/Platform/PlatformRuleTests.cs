@@ -6,15 +6,13 @@ namespace RestReplicas.Tests.Platform;
 /// </summary>
 public sealed partial class PlatformRuleTests
 {
-    private static readonly string Platform = Path.Combine(Programs.Repository, "src", "RestReplicas", "Platform");
-
     [Fact]
     public void Only_the_Platform_folder_asks_for_the_system_imports_its_functions_or_reads_proc() =>
         Assert.Empty(Find("src", line => AsksDotNet().IsMatch(line) || KnowsSystem().IsMatch(line)));
 
     [Fact]
     public void Tests_do_not_ask_DotNet_for_the_system_because_it_does_not_know_of_the_simulation() =>
-        Assert.Empty(Find("tests", AsksDotNet().IsMatch).Where(found => !found.Contains(nameof(PlatformRuleTests), StringComparison.Ordinal)));
+        Assert.Empty(Find("tests", AsksDotNet().IsMatch));
 
     [Theory]
     [InlineData("if (OperatingSystem.IsLinux())", true)]
@@ -30,7 +28,8 @@ public sealed partial class PlatformRuleTests
 
     private static IEnumerable<string> Find(string folder, Func<string, bool> isViolation) =>
         from file in Directory.EnumerateFiles(Path.Combine(Programs.Repository, folder), "*.cs", SearchOption.AllDirectories)
-        where Path.GetDirectoryName(file) != Platform && !file.Split(Path.DirectorySeparatorChar).Contains("obj")
+        let folders = Path.GetRelativePath(Programs.Repository, file).Split(Path.DirectorySeparatorChar)
+        where !folders.Contains("Platform") && !folders.Contains("obj")
         from line in File.ReadLines(file)
         where isViolation(line)
         select $"{file}: {line.Trim()}";
