@@ -8,7 +8,7 @@ internal static class Ports
 {
     private const int First = 10_000;
     private const int BlockSize = 100;
-    private const int Blocks = 100;
+    private const int Blocks = 80;
 
     /// <summary>The oldest block is given up first; no test needs so many.</summary>
     private const int MaxClaims = 15;
