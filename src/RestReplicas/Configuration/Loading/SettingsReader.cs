@@ -110,6 +110,10 @@ public sealed class SettingsReader(IConfiguration configuration)
                 property.SetValue(options, null);
             }
         }
+        else if (!hasChildren && property.PropertyType == typeof(IReadOnlyList<string>))
+        {
+            property.SetValue(options, Array.Empty<string>()); // the binder of .NET 10.0.0 throws for an empty array
+        }
         else if (property.PropertyType == typeof(IReadOnlyDictionary<string, KeyOptions>))
         {
             property.SetValue(options, Sections<KeyOptions>(key));
