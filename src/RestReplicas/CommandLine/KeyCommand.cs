@@ -76,7 +76,7 @@ internal static class KeyCommand
         }
 
         parsed.InvocationConfiguration.Error.WriteLine("The key, which is not shown again, is on standard output.");
-        parsed.InvocationConfiguration.Output.WriteLine(key);
+        parsed.InvocationConfiguration.Output.Write($"{key}\n"); // also on Windows: a CR would become a part of the key in a key file
     }
 
     private static string AddEntry(ParseResult parsed, JsonObject entries) => KeyEntries.Add(
