@@ -7,6 +7,12 @@
 #   compose/secure.sh apart   for a setup from an earlier release: copies the documents into volumes that compose.yaml does not open
 set -eu
 cd "$(dirname "$0")"
+export MSYS_NO_PATHCONV=1 # or Git Bash takes the subject /CN=… for a path
+
+case ${1-} in
+    '' | renew | apart) ;;
+    *) echo "There is no command '$1'. Use 'renew', 'apart', or none. Nothing was changed." >&2 && exit 1 ;;
+esac
 
 own=secure- # the prefix of the volume names, stored in .env
 if [ "${1-}" = apart ]; then

@@ -105,6 +105,10 @@ before=$(sums)
 certificates
 [[ $(diff <(echo "$before") <(sums) | sed -n 's/^> .* //p' | xargs) == "secure/haproxy/tls.pem secure/n1/tls.pem secure/n2/tls.pem secure/n3/tls.pem" ]]
 
+step "A misspelt command is refused"
+if ./secure.sh renw 2>errors; then exit 1; fi
+grep "There is no command 'renw'" errors
+
 step "Volumes are copied once, and not while they are used"
 touch asked used
 refuses "They are apart already."
