@@ -81,7 +81,7 @@ internal static class InitCommand
 
             Install it on the machines, over SSH:
               restreplicas cluster deploy {ShellWord.Of(output)}{ProgramPaths.DeployedProgram}
-            Without SSH or systemd, see docs/operate/manual-setup.md.
+            See docs/operate/deployment.md, or docs/operate/manual-setup.md for machines without SSH or systemd.
 
             {folder.OtherDeliveryAdvice()}
 
