@@ -63,6 +63,9 @@ internal sealed record FolderDelivery(NodeFolder Source, NodeFolder Installed)
     private string? FindCopied(string path) =>
         Content.FirstOrDefault(name => Installed.PathOf(name) == Path.GetFullPath(path, Installed.Root));
 
+    /// <summary>Each secret can be replaced, but folders that share none are from different runs of <c>cluster init</c>.</summary>
+    public bool SharesSecret() => new[] { FileNames.Authority, FileNames.Secret, FileNames.BackupKey }.Any(name => !IsChanged(name));
+
     /// <summary>Whether the installed file is missing, or differs in more than its line ends.</summary>
     public bool IsChanged(string name) =>
         !File.Exists(Installed.PathOf(name))

@@ -35,7 +35,7 @@ internal static class InstallChecks
         }
 
         source.Validate();
-        CheckInstalledNode(source);
+        CheckInstalledNode(delivery);
         CheckAddress(source.Settings.Node);
         CheckData(source);
         var backups = BackupDirectory.Of(source.Settings);
@@ -95,17 +95,15 @@ internal static class InstallChecks
         }
     }
 
-    private static void CheckInstalledNode(NodeFolder source)
+    private static void CheckInstalledNode(FolderDelivery delivery)
     {
-        var installed = SystemdService.Folder;
+        var (source, installed) = delivery;
         if (!File.Exists(installed.SettingsFile))
         {
             return;
         }
 
-        // Require one secret in common. Each secret can be replaced, but a folder that shares none is from another 'cluster init'.
-        string[] secrets = [FileNames.Authority, FileNames.Secret, FileNames.BackupKey];
-        if (!SystemdService.IsInstalledFor(source.Settings) || !secrets.Any(IsSame))
+        if (!SystemdService.IsInstalledFor(source.Settings) || !delivery.SharesSecret())
         {
             throw Refusal(
                 $"{installed.Root} has another node: {installed.DescribeNode()}. This folder is for {source.DescribeNode()}"
@@ -114,9 +112,6 @@ internal static class InstallChecks
                 + "If you have lost its folder, see 'If the folder is lost' in docs/operate/deployment.md. To keep the data of another "
                 + "setup, or to give it up, see 'Taking over nodes' in docs/operate/manual-setup.md.");
         }
-
-        bool IsSame(string file) =>
-            File.Exists(installed.PathOf(file)) && File.ReadAllText(installed.PathOf(file)) == File.ReadAllText(source.PathOf(file));
     }
 
     /// <summary>Refuses the folder of another machine, whose node could not listen here.</summary>

@@ -13,6 +13,7 @@ public sealed class LineEndTests : DeliveryTest
         }
 
         Assert.Empty(Delivery.FindChangedFiles());
+        Assert.True(Delivery.SharesSecret());
         Assert.Null(RevisionCheck.Of(Delivery).Refusal);
         Assert.False(Delivery.Installed.HasEditedSettings);
     }
