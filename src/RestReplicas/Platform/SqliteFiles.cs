@@ -31,7 +31,7 @@ internal static class SqliteFiles
     public static FileStream Open(
         string path, FileAccess access, FileMode mode = FileMode.Open, UnixFileMode? permissions = null, int bufferSize = 0)
     {
-        if (CurrentSystem.IsMacOS && mode == FileMode.Open)
+        if (CurrentSystem.IsMacOS && mode == FileMode.Open && File.Exists(path)) // .NET explains a missing file
         {
             return new FileStream(Libc.OpenExisting(path, access, action: "open"), access, bufferSize);
         }

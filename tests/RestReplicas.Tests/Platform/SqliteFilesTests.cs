@@ -1,4 +1,6 @@
 using Dapper;
+using RestReplicas.Backups.Encryption;
+using RestReplicas.Backups.Locations;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Platform;
@@ -33,9 +35,22 @@ public sealed class SqliteFilesTests : FolderTest
     }
 
     [Fact]
+    public async Task A_backup_can_be_read_while_another_restore_checks_it()
+    {
+        using var checking = SqliteConnections.OpenWriter(Database, create: true);
+        checking.Run("CREATE TABLE books (title)");
+        using var location = new DirectoryStore(Folder);
+
+        await using var backup = await location.Open(Path.GetFileName(Database), Cancelled);
+
+        Assert.Equal('S', backup.ReadByte());
+        Assert.False(BackupEncryption.IsEncrypted(Database));
+    }
+
+    [Fact]
     public void The_error_for_a_missing_file_names_the_file()
     {
-        var error = Assert.ThrowsAny<IOException>(() => SqliteFiles.Open(Database, FileAccess.Write));
+        var error = Assert.Throws<FileNotFoundException>(() => SqliteFiles.Open(Database, FileAccess.Write));
 
         Assert.Contains(Database, error.Message, StringComparison.Ordinal);
     }

@@ -23,7 +23,7 @@ internal static class BackupEncryption
     /// </summary>
     public static bool IsEncrypted(string file)
     {
-        using var stream = File.OpenRead(file);
+        using var stream = SqliteFiles.Open(file, FileAccess.Read); // another restore may be checking it
         using var watched = new WatchedStream(stream, CancellationToken.None);
         var head = watched.Peek(EncryptedMessage.Armor.Length);
         return head is [>= 0x80, ..] || head.SequenceEqual(EncryptedMessage.Armor);

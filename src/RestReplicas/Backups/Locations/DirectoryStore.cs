@@ -84,7 +84,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         var path = PathOf(name);
         try
         {
-            return DirectoryFailure.Explain(path, "read", () => File.OpenRead(path));
+            // A restore opens a backup that is not encrypted in its place, with SQLite.
+            return DirectoryFailure.Explain(path, "read", () => SqliteFiles.Open(path, FileAccess.Read, bufferSize: 4096));
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
