@@ -6,9 +6,11 @@ namespace RestReplicas.Harness.Networks;
 /// </summary>
 internal static class Ports
 {
-    private const int First = 10_000;
+    /// <summary>Browsers and Node refuse to connect to 10080.</summary>
+    private const int First = 10_100;
+
     private const int BlockSize = 100;
-    private const int Blocks = 80;
+    private const int Blocks = 79;
 
     /// <summary>The oldest block is given up first; no test needs so many.</summary>
     private const int MaxClaims = 15;
