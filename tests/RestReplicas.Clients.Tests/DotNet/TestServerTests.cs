@@ -5,7 +5,7 @@ using RestReplicas.Testing;
 
 namespace RestReplicas.Clients.Tests.DotNet;
 
-/// <summary>The package RestReplicas.Testing. tests/pages/dotnet-client.sh uses it as a package.</summary>
+/// <summary>The package RestReplicas.Testing. tests/e2e/dotnet-client.sh uses it as a package.</summary>
 public sealed class TestServerTests
 {
     [Fact]

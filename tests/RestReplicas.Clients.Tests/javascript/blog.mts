@@ -1,4 +1,4 @@
-// The code of a blog, as it must compile or must not. tests/lint-javascript checks this file; nothing runs it.
+// The code of a blog, as it must compile or must not. tests/tools/lint-javascript checks this file; nothing runs it.
 import {
   addToSet, gt, inc, like, max, min, oneOf, or, pull, pullWhere, push, renameFrom, setOnInsert, unset,
   type Document, type Filter, type ReplicaCollection, type ReplicaStore, type SortKey, type Stored,

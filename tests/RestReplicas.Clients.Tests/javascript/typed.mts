@@ -1,4 +1,4 @@
-// Uses of typed collections and queries that must compile, or must not. tests/lint-javascript checks this file; nothing
+// Uses of typed collections and queries that must compile, or must not. tests/tools/lint-javascript checks this file; nothing
 // runs it.
 import {
   and, eq, equalsIgnoreCase, exists, gt, gte, hasAll, hasLength, hasType, isNull, isProblem, jsonFilter, like, lt,

@@ -1,4 +1,4 @@
-// Uses of the client's types that must compile, or must not. tests/lint-javascript checks this file; nothing runs it.
+// Uses of the client's types that must compile, or must not. tests/tools/lint-javascript checks this file; nothing runs it.
 import type { Change, Page, Query, ReplicaBatch, ReplicaCollection, ReplicaStore, RestoreResult } from 'restreplicas';
 
 interface Booking { room: number }

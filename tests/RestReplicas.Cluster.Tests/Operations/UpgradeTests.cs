@@ -3,7 +3,7 @@ using RestReplicas.Local.Verification;
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// Nodes of an earlier release and of this one are one cluster, in any mixture, whoever leads. tests/pages/upgrade.bash builds earlier
+/// Nodes of an earlier release and of this one are one cluster, in any mixture, whoever leads. tests/e2e/upgrade.bash builds earlier
 /// releases from the history, and runs these with the path of each RestReplicas.dll in RESTREPLICAS_EARLIER.
 /// </summary>
 [Collection(TimeLimits.Name)]

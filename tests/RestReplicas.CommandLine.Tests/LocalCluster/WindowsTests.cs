@@ -2,7 +2,7 @@ using RestReplicas.Local.Common;
 
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
-/// <summary>What a local cluster needs on Windows, as far as Linux can check it. <c>tests/windows</c> runs one under Wine.</summary>
+/// <summary>What a local cluster needs on Windows, as far as Linux can check it. <c>tests/tools/windows</c> runs one under Wine.</summary>
 public sealed class WindowsTests
 {
     [Theory]

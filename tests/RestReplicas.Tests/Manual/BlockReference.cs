@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace RestReplicas.Tests.Manual;
 
-/// <summary>A call of <c>page</c> or <c>block</c> in a script of tests/pages, or a line of its file not-run.</summary>
+/// <summary>A call of <c>page</c> or <c>block</c> in a script of tests/e2e, or a line of its file not-run.</summary>
 /// <param name="Number">Null if the script computes it.</param>
 internal sealed partial record BlockReference(string Page, string Heading, int? Number)
 {

@@ -6,7 +6,7 @@ public sealed partial class ExampleTests : FolderTest
     private const string ShownUrl = "http://127.0.0.1:8081";
 
     /// <summary>The pages on one line share their documents.</summary>
-    private static readonly string[] Guides = File.ReadAllLines(ManualPage.InRepository("tests/pages/guides"));
+    private static readonly string[] Guides = File.ReadAllLines(ManualPage.InRepository("tests/e2e/guides"));
 
     public static TheoryData<string> GuideNames => [.. Guides];
 

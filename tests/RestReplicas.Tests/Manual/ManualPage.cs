@@ -7,7 +7,7 @@ using Markdig.Syntax.Inlines;
 
 namespace RestReplicas.Tests.Manual;
 
-/// <summary>A fenced block, named as tests/pages/lib.bash names it.</summary>
+/// <summary>A fenced block, named as tests/e2e/lib.bash names it.</summary>
 /// <param name="Number">Counts the blocks under the heading, from 1.</param>
 internal sealed record PageBlock(string Page, string Heading, int Number, string Language)
 {

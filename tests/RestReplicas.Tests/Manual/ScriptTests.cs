@@ -7,9 +7,9 @@ public sealed class ScriptTests
 
     private readonly List<BlockReference> _references =
     [
-        .. Directory.EnumerateFiles(ManualPage.InRepository("tests/pages"), "*sh")
+        .. Directory.EnumerateFiles(ManualPage.InRepository("tests/e2e"), "*sh")
             .SelectMany(script => BlockReference.InScript(File.ReadAllText(script))),
-        .. File.ReadLines(ManualPage.InRepository("tests/pages/not-run")).Select(BlockReference.InSkipListLine),
+        .. File.ReadLines(ManualPage.InRepository("tests/e2e/not-run")).Select(BlockReference.InSkipListLine),
     ];
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ScriptTests
         var forgotten = commands.Except(examples).Where(block => !_references.Exists(reference => reference.RefersTo(block))).ToList();
 
         Assert.Contains(new PageBlock("README.md", "RestReplicas", 2, "sh"), commands);
-        Assert.True(forgotten.Count == 0, $"Add these to a script in tests/pages, or to not-run:\n{string.Join('\n', forgotten)}");
+        Assert.True(forgotten.Count == 0, $"Add these to a script in tests/e2e, or to not-run:\n{string.Join('\n', forgotten)}");
     }
 
     [Fact]

@@ -7,7 +7,7 @@ using RestReplicas.Client;
 
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
-/// <summary>Behavior on which programs of earlier releases rely. <c>tests/pages/dotnet-client.sh</c> compiles such programs.</summary>
+/// <summary>Behavior on which programs of earlier releases rely. <c>tests/e2e/dotnet-client.sh</c> compiles such programs.</summary>
 [Collection(KeyedNodeClients.Name)]
 public sealed partial class EarlierProgramTests(KeyedNode node)
 {

@@ -1,6 +1,6 @@
 namespace RestReplicas.Tests.Api.Generated;
 
-/// <summary>Compares JSON filters and updates with a real MongoDB. tests/pages/mongodb.sh installs it, and runs these tests.</summary>
+/// <summary>Compares JSON filters and updates with a real MongoDB. tests/e2e/mongodb.sh installs it, and runs these tests.</summary>
 public sealed class MongoDbTests : FolderTest
 {
     private const int Seeds = 20;

@@ -1,7 +1,7 @@
 namespace RestReplicas.Tests.Api.Generated;
 
 /// <summary>
-/// Filters in URLs keep their meaning. tests/pages/upgrade-others.sh builds the last release without JSON filters, and names its
+/// Filters in URLs keep their meaning. tests/e2e/upgrade-others.sh builds the last release without JSON filters, and names its
 /// RestReplicas.dll in RESTREPLICAS_EARLIER. Two changes are intended: a range treats a space and a T in a time alike, and a change
 /// with <c>ne</c> is refused where stored arrays have the value.
 /// </summary>

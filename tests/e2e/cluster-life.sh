@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# NOT IN CI
+# LIMIT 2700
+source tests/e2e/lib.bash
+# docs/operate/scaling.md, "Nodes without a folder". slow-others.sh runs one short life.
+
+unset "${patience[@]%=*}" # the test sets its own timing
+for seed in 2 3; do
+    step "Life $seed of a cluster: each procedure five times, and after each the loss of the leader"
+    SEED=$seed ROUNDS=5 tests_pass dotnet run --configuration Release --project tests/RestReplicas.Cluster.Tests -- -class '*.ClusterLifeTests'
+done

@@ -1,0 +1,219 @@
+#!/usr/bin/env bash
+# NOT IN CI
+# LIMIT 2400
+source tests/e2e/lib.bash
+source tests/e2e/engine.bash
+# The containers of docs/operate/containers.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
+installed
+step "An engine and images"
+engine
+umask 077
+in_background() { sed 's/ up --build$/& -d/'; }
+
+# writes: documents made through HAProxy, one after the other, by a client that knows nothing of keys and repetition.
+writes() {
+    local began=$SECONDS error
+    while [[ ! -e /tmp/enough && -e /tmp/engine/pid ]]; do # the engine ends with this script
+        if error=$(curl -sS --fail-with-body -X POST http://127.0.0.1:8080/v1/made -H 'Content-Type: application/json' -d '{}' 2>&1); then
+            echo >>/tmp/made
+        else
+            echo "$((SECONDS - began)) s: $error" | tee -a /tmp/errors
+        fi
+        sleep 0.02
+    done
+}
+# goes_on: writes do.
+goes_on() { local made && made=$(wc -l </tmp/made) && until_true 120 eval "(( \$(wc -l </tmp/made) > $made + 20 ))"; }
+ready() { for port in 8081 8082 8083; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready" || return; done; }
+# leader: the name of the node that leads, as soon as one does.
+leader() { until curl -s http://127.0.0.1:8081/cluster | sed -n 's/.*"leader":"\(n[1-3]\)","leaderUrl.*/\1/p' | grep .; do sleep 0.2; done; }
+# count COLLECTION: its documents.
+count() {
+    curl -sf --retry 120 --retry-delay 1 --retry-all-errors "http://127.0.0.1:8080/v1?consistency=leader" |
+        sed -n "s/.*\"name\":\"$1\",\"count\":\([0-9]*\).*/\1/p"
+}
+process() { docker inspect --format '{{.State.Pid}}' "compose_$1_1"; }
+compose() { docker compose -f compose/compose.yaml "$@"; }
+
+step "With keys and TLS: the printed key writes, and no other"
+here() { sed '/^curl/d' | in_background; }
+page docs/operate/containers.md 'Docker Compose' 1 >printed
+weigh_containers 8 # only now, so that the build does not starve others
+key=$(sed -n 's/.* rr_/rr_/p' printed)
+here() { sed "s/rr_operator_…/$key/; s/^curl/curl -sS --fail-with-body --retry 300 --retry-delay 1 --retry-all-errors/; s/$/ -H 'Content-Type: application\/json' -d '{}'/"; }
+eval "$(block docs/operate/containers.md 'Docker Compose' 1 | grep ^curl | here)"
+refused() { [[ $(curl -s --cacert compose/secure/shared/authority.pem https://localhost:8443/v1/books -o /dev/null -w '%{http_code}') == 401 ]]; }
+until_true 300 refused
+monitored() { [[ $(curl -s 'http://127.0.0.1:9090/api/v1/query?query=sum(restreplicas_serving)') == *'"1"]'* ]]; }
+until_true 300 monitored
+
+step "The version is the one of this commit, and the user has a number"
+[[ $(docker run --rm restreplicas --version) == "1.0.$(git rev-list --count HEAD)" ]]
+[[ $(docker inspect --format '{{.Config.User}}' restreplicas) == 1654 ]]
+
+step "Without keys, nobody finds the secured documents"
+here() { in_background; }
+page docs/operate/containers.md 'Without keys and TLS' 1
+ready
+until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1
+[[ -z $(count books) ]]
+
+step "Logs end"
+for container in $(docker ps --quiet); do [[ $(docker inspect --format '{{.HostConfig.LogConfig.Config}}' "$container") == *max-size* ]]; done
+
+step "Containers die, are paused and made anew, and no write fails"
+: >/tmp/made
+: >/tmp/errors
+writes &
+writer=$!
+goes_on
+for _ in 1 2; do
+    kill -9 "$(process "$(leader)")" # not by "docker kill": Docker would not start it again
+    goes_on
+    ready
+done
+name=$(leader)
+docker pause "compose_${name}_1"
+sleep 5
+docker unpause "compose_${name}_1"
+goes_on
+ready
+compose up -d --no-deps --force-recreate "$(leader)"
+goes_on
+ready
+docker pause compose_redis_1
+kill -9 "$(process "$(leader)")"
+goes_on
+docker unpause compose_redis_1
+ready
+
+step "An upgrade, one by one"
+old=$(docker inspect --format '{{.Image}}' compose_n1_1)
+build() { printf 'FROM restreplicas\nLABEL newer=1\n' | docker build --tag restreplicas -; }
+here() { sed 's/^docker compose .* build$/build/'; }
+page docs/operate/upgrades.md Containers 1
+for i in 1 2 3; do [[ $(docker inspect --format '{{.Image}}' "compose_n${i}_1") != "$old" ]]; done
+goes_on
+
+step "HAProxy reads a file that was replaced"
+sed -i 's/^    log stdout/    description read-again\n&/' compose/haproxy/haproxy.cfg
+here() { sed 's/ exec / exec -T /'; }
+page docs/operate/containers.md 'Reloading HAProxy' 1
+goes_on
+compose exec -T haproxy cat /usr/local/etc/haproxy/haproxy.cfg | grep read-again
+touch /tmp/enough && wait $writer
+# Where the machine is so busy that nobody leads for 20 s, HAProxy gives up, and says that the write may have happened.
+errors=$(grep -c 'curl:' /tmp/errors || true)
+made=$(count made)
+((errors <= 2 && $(wc -l </tmp/made) <= made && made <= $(wc -l </tmp/made) + errors))
+
+step "A backup is restored into empty volumes"
+here() { sed 's/^sudo //'; }
+page docs/operate/containers.md Backups 1
+block docs/operate/containers.md Backups 2 >backups.yaml
+docker compose -f compose/compose.yaml -f backups.yaml up -d
+until_true 300 compgen -G '/var/backups/restreplicas/*.db'
+here() { cat; }
+page docs/operate/backup-and-restore.md 'In containers' 1
+[[ $(count made) == "$made" ]]
+
+step "A collection moves to another cluster, and stays there when HAProxy reads its files again"
+here() { in_background; }
+page docs/operate/multiple-clusters.md 'In containers' 1
+for port in 8081 8181; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready"; done
+here() { cat; }
+page docs/operate/scaling.md 'Moving a collection' 1
+until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1 # HAProxy was made anew
+(patient_moves && compose/move-collection.sh made restreplicas-2)
+compose exec -T haproxy sh -c 'kill -HUP 1'
+moved() { curl -si http://127.0.0.1:8080/v1/made?limit=1 | grep -i '^replica-cluster: restreplicas-2'; }
+sleep 2 && until_true 20 moved
+
+step "Documents that both files once shared are copied apart"
+docker compose -f compose/compose.yaml -f compose/compose.clusters.yaml down
+rm compose/.env
+docker compose -f compose/compose.secure.yaml up -d
+secured() { [[ $(curl -s --cacert compose/secure/shared/authority.pem "https://localhost:8443/v1?consistency=leader" -H "X-Api-Key: $key") == *"$1"* ]]; }
+until_true 300 secured '"made"'
+docker compose -f compose/compose.secure.yaml down
+docker volume rm compose_secure-n1 compose_secure-n2 compose_secure-n3 # the earlier releases had none
+page docs/reference/upgrade-notes.md 'Compose volumes from before 1.0.817' | tee /tmp/said
+eval "$(sed -n 's/.*: docker volume rm/docker volume rm/p' /tmp/said)"
+docker compose -f compose/compose.secure.yaml up -d
+until_true 300 secured '"made"'
+docker compose -f compose/compose.secure.yaml down
+compose up -d
+ready
+[[ -z $(count made) ]]
+
+step "Kubernetes' own types take its manifest"
+cat >/tmp/manifest.cs <<'END'
+#:package KubernetesClient@21.0.8
+Console.WriteLine(k8s.KubernetesYaml.LoadAllFromString(File.ReadAllText(args[0]), null, strict: true).Count);
+END
+[[ $(dotnet run /tmp/manifest.cs -- compose/kubernetes.yaml) == 6 ]]
+
+step "The pods of Kubernetes' manifest, with its names, users, variables, volumes and probe"
+compose down
+# give_to_group: what fsGroup does with volumes before each start.
+give_to_group() {
+    local volume folder
+    for volume in $(docker volume ls --quiet --filter name=pods_); do
+        folder=$(docker volume inspect --format '{{.Mountpoint}}' "$volume")
+        if [[ $(stat -c %A:%g "$folder") != d???rws*:1654 ]] || ! grep -q 'fsGroupChangePolicy: OnRootMismatch' compose/kubernetes.yaml; then
+            chown 0 "$folder" && chown -R :1654 "$folder"
+            chmod -R g+rwX "$folder"
+            find "$folder" -type d -exec chmod g+s {} +
+        fi
+    done
+}
+kubectl() {
+    if [[ $1 == create ]]; then
+        install -d restreplicas
+        install -g 1654 -m 440 secret keys.json restreplicas
+    else
+        /usr/bin/python3 tests/e2e/kubernetes.py /dev/stdin >pods.json
+        docker-compose -p pods -f pods.json up --no-start
+        give_to_group
+        docker-compose -p pods -f pods.json up -d
+    fi
+}
+here() { sed '/^docker push/d; s/YOUR-REGISTRY/registry.example.org/'; }
+page docs/operate/containers.md Kubernetes | tee keys
+probe=$(sed -n 's/.*httpGet: { path: \([^,]*\), port: clients }.*/\1/p' compose/kubernetes.yaml)
+key=$(grep -o 'rr_operator_.*' keys)
+address() { docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "pods_restreplicas-$1_1"; }
+for i in 0 1 2; do
+    until_true 300 curl -sfo /dev/null "http://$(address $i):8081$probe"
+    until_true 30 curl -sf -X POST "http://$(address $i):8081/v1/made" -H "X-Api-Key: $key" -H 'Content-Type: application/json' -d '{}'
+done
+
+step "They are restarted one by one, and their Service learns of it late: no new connection is refused"
+addresses() { for pod in "$@"; do address "$pod"; done; }
+# service POD...: where it sends new connections.
+service() { addresses "$@" >/tmp/service.new && mv /tmp/service.new /tmp/service; }
+asks() {
+    while [[ ! -e /tmp/restarted && -e /tmp/engine/pid ]]; do
+        curl -sSfo /dev/null "http://$(shuf -n 1 /tmp/service):8081/v1/made?limit=1" -H "X-Api-Key: $key" && echo >>/tmp/answered || echo >>/tmp/refused
+        sleep 0.02
+    done
+}
+service 0 1 2
+asks &
+asking=$!
+for i in 0 1 2; do
+    addresses $(((i + 1) % 3)) $(((i + 2) % 3)) >/tmp/service.new # beforehand: Docker may take longer than the pod waits
+    { sleep 2 && mv /tmp/service.new /tmp/service; } &
+    noticing=$!
+    pod=pods_restreplicas-${i}_1
+    eval "docker exec $pod $(docker inspect --format '{{.Config.Labels.stop}}' "$pod")"
+    docker stop "$pod"
+    wait $noticing
+    give_to_group
+    docker start "$pod"
+    until_true 300 curl -sfo /dev/null "http://$(address $i):8081$probe"
+    service 0 1 2
+done
+touch /tmp/restarted && wait $asking
+[[ -s /tmp/answered && ! -e /tmp/refused ]]
+[[ $(docker exec pods_restreplicas-0_1 ls -ld /data/replica) == drwx--?---* ]] # only its owner's

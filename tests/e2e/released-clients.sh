@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# LIMIT 3000
+source tests/e2e/lib.bash
+source tests/e2e/released-clients.bash
+# Programs that were written for the newest release keep working. Its own tests of both clients stand for them.
+
+if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
+    step "skipped: this clone has no history with the release's tests"
+    exit
+fi
+
+released=$(sed -n 's/^released=//p' tests/e2e/upgrade-newest.sh)
+project=tests/RestReplicas.Clients.Tests
+filters=(-class '*.Tests.DotNet.*' -class '*.Tests.JavaScript*' -class '*.Tests.KeyedClientsTests' -trait- Speed=Slow)
+
+# leave_out FILE TEST: fails if the file has no such test, so that no exception outlives its test.
+leave_out() {
+    local file=$project/$1 text
+    text=$(<"$file")
+    if [[ $file == *.cs ]]; then
+        [[ $text == *" $2("* ]]
+        filters+=(-method- "*.$(basename "$file" .cs).$2")
+    else
+        [[ $text == *"test('$2',"* ]]
+        echo "${text/"test('$2',"/void (0,}" >"$file"
+    fi
+}
+
+validate_package "$released"
+
+step "The tests of $released pass with today's clients and nodes"
+git restore --source "$released" --worktree $project
+# The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
+git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
+while IFS='|' read -r file test reason; do
+    echo "Left out: $test. ${reason:?An exception needs its reason}"
+    leave_out "$file" "$test"
+done < <(sed '/^#/d; s/ *| */|/g' tests/e2e/released-clients.exceptions)
+
+unset "${patience[@]%=*}" # the tests set their own timing
+[[ -d tests/node_modules ]] || (cd tests && nsenter --net=/proc/1/ns/net npm ci --no-progress --loglevel=error)
+dotnet build $project --configuration Release --nologo --verbosity quiet
+DOTNET_TC_CallCounting=0 tests_pass command dotnet $project/bin/Release/net10.0/RestReplicas.Clients.Tests.dll "${filters[@]}" -failSkips

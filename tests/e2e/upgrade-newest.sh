@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# LIMIT 3600
+source tests/e2e/lib.bash
+source tests/e2e/upgrade.bash
+# docs/operate/upgrades.md, from the newest release. After the next release, this commit moves to the lists of upgrade-others.sh.
+
+released=8ca6f05b
+upgrade_from $released
+grow_with $released
+replay_with $released
+send_snapshots_with $released
+hand_over_backups $released

@@ -1,0 +1,8 @@
+#!/usr/bin/env bash
+# NOT IN CI
+# LIMIT 3600
+source tests/e2e/lib.bash
+source tests/e2e/upgrade.bash
+# docs/operate/upgrades.md, from the oldest release.
+
+upgrade_from 64a51db

@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# NOT IN CI
+# LIMIT 5400
+source tests/e2e/lib.bash
+source tests/e2e/upgrade.bash
+# docs/operate/upgrades.md, from the releases between the oldest and the newest, and the checks that need their builds.
+
+for released in 22a29c6 ad9369c 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175 1b186caa; do upgrade_from $released; done
+grow_with 1b186caa
+for released in 5edd1175 1b186caa; do
+    replay_with $released
+    send_snapshots_with $released
+done
+
+step "The world begins with the files of 6a089ff, and ends the upgrade on its way"
+SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
+    tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.A_single_node_matches*'
+
+step "Generated filters in URLs get the same responses as from bbcd822e"
+RESTREPLICAS_EARLIER=$(program bbcd822e) tests_pass \
+    command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.ReleasedUrlFilterTests' -explicit only
+
+for released in 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175 1b186caa; do hand_over_backups $released; done
