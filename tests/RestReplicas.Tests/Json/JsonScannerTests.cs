@@ -1,6 +1,6 @@
 using RestReplicas.Json;
 using RestReplicas.Queries;
-using RestReplicas.Tests.Api.Generated;
+using RestReplicas.Tests.Model.Generated;
 
 namespace RestReplicas.Tests.Json;
 

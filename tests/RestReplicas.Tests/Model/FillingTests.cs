@@ -1,6 +1,6 @@
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Tests.Api.Queries;
+using RestReplicas.Tests.Model.Naive;
 using RestReplicas.Tests.Storage;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Api.Generated;
+using RestReplicas.Tests.Model.Generated;
 
 namespace RestReplicas.Tests.Model;
 

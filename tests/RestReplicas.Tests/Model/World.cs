@@ -1,5 +1,4 @@
-using RestReplicas.Tests.Api.Generated;
-using RestReplicas.Tests.Api.Queries;
+using RestReplicas.Tests.Model.Naive;
 
 namespace RestReplicas.Tests.Model;
 

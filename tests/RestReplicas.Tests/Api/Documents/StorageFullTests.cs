@@ -1,5 +1,4 @@
 using RestReplicas.Tests.Api.Consistency;
-using RestReplicas.Tests.Storage.Disk;
 
 namespace RestReplicas.Tests.Api.Documents;
 

@@ -3,6 +3,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Queries;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Tests.Model.Naive;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Api.Queries;

@@ -5,6 +5,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Tests.Model.Naive;
 using RestReplicas.Tests.Storage;
 using ListPage = RestReplicas.Storage.Queries.QueryResult.Page;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RestReplicas.Replication;
-using RestReplicas.Tests.Api.Generated;
+using RestReplicas.Tests.Model.Generated;
 
 namespace RestReplicas.Tests.Api.Queries;
 

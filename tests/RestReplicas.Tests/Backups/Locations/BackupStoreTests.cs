@@ -4,7 +4,6 @@ using Amazon.S3.Model;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Schedule;
-using RestReplicas.Tests.Storage.Disk;
 
 namespace RestReplicas.Tests.Backups.Locations;
 

@@ -4,7 +4,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
-using RestReplicas.Tests.Api.Queries;
+using RestReplicas.Tests.Model.Naive;
 
 namespace RestReplicas.Tests.Storage.History;
 

@@ -1,0 +1,76 @@
+using RestReplicas.Tests.Model.Naive;
+
+namespace RestReplicas.Tests.Model.Generated;
+
+/// <summary>One filter in the language of URLs, with its plainest evaluation.</summary>
+internal sealed record UrlCondition(string Path, string Operator, string Value)
+{
+    private static readonly string[] Operators = ["eq", "eq", "ne", "gt", "gte", "lt", "lte", "in", "prefix", "contains", "like", "exists"];
+
+    public bool IsRange => Operator is "gt" or "gte" or "lt" or "lte";
+
+    /// <summary>Draws one or two conditions on different paths, mostly with values that a document has there.</summary>
+    public static List<UrlCondition> Draw(Dice dice, IReadOnlyList<SampleDocument> documents, IReadOnlyList<string> paths) =>
+        [.. dice.Repeat(1, 2, () => Draw(dice, documents, dice.Pick(paths))).DistinctBy(condition => condition.Path)];
+
+    public override string ToString() => $"{Path}[{Operator}]={Uri.EscapeDataString(Value)}";
+
+    public bool Holds(SampleDocument document)
+    {
+        var isSearchInElements = Path.EndsWith("[]", StringComparison.Ordinal) && Operator is "contains" or "like";
+        if (isSearchInElements && NaiveQuery.At($"{document.Json}", Path[..^2]) is { ValueKind: JsonValueKind.Array } searched)
+        {
+            // Unlike a path without [], it does not look into an array that it finds.
+            var texts = searched.EnumerateArray().Where(element => element.ValueKind == JsonValueKind.String);
+            return texts.Any(text => (this with { Path = "0" }).HoldsIn($"[{text.GetRawText()}]"));
+        }
+
+        if (Path.Split("[].") is not [var arrayPath, var inElement])
+        {
+            return HoldsIn(document.Json.GetRawText());
+        }
+
+        // A value that is no array counts as its only element, as for tags[].
+        var array = NaiveQuery.At(document.Json.GetRawText(), arrayPath);
+        IEnumerable<JsonElement> elements = array switch
+        {
+            null => [],
+            { ValueKind: JsonValueKind.Array } many => many.EnumerateArray(),
+            { } one => [one],
+        };
+        var positive = (Operator, Value) switch
+        {
+            ("ne", _) => this with { Operator = "eq" },
+            ("exists", "false") => this with { Value = "true" },
+            _ => this,
+        };
+        var anyPasses = elements.Any(element => (positive with { Path = inElement }).HoldsIn(element.GetRawText()));
+        return positive == this ? anyPasses : !anyPasses;
+    }
+
+    private static UrlCondition Draw(Dice dice, IReadOnlyList<SampleDocument> documents, string path)
+    {
+        var name = dice.Pick(Operators);
+        var value = name switch
+        {
+            "exists" => dice.Pick("true", "false"),
+            "in" => string.Join(',', dice.Repeat(1, 4, Literal)),
+            "prefix" or "contains" or "like" => string.Concat(Literal().EnumerateRunes().Take(dice.Pick(1, 2, 4, 10, 256))),
+            _ => Literal(),
+        };
+        return new(path, name, value);
+
+        string Literal()
+        {
+            var stored = dice.Repeat(5, 5, () => dice.Pick(documents))
+                .SelectMany(document => NaiveFilter.Ours.ValuesAt(document.Json, path.Trim('[').Split(',')[0]))
+                .Where(one => one.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object))
+                .Select(one => one.ValueKind == JsonValueKind.String ? one.GetString()! : one.GetRawText());
+            return dice.Pick([.. stored.Where(text => text.Length > 0), "1"]);
+        }
+    }
+
+    private bool HoldsIn(string json) => IsRange
+        ? NaiveQuery.HoldsAt(ClusterLevel.Newest, NaiveValues.WithT(json), Path, Operator, NaiveValues.WithT(Value))
+        : NaiveQuery.HoldsAt(ClusterLevel.Newest, json, Path, Operator, Value);
+}
