@@ -1,5 +1,6 @@
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Tests.Model.Generated;
 using RestReplicas.Tests.Model.Naive;
 using RestReplicas.Tests.Storage;
 using static RestReplicas.Tests.Storage.StoreWorld;
@@ -27,8 +28,8 @@ public sealed class FillingTests
             Assert.True(counts.Distinct().Count() == 1, $"seed {seed}: {counts[0]} documents, {counts[1]} entries, {counts[2]} of them right");
             var sorted = new DocumentQuery("things", [], new([new(FieldPath.Parse("n", out _)!, Descending: false)]), null) { Limits = new(100, 1000, long.MaxValue) };
             var page = Assert.IsType<QueryResult.Page>(world.Reader.List(sorted, TestContext.Current.CancellationToken).Result);
-            var expected = world.List("things", null, 100).Items.ToList();
-            expected.Sort((a, b) => NaiveQuery.Compare(Encoding.UTF8.GetString(a.Body), Encoding.UTF8.GetString(b.Body), "n") is not 0 and var order ? order : string.CompareOrdinal(a.Id, b.Id));
+            var stored = world.List("things", null, 100).Items.Select(item => new SampleDocument(item.Id, JsonElement.Parse(item.Body)));
+            var expected = NaiveOrder.Sort(stored, "n");
             Assert.Equal(("by-n", string.Join(' ', expected.Select(d => d.Id))), (page.Cost.Index, string.Join(' ', page.Items.Select(d => d.Id))));
         }
     }

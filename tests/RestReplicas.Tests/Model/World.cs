@@ -1,3 +1,4 @@
+using RestReplicas.Tests.Model.Generated;
 using RestReplicas.Tests.Model.Naive;
 
 namespace RestReplicas.Tests.Model;
@@ -75,25 +76,26 @@ internal sealed class World : IAsyncDisposable
             filter == Invalid ? !Model.Fits(collection, document) : Holds(document.Text, filter);
     }
 
-    public Comparer<(string Id, Stored Stored)> OrderOf(string sort) => Comparer<(string Id, Stored Stored)>.Create((a, b) => NaiveQuery.Compare((a.Id, Sorted(a.Stored)), (b.Id, Sorted(b.Stored)), sort));
-
-    private string Sorted(Stored stored) => NaiveQuery.Instants(Nodes.Level, stored.Document.Text);
-
-    private bool Holds(string document, string filter)
+    public Comparer<(string Id, Stored Stored)> OrderOf(string sort)
     {
-        if (JsonQuery.IsIn(filter))
-        {
-            return NaiveFilter.Ours.Matches(new("", ParseAtLevel(document)), ParseAtLevel(filter[JsonQuery.Where.Length..]));
-        }
+        var order = NaiveOrder.Of(sort, Nodes.Level);
+        return Comparer<(string Id, Stored Stored)>.Create((a, b) => order.Compare(SampleOf(a), SampleOf(b)));
 
-        var (name, value) = (filter.Split('=')[0].Split('[', ']'), filter.Split('=')[1]);
-        var relation = name.ElementAtOrDefault(1) ?? "eq";
-        return NaiveQuery.HoldsAt(Nodes.Level, document, name[0], relation, value);
+        static SampleDocument SampleOf((string Id, Stored Stored) item) => SampleDocument.Parse(item.Id, item.Stored.Document.Text);
     }
 
-    /// <summary>Early levels compare times as strings. A prefix makes <see cref="NaiveFilter"/> do the same.</summary>
-    private JsonElement ParseAtLevel(string json) =>
-        JsonElement.Parse(Nodes.Level >= ClusterLevel.Instants ? json : json.Replace("\"2026-", "\"~2026-", StringComparison.Ordinal));
+    private bool Holds(string json, string filter)
+    {
+        var document = SampleDocument.Parse("", json);
+        if (JsonQuery.IsIn(filter))
+        {
+            return NaiveFilter.AtLevel(Nodes.Level).Matches(document, JsonElement.Parse(filter[JsonQuery.Where.Length..]));
+        }
+
+        var name = filter.Split('=')[0].Split('[', ']');
+        var condition = new UrlCondition(name[0], name.ElementAtOrDefault(1) ?? "eq", Value: filter.Split('=')[1]);
+        return condition.Holds(document, Nodes.Level);
+    }
 
     private Task Do(Step step) => step switch
     {

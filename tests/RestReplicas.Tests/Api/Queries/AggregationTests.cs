@@ -3,7 +3,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Queries;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Tests.Model.Naive;
+using RestReplicas.Tests.Model.Generated;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Api.Queries;
@@ -36,7 +36,8 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
             tried =>
             {
                 var expected = new SortedDictionary<string, (long Count, BigInteger Sum, long Numbers)>(StringComparer.Ordinal);
-                foreach (var body in documents.Where(body => tried.filter.Length == 0 || NaiveQuery.Holds(body, "c", "eq", tried.filter)))
+                var condition = new UrlCondition("c", "eq", tried.filter);
+                foreach (var body in documents.Where(body => tried.filter.Length == 0 || condition.Holds(SampleDocument.Parse("", body))))
                 {
                     using var json = JsonDocument.Parse(body);
                     var key = string.Join(" | ", tried.groups.Select(g => GroupOf(json.RootElement, g.Text, g.TimeLength)));

@@ -5,6 +5,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Tests.Model.Generated;
 using RestReplicas.Tests.Model.Naive;
 using RestReplicas.Tests.Storage;
 using ListPage = RestReplicas.Storage.Queries.QueryResult.Page;
@@ -68,7 +69,7 @@ public class QueryProperties
         Prop.ForAll(
             (from document in Documents from filter in Filters select (document, filter)).ToArbitrary(),
             tried => FilterEvaluator.Holds([Parse(tried.filter)], new("x", default, 0, System.Text.Encoding.UTF8.GetBytes(tried.document)))
-                == NaiveQuery.Holds(tried.document, tried.filter.Path, tried.filter.Relation, tried.filter.Value))
+                == ConditionOf(tried.filter).Holds(SampleDocument.Parse("x", tried.document)))
         .CheckWithSeed(5000);
 
     [Theory]
@@ -211,14 +212,13 @@ public class QueryProperties
 
     private static void CompareLists(StoreWorld world, List<(string Id, string Body)> documents, Gen<TriedList> lists, int level, int tries)
     {
-        var instants = documents.ToDictionary(d => d.Id, d => NaiveQuery.Instants(level, d.Body));
+        var samples = documents.ConvertAll(document => SampleDocument.Parse(document.Id, document.Body));
         Prop.ForAll(
             lists.ToArbitrary(),
             tried =>
             {
-                var matching = documents.Where(d => tried.Filters.All(f => NaiveQuery.HoldsAt(level, d.Body, f.Path, f.Relation, f.Value)));
-                var found = matching.Select(d => (d.Id, Body: instants[d.Id])).ToList();
-                found.Sort((a, b) => NaiveQuery.Compare(a, b, tried.Sort));
+                var matching = samples.Where(document => tried.Filters.All(filter => ConditionOf(filter).Holds(document, level)));
+                var found = NaiveOrder.Sort(matching, tried.Sort, level);
                 Assert.Equal(found.Select(d => d.Id), Walk(world, tried.Filters, tried.Sort, tried.Limits));
             })
         .CheckWithSeed(tries);
@@ -290,6 +290,9 @@ public class QueryProperties
             })
         .CheckWithSeed(3000);
     }
+
+    private static UrlCondition ConditionOf((string Path, string Relation, string Value) filter) =>
+        new(filter.Path, filter.Relation, filter.Value);
 
     private static Filter Parse((string Path, string Relation, string Value) filter) =>
         UrlFilter.Parse($"{filter.Path}[{filter.Relation}]", filter.Value, out var fault) ?? throw new InvalidOperationException(fault);

@@ -4,6 +4,8 @@ namespace RestReplicas.Tests.Model.Generated;
 
 internal sealed record SampleDocument(string Id, JsonElement Json)
 {
+    public static SampleDocument Parse(string id, string json) => new(id, JsonElement.Parse(json));
+
     public override string ToString() => $"{Id} {Json.GetRawText()}";
 }
 

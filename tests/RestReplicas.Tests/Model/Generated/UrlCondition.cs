@@ -2,7 +2,7 @@ using RestReplicas.Tests.Model.Naive;
 
 namespace RestReplicas.Tests.Model.Generated;
 
-/// <summary>One filter in the language of URLs, with its plainest evaluation.</summary>
+/// <summary>One filter in the language of URLs.</summary>
 internal sealed record UrlCondition(string Path, string Operator, string Value)
 {
     private static readonly string[] Operators = ["eq", "eq", "ne", "gt", "gte", "lt", "lte", "in", "prefix", "contains", "like", "exists"];
@@ -15,38 +15,7 @@ internal sealed record UrlCondition(string Path, string Operator, string Value)
 
     public override string ToString() => $"{Path}[{Operator}]={Uri.EscapeDataString(Value)}";
 
-    public bool Holds(SampleDocument document)
-    {
-        var isSearchInElements = Path.EndsWith("[]", StringComparison.Ordinal) && Operator is "contains" or "like";
-        if (isSearchInElements && NaiveQuery.At($"{document.Json}", Path[..^2]) is { ValueKind: JsonValueKind.Array } searched)
-        {
-            // Unlike a path without [], it does not look into an array that it finds.
-            var texts = searched.EnumerateArray().Where(element => element.ValueKind == JsonValueKind.String);
-            return texts.Any(text => (this with { Path = "0" }).HoldsIn($"[{text.GetRawText()}]"));
-        }
-
-        if (Path.Split("[].") is not [var arrayPath, var inElement])
-        {
-            return HoldsIn(document.Json.GetRawText());
-        }
-
-        // A value that is no array counts as its only element, as for tags[].
-        var array = NaiveQuery.At(document.Json.GetRawText(), arrayPath);
-        IEnumerable<JsonElement> elements = array switch
-        {
-            null => [],
-            { ValueKind: JsonValueKind.Array } many => many.EnumerateArray(),
-            { } one => [one],
-        };
-        var positive = (Operator, Value) switch
-        {
-            ("ne", _) => this with { Operator = "eq" },
-            ("exists", "false") => this with { Value = "true" },
-            _ => this,
-        };
-        var anyPasses = elements.Any(element => (positive with { Path = inElement }).HoldsIn(element.GetRawText()));
-        return positive == this ? anyPasses : !anyPasses;
-    }
+    public bool Holds(SampleDocument document, int level = ClusterLevel.Newest) => NaiveFilter.AtLevel(level).Matches(document.Json, this);
 
     private static UrlCondition Draw(Dice dice, IReadOnlyList<SampleDocument> documents, string path)
     {
@@ -69,8 +38,4 @@ internal sealed record UrlCondition(string Path, string Operator, string Value)
             return dice.Pick([.. stored.Where(text => text.Length > 0), "1"]);
         }
     }
-
-    private bool HoldsIn(string json) => IsRange
-        ? NaiveQuery.HoldsAt(ClusterLevel.Newest, NaiveValues.WithT(json), Path, Operator, NaiveValues.WithT(Value))
-        : NaiveQuery.HoldsAt(ClusterLevel.Newest, json, Path, Operator, Value);
 }

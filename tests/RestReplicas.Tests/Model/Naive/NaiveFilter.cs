@@ -4,11 +4,12 @@ using static RestReplicas.Tests.Model.Naive.NaiveValues;
 namespace RestReplicas.Tests.Model.Naive;
 
 /// <summary>
-/// The plainest evaluator of valid JSON filters. It shares no code with the service; <see cref="MongoDbTests"/> checks it.
+/// The plainest evaluator of valid filters. It shares no code with the service; <see cref="MongoDbTests"/> checks it.
 /// A path leads to any number of candidates, which may be missing values. An operator holds if any candidate passes.
 /// </summary>
 /// <param name="numbersAreAlsoNames">Whether a number in a path also names a field of an array's elements, as in MongoDB.</param>
-internal sealed partial class NaiveFilter(bool numbersAreAlsoNames)
+/// <param name="level">The cluster's level, which says which times are compared as instants.</param>
+internal sealed partial class NaiveFilter(bool numbersAreAlsoNames, int level = ClusterLevel.Newest)
 {
     public static readonly NaiveFilter Ours = new(numbersAreAlsoNames: false);
 
@@ -17,6 +18,8 @@ internal sealed partial class NaiveFilter(bool numbersAreAlsoNames)
 
     /// <param name="expands">Whether an array at the end of the path stands for its elements, too.</param>
     private delegate IEnumerable<JsonElement> Candidates(bool expands);
+
+    public static NaiveFilter AtLevel(int level) => new(numbersAreAlsoNames: false, level);
 
     public List<SampleDocument> Select(IEnumerable<SampleDocument> documents, string filter)
     {
@@ -110,26 +113,26 @@ internal sealed partial class NaiveFilter(bool numbersAreAlsoNames)
         return element.ValueKind == JsonValueKind.Object && Matches(new("", element), filter);
     }
 
-    private static bool Passes(JsonElement value, string name, JsonElement operand, JsonElement operators) => name switch
+    private bool Passes(JsonElement value, string name, JsonElement operand, JsonElement operators) => name switch
     {
         "$eq" or "$gte" or "$lte" when operand.ValueKind == JsonValueKind.Null =>
             value.ValueKind is JsonValueKind.Null or JsonValueKind.Undefined,
-        "$eq" => AreEqual(value, operand),
-        "$gt" => CompareWithBound(value, operand) > 0,
-        "$gte" => CompareWithBound(value, operand) >= 0,
-        "$lt" => CompareWithBound(value, operand) < 0,
-        "$lte" => CompareWithBound(value, operand) <= 0,
+        "$eq" => AreEqual(value, operand, level),
+        "$gt" => CompareWithBound(value, operand, level) > 0,
+        "$gte" => CompareWithBound(value, operand, level) >= 0,
+        "$lt" => CompareWithBound(value, operand, level) < 0,
+        "$lte" => CompareWithBound(value, operand, level) <= 0,
         "$type" when operand.ValueKind == JsonValueKind.Array => operand.EnumerateArray().Any(type => type.ValueEquals(TypeOf(value))),
         "$type" => operand.ValueEquals(TypeOf(value)),
         _ => value.ValueKind == JsonValueKind.String && TextPasses(value.GetString()!, name, operand.GetString()!, operators),
     };
 
-    private static bool TextPasses(string text, string name, string operand, JsonElement operators) => name switch
+    private bool TextPasses(string text, string name, string operand, JsonElement operators) => name switch
     {
         "$regex" => PatternOf(operand, ignoresCase: $"{FieldOf(operators, "$options")}" == "i").IsMatch(text),
         "$prefix" => text.StartsWith(operand, StringComparison.Ordinal),
-        "$like" => NaiveQuery.Plain(text).Contains(NaiveQuery.Plain(operand), StringComparison.Ordinal),
-        "$ieq" => LowerAscii(Instant(text)) == LowerAscii(Instant(operand)),
+        "$like" => Folded(text).Contains(Folded(operand), StringComparison.Ordinal),
+        "$ieq" => LowerAscii(Instant(text, level)) == LowerAscii(Instant(operand, level)),
         _ => throw new ArgumentException($"{name} is no operator.", nameof(name)),
     };
 

@@ -7,17 +7,19 @@ internal static class NaiveOrder
 {
     private const string Folded = "[folded]";
 
-    public static List<SampleDocument> Sort(IEnumerable<SampleDocument> documents, string sort)
-    {
-        var paths = sort.Split(',');
-        var byValue = Comparer<JsonElement>.Create(NaiveValues.CompareSorted);
-        var sorted = documents.OrderBy(_ => 0);
-        foreach (var path in paths.Append(paths[^1].StartsWith('-') ? "-.id" : ".id"))
-        {
-            sorted = sorted.CreateOrderedEnumerable(one => ValueAt(one, path.TrimStart('-')), byValue, descending: path.StartsWith('-'));
-        }
+    public static List<SampleDocument> Sort(IEnumerable<SampleDocument> documents, string sort, int level = ClusterLevel.Newest) =>
+        [.. documents.Order(Of(sort, level))];
 
-        return [.. sorted];
+    /// <summary>Ties are ordered by id, in the direction of the last path.</summary>
+    public static Comparer<SampleDocument> Of(string sort, int level = ClusterLevel.Newest)
+    {
+        var named = sort.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        string[] paths = [.. named, named is [.., ['-', ..]] ? "-.id" : ".id"];
+        return Comparer<SampleDocument>.Create((a, b) => paths.Select(path => Compare(a, b, path)).FirstOrDefault(order => order != 0));
+
+        int Compare(SampleDocument a, SampleDocument b, string path) => path.StartsWith('-')
+            ? -Compare(a, b, path[1..])
+            : NaiveValues.CompareSorted(ValueAt(a, path), ValueAt(b, path), level);
     }
 
     private static JsonElement ValueAt(SampleDocument document, string path)
@@ -27,8 +29,8 @@ internal static class NaiveOrder
             return JsonSerializer.SerializeToElement(document.Id);
         }
 
-        var value = NaiveQuery.At(document.Json.GetRawText(), path.Replace(Folded, "", StringComparison.Ordinal)) ?? default;
+        var value = NaiveValues.At(document.Json, path.Replace(Folded, "", StringComparison.Ordinal));
         var isFolded = path.EndsWith(Folded, StringComparison.Ordinal) && value.ValueKind == JsonValueKind.String;
-        return isFolded ? JsonSerializer.SerializeToElement(NaiveQuery.Plain(value.GetString()!)) : value;
+        return isFolded ? JsonSerializer.SerializeToElement(NaiveValues.Folded(value.GetString()!)) : value;
     }
 }

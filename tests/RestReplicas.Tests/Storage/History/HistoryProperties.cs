@@ -4,6 +4,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
+using RestReplicas.Tests.Model.Generated;
 using RestReplicas.Tests.Model.Naive;
 
 namespace RestReplicas.Tests.Storage.History;
@@ -200,8 +201,11 @@ public sealed class HistoryProperties
                 var expected = state.Where(d => d.Key.Collection == collection && !(d.Value.Expires <= model.Time)).Select(d => (d.Key.Id, d.Value.Body)).ToList();
                 try
                 {
+                    var atLeast = new UrlCondition("n", "gte", $"{least}");
                     Assert.Equal(
-                        expected.Where(d => NaiveQuery.Holds(d.Body, "n", "gte", $"{least}")).Order(Comparer<(string Id, string Body)>.Create((a, b) => NaiveQuery.Compare((a.Id, NaiveQuery.Instants(ClusterLevel.Instants, a.Body)), (b.Id, NaiveQuery.Instants(ClusterLevel.Instants, b.Body)), sort))),
+                        expected
+                            .Where(d => atLeast.Holds(SampleDocument.Parse(d.Id, d.Body)))
+                            .OrderBy(d => SampleDocument.Parse(d.Id, d.Body), NaiveOrder.Of(sort, ClusterLevel.Instants)),
                         Walk(world, collection, at!, least, sort, random.Next(1, 5)));
                 }
                 catch (HistoryGoneException gone) when (!isWhole)
