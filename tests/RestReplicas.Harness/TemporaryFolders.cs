@@ -42,8 +42,8 @@ internal static class TemporaryFolders
     }
 
     /// <summary>
-    /// Deletes a folder, although files may still appear in it: a node does not wait for its threads that write backups, and in the tests'
-    /// process they outlive it. The workers of a server may outlive it, too.
+    /// Deletes a folder, although files may still appear in it, or be open: the workers of a server may outlive it, and Windows closes the
+    /// files of a killed process late.
     /// </summary>
     public static void Delete(string folder)
     {

@@ -34,12 +34,14 @@ internal sealed class WebNode : IAsyncDisposable
         ["--Writes:TimeLimit=00:00:50", "--Replication:SaveLimit=00:00:30", "--Replication:KeepSlowLeader=true"];
 
     private readonly WebApplication _app;
+    private readonly BackgroundWork _background;
     private readonly HttpClient _http;
     private readonly HostOptions _hostOptions;
 
-    private WebNode(WebApplication app, string listens)
+    private WebNode(WebApplication app, string listens, BackgroundWork background)
     {
         _app = app;
+        _background = background;
         _hostOptions = app.Services.GetRequiredService<IOptions<HostOptions>>().Value;
         Url = listens;
         _http = new(new ConnectErrorHandler(new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false })) { BaseAddress = new(listens), Timeout = Eventually.Limit };
@@ -105,10 +107,12 @@ internal sealed class WebNode : IAsyncDisposable
         });
         var app = ServeCommand.Build(host, args);
         app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;
+        var background = new BackgroundWork();
         try
         {
+            background.Watch(app.Services);
             await app.StartAsync(Cancelled);
-            return new(app, url);
+            return new(app, url, background);
         }
         catch
         {
@@ -259,12 +263,13 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>Clients of it may still read what came before the end.</summary>
     public Task Shutdown() => _app.StopAsync(CancellationToken.None);
 
-    /// <summary>At once: nobody is handed what others, which end too, would not take.</summary>
+    /// <summary>Stops the node without a handover, as a crash does. When this returns, the node changes no more files.</summary>
     public async ValueTask DisposeAsync()
     {
         // Disposing cancels the background services. The host would take that for a failure, and stop gracefully, with a handover.
         _hostOptions.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;
         _http.Dispose();
         await _app.DisposeAsync();
+        await _background.WaitForEnd();
     }
 }
