@@ -15,7 +15,7 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
     /// <summary>The environment variable that replaces every limit, in seconds.</summary>
     public const string Variable = "TEST_TIME_LIMIT";
 
-    /// <summary>In the quick run, which takes about as long as a whole.</summary>
+    /// <summary>In the quick run. It is far more than the whole run takes.</summary>
     public static readonly TimeSpan Quick = TimeSpan.FromMinutes(5);
 
     /// <summary>Four times the limit of a wait for a condition, whose failure says more.</summary>
@@ -37,7 +37,7 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
     {
         var isCampaign = CampaignVariables.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
         var chosen = ParseLimit(Environment.GetEnvironmentVariable(Variable));
-        Instance = new TimeLimitRunner(test => chosen ?? LimitOf(test, isCampaign, QuickRun.IsOn), cleanupLimit: TimeSpan.FromMinutes(1));
+        Instance = new TimeLimitRunner(test => chosen ?? LimitOf(test, isCampaign, TestSelection.IsQuickRun), cleanupLimit: TimeSpan.FromMinutes(1));
     }
 
     /// <returns>Null if <see cref="Variable"/> is not set.</returns>
@@ -71,8 +71,7 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
             return LowPriority;
         }
 
-        var isSlow = test.Traits.TryGetValue("Speed", out var speeds) && speeds.Contains("Slow");
-        return isSlow || test.Explicit ? Slow : Usual;
+        return TierAttribute.Of(test.Traits) >= Tier.Release ? Slow : Usual;
     }
 
     protected override async ValueTask<TimeSpan> RunTest(XunitTestRunnerContext ctxt)

@@ -18,7 +18,7 @@ public sealed class FailoverTests : ClusterTest
     /// <summary><c>FAILOVERS=50</c> before the command is more of the same.</summary>
     private static readonly int Failovers = int.Parse(Environment.GetEnvironmentVariable("FAILOVERS") ?? "4", CultureInfo.InvariantCulture);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Failovers_lose_no_acknowledged_write_or_update_and_no_change_feed_event()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests;
 /// <summary>Two instances of a program share a lease of the client for JavaScript, and fail in turn.</summary>
 public sealed class JavaScriptLeaseTests : ClusterTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Writes_of_a_JavaScript_client_that_has_lost_its_lease_are_not_applied()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

@@ -6,7 +6,7 @@ namespace RestReplicas.Clients.Tests;
 [Collection(OutsideClients.Name)]
 public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Concurrent_JavaScript_clients_never_double_book_a_room_while_the_leader_is_killed()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

@@ -5,7 +5,7 @@ public sealed class JavaScriptWatchTests : BrowserTest
 {
     private const string Module = "watching.mjs";
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Twenty_live_lists_on_a_page_equal_fresh_queries_after_their_node_the_leader_is_killed()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

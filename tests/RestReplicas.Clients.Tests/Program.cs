@@ -1,7 +1,6 @@
 using RestReplicas.Clients.Tests;
 using RestReplicas.Clients.Tests.DotNet;
 using RestReplicas.Clients.Tests.DotNet.Subscriptions;
-using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -16,7 +15,7 @@ if (args is [Invoicing.Command, var addresses])
 }
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(QuickRun.Select(args), FileShare.Read, RunOnTestPlatform)
+    ? await DotNetTest.Run(TestSelection.Apply(args), FileShare.Read, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

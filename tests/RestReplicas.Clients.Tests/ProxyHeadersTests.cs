@@ -6,7 +6,7 @@ namespace RestReplicas.Clients.Tests;
 /// <summary>Proxies set headers for caches, and compress. Clients do through them what they do without.</summary>
 public sealed class ProxyHeadersTests : BrowserTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Clients_write_read_update_and_delete_through_an_nginx_that_sets_Expires()
     {
         var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward", ["Documents__ExtendedIds"] = "true" } });

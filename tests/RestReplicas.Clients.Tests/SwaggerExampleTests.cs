@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 namespace RestReplicas.Clients.Tests;
 
 /// <summary>Swagger UI as a new user meets it: on a new cluster, with the examples as they are.</summary>
-[Trait("Speed", "Slow")]
+[Tier(Tier.Extended)]
 public sealed class SwaggerExampleTests : BrowserTest
 {
     /// <summary>The page announces these: a follower does not lead, and the last examples must not harm the cluster.</summary>

@@ -10,7 +10,7 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
     private readonly ConcurrentQueue<(int Status, string Url)> _answers = [];
 
     /// <summary>All checks share one page, because rendering every operation takes most of the time.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Swagger_UI_on_a_follower_follows_redirects_and_shows_response_headers_and_problem_details()
     {
         var (leader, follower) = await cluster.Roles();

@@ -3,7 +3,6 @@ using RestReplicas.Cluster.Tests.Balancing;
 using RestReplicas.Cluster.Tests.Campaigns;
 using RestReplicas.Cluster.Tests.Costs;
 using RestReplicas.Cluster.Tests.Large;
-using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -13,7 +12,7 @@ return args switch
     [CostCommand.Name, .. var rest] => await CostCommand.Run(rest),
     [LargeCommand.Name, .. var rest] => await LargeCommand.Run(rest),
     [BalancerCommand.Name, .. var rest] => await BalancerCommand.Run(rest),
-    _ when DotNetTest.HasStarted(args) => await DotNetTest.Run(QuickRun.Select(args), FileShare.None, RunOnTestPlatform),
+    _ when DotNetTest.HasStarted(args) => await DotNetTest.Run(TestSelection.Apply(args), FileShare.None, RunOnTestPlatform),
     _ => await ConsoleRunner.Run(args),
 };
 

@@ -1,10 +1,9 @@
 using RestReplicas.CommandLine.Tests;
-using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(QuickRun.Select(args), FileShare.Read, RunOnTestPlatform)
+    ? await DotNetTest.Run(TestSelection.Apply(args), FileShare.Read, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

@@ -8,7 +8,7 @@ public static class DotNetTest
     /// <summary>As in the entry point that xUnit would generate.</summary>
     public static bool HasStarted(string[] arguments) => arguments.Any(argument => argument is "--server" or "--internal-msbuild-node");
 
-    /// <summary>Runs the tests when it is this project's turn. The slow ones are left out, unless a filter selects the tests.</summary>
+    /// <summary>Runs the tests when it is this project's turn.</summary>
     /// <param name="sharing">
     /// <see cref="FileShare.None"/> if no other project may run beside this one, else <see cref="FileShare.Read"/>.
     /// </param>
@@ -16,7 +16,7 @@ public static class DotNetTest
     {
         if (!arguments.Contains("dotnettestcli"))
         {
-            return await runner(arguments); // An editor selects tests itself, and keeps this process between runs.
+            return await runner(arguments); // An editor keeps this process between runs.
         }
 
         // For the hundreds of processes that the tests start. They live for seconds, so nothing is worth compiling twice.
@@ -24,23 +24,14 @@ public static class DotNetTest
         Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
         Environment.SetEnvironmentVariable("DOTNET_TC_CallCounting", "0");
 
-        var selection = Selection(arguments);
         if (arguments.Contains("--list-tests"))
         {
-            return await runner(selection);
+            return await runner(arguments);
         }
 
         await using var turn = await WaitForTurn(sharing);
         TemporaryFolders.DeleteAbandoned(Path.GetTempPath());
-        return await runner(selection);
-    }
-
-    /// <summary>Adds a filter against slow tests, unless a filter selects tests. One that excludes tests does not count.</summary>
-    internal static string[] Selection(string[] arguments)
-    {
-        var selects = arguments.Any(argument =>
-            argument.StartsWith("--filter-", StringComparison.Ordinal) && !argument.StartsWith("--filter-not-", StringComparison.Ordinal));
-        return selects ? arguments : [.. arguments, "--filter-not-trait", "Speed=Slow"];
+        return await runner(arguments);
     }
 
     /// <summary><c>dotnet test</c> starts projects side by side, but each of them needs two processors to keep its time limits.</summary>

@@ -41,6 +41,15 @@ internal static class Needs
         return path;
     }
 
+    /// <summary>Returns the path of an earlier release's RestReplicas.dll, which the upgrade scripts in tests/e2e build.</summary>
+    public static string EarlierRelease()
+    {
+        var program = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER");
+        Assert.SkipWhen(string.IsNullOrEmpty(program), "RESTREPLICAS_EARLIER names no earlier release. The upgrade scripts set it.");
+        Assert.True(File.Exists(program), $"RESTREPLICAS_EARLIER names '{program}', which does not exist.");
+        return program;
+    }
+
     /// <param name="action">What the test needs Linux for, such as "mount a file system".</param>
     public static void Linux(string action) => Assert.SkipUnless(CurrentSystem.IsLinux, $"The test needs Linux, to {action}.");
 

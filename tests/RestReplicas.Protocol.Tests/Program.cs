@@ -1,5 +1,4 @@
 using RestReplicas.Protocol.Tests;
-using RestReplicas.Tests.Common;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
 
@@ -15,5 +14,5 @@ if (process.PriorityClass == ProcessPriorityClass.Normal)
     process.PriorityClass = ProcessPriorityClass.BelowNormal;
 }
 
-var selection = QuickRun.Select(args, ("SEEDS", "20"));
+var selection = TestSelection.Apply(args, ("SEEDS", "20"));
 return await TestPlatformTestFramework.RunAsync(selection, SelfRegisteredExtensions.AddSelfRegisteredExtensions);

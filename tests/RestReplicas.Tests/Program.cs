@@ -1,5 +1,4 @@
 using RestReplicas.Tests;
-using RestReplicas.Tests.Common;
 using RestReplicas.Tests.Storage.Files;
 using Xunit.MicrosoftTestingPlatform;
 using Xunit.Runner.InProc.SystemConsole;
@@ -14,7 +13,7 @@ if (args is [FailingCallCampaign.Command, var folder])
 }
 
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(QuickRun.Select(args, ("SEEDS", "2"), ("STEPS", "200")), FileShare.None, RunOnTestPlatform)
+    ? await DotNetTest.Run(TestSelection.Apply(args, ("SEEDS", "2"), ("STEPS", "200")), FileShare.None, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

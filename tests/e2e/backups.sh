@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # Scheduled backups (docs/operate/backup-and-restore.md): changing their key, and a drill beside the running cluster.
 

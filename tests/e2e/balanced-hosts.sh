@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 2400
 source tests/e2e/lib.bash
 # The cluster of manual-hosts.sh with Redis, behind HAProxy (machine 5) and nginx (6), and with Prometheus (6).

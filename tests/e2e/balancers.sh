@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # HAProxy and nginx from a clone, and as Debian's services. There is no systemd here: this runs what their units run.
 sudo() { "$@"; }

@@ -10,4 +10,4 @@ eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 eval "$(block docs/start/installation.md '.NET tool' | grep '^dotnet pack')" # scripts install it: an update cannot rename a folder of a lower layer
 # Only scripts outside CI need the other test projects, and build them.
 dotnet build tests/RestReplicas.Cluster.Tests --configuration Release --nologo --verbosity quiet
-wait $npm || echo "slow.sh tries npm again, and names what is left out without it."
+wait $npm || echo "release-tier.sh tries npm again, and names what is left out without it."

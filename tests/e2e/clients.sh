@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
-# The generators of docs/clients/generated-clients.md, against the nodes of the one command, and a program that uses what they make for C#.
+# The generators of docs/clients/generated-clients.md, against the nodes of the one command.
 
 # With the network outside, from which packages come.
 npm() { nsenter --net=/proc/1/ns/net npm "$@"; }
@@ -24,6 +24,3 @@ step "JavaScript: the package works installed, and from the clone's folder"
 step "TypeScript"
 page docs/clients/generated-clients.md TypeScript
 grep -q '"/v1/{collection}/{id}"' restreplicas.ts
-
-step "A program with the clients of NSwag and Kiota works through a follower"
-tests_pass dotnet run --configuration Release --project tests/RestReplicas.Clients.Tests -- -method '*A_CSharp_program*' -explicit only

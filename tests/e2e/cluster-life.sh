@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 2700
 source tests/e2e/lib.bash
-# docs/operate/scaling.md, "Nodes without a folder". slow-others.sh runs one short life.
+# docs/operate/scaling.md, "Nodes without a folder". extended-tier.sh runs one short life.
 
 unset "${patience[@]%=*}" # the test sets its own timing
 for seed in 2 3; do

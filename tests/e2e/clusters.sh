@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # LIMIT 1200
 # Several clusters on one machine (docs/operate/multiple-clusters.md). Their services are in service.sh, their containers in compose.sh.

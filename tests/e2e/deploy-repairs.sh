@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 2400
 source tests/e2e/lib.bash
 # What goes wrong with 'cluster deploy', and the corrections, on machines with a real systemd, sshd and sudo.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1200
 source tests/e2e/lib.bash
 source tests/e2e/released-clients.bash

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # Five nodes from 'cluster init', with each kind of address, and other programs' opinion of their certificates.
 installed

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # What real nodes would hide in the balancers' files: half of compose/haproxy.cfg is a line for each node of each cluster, and a write that is sent
 # twice is done once.

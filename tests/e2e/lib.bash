@@ -10,7 +10,7 @@
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`
-# runs it from what is committed. CI runs it too, unless it has the line "# NOT IN CI".
+# runs it from what is committed. Its tier is Release, which CI runs, unless it has the line "# TIER Extended".
 #
 # Each shell block of each page has to be run by a script, or to stand in tests/e2e/not-run, as "PAGE#HEADING N | reason". A script need
 # not be about a page. ScriptTests in RestReplicas.Tests checks in a second that the blocks exist, and that none is forgotten.

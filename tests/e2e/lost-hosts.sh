@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
 # 'cluster deploy' after the loss of machines, on the machines of three-hosts.sh.

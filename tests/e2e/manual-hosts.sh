@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 2400
 source tests/e2e/lib.bash
 # The life of a cluster from 'cluster init', as docs/operate/manual-setup.md tells it, on machines with a real systemd.

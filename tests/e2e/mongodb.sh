@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1800
 source tests/e2e/lib.bash
 # JSON filters and updates mean what they mean in MongoDB. Debian has no package of it, but conda-forge has.
@@ -18,4 +18,4 @@ fi
 
 step "20,000 generated filters and 20,000 updates give the same documents in MongoDB, in the service, and in the naive models"
 dotnet build tests/RestReplicas.Tests --configuration Release --nologo --verbosity quiet
-tests_pass command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.MongoDbTests' -explicit only
+tests_pass command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.MongoDbTests'

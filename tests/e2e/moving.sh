@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1800
 source tests/e2e/lib.bash
 # compose/move-collection.sh, while programs write.
@@ -7,4 +7,4 @@ tests=tests/RestReplicas.Cluster.Tests
 dotnet build $tests --configuration Release --nologo --verbosity quiet
 
 step "30,000 documents move, interrupted once, and each write is there once"
-DOCUMENTS=30000 tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*MoveCollectionTests' -explicit only
+DOCUMENTS=30000 tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*MoveCollectionTests'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # What compose/move-collection.sh says and leaves behind, above all where something is wrong, in seconds. HAProxy is real, and so are its files;
 # nodes are files here. moving.sh has real ones.

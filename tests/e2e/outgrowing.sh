@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # Two clusters behind HAProxy, a collection that moves from one to the other, and all of it in PostgreSQL at the end.
 installed

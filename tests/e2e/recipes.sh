@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1200
 source tests/e2e/lib.bash
 # Every program of docs/build/recipes.md as it stands there, against the nodes of the one command.

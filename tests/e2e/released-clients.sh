@@ -11,7 +11,8 @@ fi
 
 released=$(sed -n 's/^released=//p' tests/e2e/upgrade-newest.sh)
 project=tests/RestReplicas.Clients.Tests
-filters=(-class '*.Tests.DotNet.*' -class '*.Tests.JavaScript*' -class '*.Tests.KeyedClientsTests' -trait- Speed=Slow)
+filters=(-class '*.Tests.DotNet.*' -class '*.Tests.JavaScript*' -class '*.Tests.KeyedClientsTests' -trait- Tier=Release -trait- Tier=Extended)
+filters+=(-trait- Speed=Slow) # the tier of slow tests until 1.0.2216
 
 # leave_out FILE TEST: fails if the file has no such test, so that no exception outlives its test.
 leave_out() {
@@ -29,7 +30,7 @@ leave_out() {
 validate_package "$released"
 
 step "The tests of $released pass with today's clients and nodes"
-git restore --source "$released" --worktree $project
+git restore --source "$released" --worktree $project ":!$project/Program.cs" # which only chooses the tiers
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
 while IFS='|' read -r file test reason; do

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
 # A node as a systemd service (docs/operate/manual-setup.md), and what its operators do (docs/operate/backup-and-restore.md).

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 source tests/e2e/lib.bash
 # docs/start/installation.md: a clone without history works, and warns of its version.
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1800
 source tests/e2e/lib.bash
 # A service whose disk for backups fails (docs/operate/troubleshooting.md), with a real systemd. A FUSE mount stands in for NFS: it hangs while

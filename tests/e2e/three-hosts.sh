@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 2400
 source tests/e2e/lib.bash
 # 'cluster deploy', as the README and docs/operate/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.

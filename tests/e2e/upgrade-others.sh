@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 5400
 source tests/e2e/lib.bash
 source tests/e2e/upgrade.bash
@@ -18,6 +18,6 @@ SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
 
 step "Generated filters in URLs get the same responses as from bbcd822e"
 RESTREPLICAS_EARLIER=$(program bbcd822e) tests_pass \
-    command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.ReleasedUrlFilterTests' -explicit only
+    command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.ReleasedUrlFilterTests'
 
 for released in 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175 1b186caa; do hand_over_backups $released; done

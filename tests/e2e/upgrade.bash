@@ -22,28 +22,28 @@ upgrade_from() {
     (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
     # As in tests/run, nodes that live for seconds compile nothing twice.
     RESTREPLICAS_EARLIER=$(program "$1") DOTNET_TC_CallCounting=0 \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests' -explicit only
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests'
 }
 
 # grow_with RELEASE: call upgrade_from first, which builds the release.
 grow_with() {
     step "A cluster that grew under $1 fails over after its upgrade, with unchanged settings"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.OutdatedSettingsTests' -explicit only
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.OutdatedSettingsTests' -trait Tier=Release
 }
 
 # replay_with RELEASE: call upgrade_from first, which builds the release.
 replay_with() {
     step "$1 and today's build replay one archived log to the same digest, schema and rows"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests' -explicit only
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests'
 }
 
 # send_snapshots_with RELEASE
 send_snapshots_with() {
     step "$1 and today's build install each other's snapshots"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests' -explicit only
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests'
 }
 
 url=http://127.0.0.1:8081

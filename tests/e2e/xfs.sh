@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# NOT IN CI
+# TIER Extended
 # LIMIT 1800
 source tests/e2e/lib.bash
 # The tests of full disks on XFS, the default of RHEL and Amazon Linux. Otherwise they run on tmpfs and ext4.
@@ -17,7 +17,7 @@ if ! mounts_xfs; then
     exit
 fi
 
-# passes PROJECT FILTER...: with the network outside, as in slow.sh.
+# passes PROJECT FILTER...: with the network outside, as in release-tier.sh.
 passes() {
     dotnet build "tests/$1" --configuration Release --nologo --verbosity quiet
     tests_pass dotnet "tests/$1/bin/Release/net10.0/$1.dll" "${@:2}"

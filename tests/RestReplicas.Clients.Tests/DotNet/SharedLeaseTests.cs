@@ -8,7 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 /// </summary>
 public sealed class SharedLeaseTests : ClusterTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Writes_under_a_shared_lease_never_interleave_between_DotNet_and_JavaScript_clients()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

@@ -18,7 +18,7 @@ public sealed class OpenApiLintTests(ServedCluster cluster)
         Assert.False(output.Contains("Warning was generated", StringComparison.Ordinal), output);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Spectral_finds_no_problems_or_hints_in_the_OpenAPI_document()
     {
         var (code, output) = await NodeTool.Run(

@@ -6,7 +6,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
 {
     private static readonly string Sources = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated");
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_TypeScript_client_generated_from_OpenAPI_compiles_strictly_and_works_through_a_follower()
     {
         var folder = Copy("typescript");
@@ -18,7 +18,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
         Assert.Contains("The bookshop is in order.", said, StringComparison.Ordinal);
     }
 
-    [Fact(Explicit = true)] // tests/release clients: it compiles for half a minute
+    [Fact, Tier(Tier.Extended)]
     public async Task A_CSharp_program_compiles_with_clients_of_NSwag_and_Kiota_and_works_through_a_follower()
     {
         var folder = Copy("csharp");

@@ -15,7 +15,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     private string[] All => [balanced.Haproxy.Url, balanced.Nginx.Url];
 
     /// <summary>The long run is a command: see <see cref="BalancerCommand"/>.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_killed_or_frozen_node_behind_a_balancer_fails_no_request_and_loses_no_stream_event()
     {
         await using var real = new BalancedCluster(hasLongTimeouts: false);
@@ -200,7 +200,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
     }
 
     /// <summary>Each of the requests meets another node: those that follow forward them.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task Location_Link_and_dashboard_URLs_keep_the_path_prefix_of_a_proxy()
     {
         var url = new Uri(balanced.Nginx.PrefixedUrl);

@@ -7,7 +7,7 @@ public sealed class CurrentReadTests : BalancedTest
     [Fact]
     public Task Another_client_reads_each_write_through_both_balancers() => WriteAndRead(times: 500);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public Task Another_client_reads_each_of_ten_thousand_writes() => WriteAndRead(times: 10_000);
 
     [Fact]

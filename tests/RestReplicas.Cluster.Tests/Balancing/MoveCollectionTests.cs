@@ -27,7 +27,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
     private readonly ConcurrentBag<TimeSpan> _took = [];
 
     /// <summary>With DOCUMENTS=1000000 in the environment, so many.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Moving_a_collection_under_write_load_loses_and_duplicates_no_write()
     {
         const int Programs = 8;
@@ -81,7 +81,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
     }
 
     /// <summary>Ten documents expire a second, and a program writes batches for as long as they go to the old cluster.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Batch_writes_get_503_during_the_cutover_when_a_collection_with_expiring_documents_moves_to_another_cluster()
     {
         const string Sessions = "sessions";
@@ -124,7 +124,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
     }
 
     /// <summary>The change feed names its documents as deleted only later, as their rows are removed.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_collection_emptied_during_its_move_is_empty_in_the_target_cluster()
     {
         const string Emptied = "emptied";
@@ -139,7 +139,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
     }
 
     /// <summary>They are made each time that the script looks at what it has written to the copy.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_move_script_detects_writes_that_bypass_HAProxy_to_the_source_or_target_cluster()
     {
         var (first, second) = (await clusters.First.Leader(), clusters.Second.Nodes[0]);
@@ -160,7 +160,7 @@ public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture
     }
 
     /// <summary>While the copy is compared, all values move on in one circle, and a rule is deleted. No document fits the schema.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Moving_a_collection_carries_over_its_constraints_even_if_they_change_during_the_move()
     {
         const int Seats = 1500; // more than a batch has

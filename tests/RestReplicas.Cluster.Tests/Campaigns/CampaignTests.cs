@@ -7,7 +7,7 @@ public sealed class CampaignTests : ClusterTest
     private const int Seed = 5;
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(14);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task Concurrent_random_faults_violate_no_consistency_guarantee()
     {
         var testbed = await Testbed.Create(members: 3);

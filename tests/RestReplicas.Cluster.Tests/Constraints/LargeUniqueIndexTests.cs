@@ -13,7 +13,7 @@ public sealed class LargeUniqueIndexTests(ITestOutputHelper output) : ClusterTes
     private readonly ConcurrentBag<TimeSpan> _waits = [];
     private int _written;
 
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_large_unique_index_checks_every_document_despite_concurrent_writes_and_failovers()
     {
         var cluster = await StartCluster(new() { HasDefaultTimeouts = true });

@@ -12,7 +12,7 @@ public sealed class UniqueIndexFailoverTests : ClusterTest
     private int _soldInJune;
     private volatile bool _isClosed;
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_unique_index_prevents_duplicates_and_a_restore_reports_its_conflicts_during_a_failover()
     {
         var cluster = await StartCluster(new() { ReplacesSlowLeader = true });

@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 [Collection(TimeLimits.Name)] // beside others, the leader may lack something else
 public sealed class DegradedLeaderTests : ClusterTest
 {
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Release)]
     [InlineData("disk", 50)]
     [InlineData("disk", 300)]
     [InlineData("processor", 80)]
@@ -41,7 +41,7 @@ public sealed class DegradedLeaderTests : ClusterTest
     }
 
     /// <summary>A round trip is far above the limit of the warning, 400 ms here, and far below QuorumTimeout.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_leader_warns_while_its_network_is_slow()
     {
         var cluster = PrepareCluster(new()

@@ -10,7 +10,7 @@ public sealed class FreshnessTests(StableLeaderProxiedCluster shared) : IClassFi
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(30);
 
     /// <summary>One is an hour ahead, the other an hour behind.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task An_isolated_follower_reports_its_true_staleness_even_with_a_skewed_wall_clock()
     {
         var cluster = await shared.Reset();

@@ -14,7 +14,7 @@ public sealed class NodeRecoveryTests(NodeRecoveryTests.ShortLogCluster shared) 
     /// <summary>Many: the log has to outgrow its window.</summary>
     private const int Clients = 8;
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_follower_that_is_behind_the_trimmed_log_catches_up_from_a_snapshot()
     {
         var (cluster, load) = await PutUnderLoad();
@@ -36,7 +36,7 @@ public sealed class NodeRecoveryTests(NodeRecoveryTests.ShortLogCluster shared) 
         await End(cluster, load);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_corrupted_document_on_a_follower_or_leader_is_never_served_and_is_repaired()
     {
         var (cluster, load) = await PutUnderLoad();
@@ -64,7 +64,7 @@ public sealed class NodeRecoveryTests(NodeRecoveryTests.ShortLogCluster shared) 
         await End(cluster, load);
     }
 
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Release)]
     [InlineData("wiped")]
     [InlineData("unreadable")]
     public async Task A_voter_with_a_wiped_or_unreadable_database_rejoins_automatically(string disk)

@@ -30,7 +30,7 @@ public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassF
         Assert.Contains(load.Operations, o => o.Acknowledged && o.Node == successor.Name);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_leader_that_can_send_but_not_receive_is_replaced()
     {
         var cluster = await StartCluster(new() { HasProxies = true, HasDefaultTimeouts = true });

@@ -6,7 +6,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 [MostlyWaiting]
 public sealed class RedisConnectionTests : ClusterTest
 {
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Release)]
     [InlineData("[::1]:{0}")]
     [InlineData("127.0.0.1:{0},user=replica,password=s3cret")]
     [InlineData("localhost:{1},ssl=true,checkCertificateRevocation=false")]

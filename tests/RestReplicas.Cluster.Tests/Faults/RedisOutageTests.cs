@@ -13,7 +13,7 @@ public sealed class RedisOutageTests : ClusterTest
     /// <summary>Longer than the lease lives.</summary>
     private static readonly TimeSpan Freeze = TimeSpan.FromSeconds(7);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task No_write_fails_under_a_healthy_leader_when_Redis_is_flushed_frozen_or_killed()
     {
         var cluster = await StartCluster();
@@ -62,7 +62,7 @@ public sealed class RedisOutageTests : ClusterTest
         await load.StopAndVerify();
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Release)]
     public async Task A_majority_of_three_Redis_servers_is_enough_for_elections()
     {
         var cluster = PrepareCluster(new() { RedisServers = 3, HasDefaultTimeouts = true });

@@ -9,7 +9,7 @@ public sealed class SilentNameServerTests : ClusterTest
     /// <summary>So many look-ups of the name have begun by then that they would take all threads of the pool.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
 
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Release)]
     [InlineData("follower")]
     [InlineData("leader")]
     [InlineData("Redis")]

@@ -22,7 +22,7 @@ public sealed class ClusterLifeTests : ClusterTest
     private List<ReplicaProcess> Learners => [.. _cluster.Running.Except(_cluster.Voters)];
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task After_each_procedure_a_running_majority_elects_a_leader_and_has_all_writes()
     {
         Func<Task>[] procedures = [AddLearner, Grow, Shrink, ReplaceMachine, MoveOne, MoveAll, Restore, RestartWithoutMinority];

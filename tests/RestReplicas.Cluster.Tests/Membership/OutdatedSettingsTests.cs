@@ -26,7 +26,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task Voters_with_new_names_and_a_learner_outlive_all_voters_in_their_settings()
     {
         await _cluster.Bootstrap(voters: 3);
@@ -68,7 +68,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task Two_machines_at_new_addresses_survive_the_third()
     {
         await _cluster.Bootstrap(voters: 3);
@@ -98,7 +98,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task A_node_that_names_only_itself_shows_the_setting_with_which_it_survives_the_loss_of_its_disk()
     {
         await _cluster.GrowFromOneToThree();
@@ -113,7 +113,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task A_node_that_cannot_save_the_addresses_says_so_and_still_fails_over()
     {
         var obstacle = Directory.CreateDirectory(Path.Combine(DataOf(_cluster[2]), "peers"));
@@ -128,7 +128,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task A_copy_with_other_settings_and_a_restored_directory_send_nothing_to_the_original_nodes()
     {
         await _cluster.GrowFromOneToThree();
@@ -152,11 +152,10 @@ public sealed class OutdatedSettingsTests : ClusterTest
     }
 
     /// <summary>tests/e2e/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Release)]
     public async Task A_cluster_that_grew_under_the_release_fails_over_after_a_rolling_upgrade()
     {
-        var release = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER");
-        Assert.True(File.Exists(release), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
+        var release = Needs.EarlierRelease();
         ReplicaProcess[] nodes = [_cluster[3], _cluster[2], _cluster[1]];
         Array.ForEach(nodes, node => node.Program = release);
         await _cluster.GrowFromOneToThree();

@@ -61,7 +61,7 @@ public sealed class AlertTests : ClusterTest
         await recording.WaitForNoAlert();
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_rolling_restart_fires_no_alert()
     {
         var cluster = await StartCluster();

@@ -4,7 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>Breaks each thing that a cluster depends on, and reads the checks in <c>GET /cluster</c>.</summary>
 [MostlyWaiting]
-[Trait("Speed", "Slow")]
+[Tier(Tier.Extended)]
 public sealed class BrokenDependencyTests : ClusterTest
 {
     private static readonly TimeSpan NamingLimit = TimeSpan.FromMinutes(1);

@@ -3,7 +3,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 /// <summary>No majority of the disks is left: one disk, or a backup, becomes a cluster again.</summary>
 public sealed class RecoverTests : ClusterTest
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Recover_makes_one_surviving_node_the_only_voter_and_the_wiped_nodes_can_rejoin()
     {
         var cluster = await StartCluster(new() { RedisServers = 0 });
@@ -42,7 +42,7 @@ public sealed class RecoverTests : ClusterTest
         await AssertHasDocuments(others[1], documents);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_backup_taken_under_load_bootstraps_a_new_cluster()
     {
         var cluster = await StartCluster(new() { RedisServers = 0 });

@@ -9,7 +9,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 /// </summary>
 public sealed class ReleasedReplayTests : ClusterTest
 {
-    private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
+    private static string Earlier => Needs.EarlierRelease();
 
     /// <summary>The first release that has all features of <see cref="WriteVariedLog"/>.</summary>
     private static readonly Version ReleaseOfLevel7 = new(1, 0, 1931);
@@ -24,12 +24,12 @@ public sealed class ReleasedReplayTests : ClusterTest
 
     private string Location => Path.Combine(Folder, "backups");
 
-    [Theory(Explicit = true)]
+    [Theory, Tier(Tier.Release)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task This_build_and_the_release_replay_an_archived_log_to_the_same_digest_schema_and_rows(bool isWrittenByRelease)
     {
-        Assert.True(File.Exists(Earlier), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
+        Needs.EarlierRelease();
         var version = Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
         Assert.SkipWhen(version < ReleaseOfLevel7, $"Release {version} lacks some features of this log.");
         var (first, last) = await ArchiveLog(isWrittenByRelease ? Earlier : Programs.Replica);

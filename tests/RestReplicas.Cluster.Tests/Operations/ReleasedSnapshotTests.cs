@@ -3,14 +3,14 @@ namespace RestReplicas.Cluster.Tests.Operations;
 /// <summary>tests/e2e/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
 public sealed class ReleasedSnapshotTests : ClusterTest
 {
-    private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
+    private static string Earlier => Needs.EarlierRelease();
 
-    [Theory(Explicit = true)]
+    [Theory, Tier(Tier.Release)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Snapshots_pass_in_both_directions_between_this_build_and_the_release(bool isSentByRelease)
     {
-        Assert.True(File.Exists(Earlier), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
+        Needs.EarlierRelease();
         var cluster = PrepareCluster(new() { Settings = { ["Storage__LogWindowBytes"] = "65536", ["Storage__LogBytes"] = "65536" } });
         var receiver = cluster.Nodes[2];
         foreach (var node in isSentByRelease ? cluster.Nodes.Except([receiver]) : [receiver])

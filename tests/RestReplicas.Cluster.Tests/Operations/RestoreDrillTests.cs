@@ -11,7 +11,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
 
     private readonly ConcurrentQueue<(string Path, string? Version, string Body, DateTime At)> _written = [];
 
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Extended)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_documented_restore_after_losing_all_nodes_recovers_all_but_the_last_seconds_of_writes(bool isBucket)

@@ -7,7 +7,7 @@ public sealed class SecretsTests : ClusterTest
 
     private static readonly string Key = ApiKeys.Of("ops");
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task API_keys_and_the_cluster_secret_never_appear_in_logs_or_data_files()
     {
         var cluster = await StartCluster(new()

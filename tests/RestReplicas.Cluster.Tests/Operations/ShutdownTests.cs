@@ -6,7 +6,7 @@ public sealed class ShutdownTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_slow_backup_download_does_not_block_shutdown_or_leave_temporary_files()
     {
         var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0, HasDefaultTimeouts = true });
@@ -60,7 +60,7 @@ public sealed class ShutdownTests : ClusterTest
     }
 
     /// <summary>Whoever makes a snapshot waits for the disk, and the end of the process for him.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_snapshot_stuck_on_a_hanging_disk_does_not_block_shutdown()
     {
         var cluster = await StartCluster(

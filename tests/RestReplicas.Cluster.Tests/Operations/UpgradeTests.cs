@@ -17,7 +17,7 @@ public sealed class UpgradeTests : ClusterTest
     /// <summary>How long the lease is watched after each restart, for a node that takes it from the leader.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
 
-    private static readonly string Earlier = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") ?? "";
+    private static string Earlier => Needs.EarlierRelease();
 
     /// <summary>The first release with queries in JSON and with the setting <c>Replication:KeepSlowLeader</c>.</summary>
     private static readonly Version ReleaseOfLevel6 = new(1, 0, 1785);
@@ -29,7 +29,7 @@ public sealed class UpgradeTests : ClusterTest
     private static Version EarlierVersion => Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
 
     /// <summary>The leader goes first, and the new release does not prove itself.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Release)]
     public async Task Nodes_can_be_downgraded_to_the_earlier_release_until_the_cluster_level_is_raised()
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 3, HasStableLeader = true }));
@@ -46,7 +46,7 @@ public sealed class UpgradeTests : ClusterTest
     }
 
     /// <summary>The leader goes last. The level rises, unless the earlier release has the newest level already.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Release)]
     public async Task After_an_upgrade_is_finished_the_earlier_release_starts_only_if_it_has_the_newest_level()
     {
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, HasStableLeader = true }));
@@ -99,7 +99,7 @@ public sealed class UpgradeTests : ClusterTest
     }
 
     /// <summary>A release without these queries must refuse them. A node that ignored the body would select all documents.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Release)]
     public async Task An_earlier_release_never_ignores_a_query_in_JSON_also_if_a_new_node_forwards_it()
     {
         var cluster = PrepareCluster(new() { HasStableLeader = true });
@@ -144,7 +144,7 @@ public sealed class UpgradeTests : ClusterTest
         Assert.Equal("""{"n":1}""", (await Ask(leader, "GET", "/v1/books/edda")).Text);
     }
 
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Release)]
     public async Task No_alert_fires_during_an_upgrade_or_while_the_level_is_not_raised()
     {
         var cluster = PrepareCluster();
@@ -208,7 +208,7 @@ public sealed class UpgradeTests : ClusterTest
 
         public static async Task<Upgrade> Start(TestCluster cluster)
         {
-            Assert.True(File.Exists(Earlier), "RESTREPLICAS_EARLIER names no RestReplicas.dll of an earlier release");
+            Needs.EarlierRelease();
             foreach (var node in cluster.Nodes)
             {
                 Install(node, Earlier);

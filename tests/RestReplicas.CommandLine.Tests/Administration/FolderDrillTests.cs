@@ -2,7 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 
 public sealed class FolderDrillTests(CephServer ceph) : ClusterFolderTest, IClassFixture<CephServer>
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_documented_drill_restores_from_S3_in_the_clusters_folder_while_the_cluster_runs()
     {
         var s3 = ceph.Settings("shop").ToDictionary();

@@ -14,7 +14,7 @@ public sealed class SecureImportTests : ClusterTest
 {
     private static readonly string Key = ApiKeys.Of("data");
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Files_round_trip_through_a_cluster_with_TLS_and_an_API_key()
     {
         using var authority = new TestAuthority(Folder);

@@ -51,7 +51,7 @@ public sealed class LocalTests : FolderTest
         await local.Stop();
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Killing_the_local_cluster_ends_all_replicas_and_keeps_the_data_unless_it_is_restarted_with_the_fresh_option()
     {
         var mine = Directory.CreateDirectory(Path.Combine(Folder, "n9")).FullName; // named like a replica's, but not one
@@ -84,7 +84,7 @@ public sealed class LocalTests : FolderTest
         }
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_bundled_Redis_compatible_server_grants_the_leader_lease_to_one_node_at_a_time_across_a_failover()
     {
         await using var local = Start();

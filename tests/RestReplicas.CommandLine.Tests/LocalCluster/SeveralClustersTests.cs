@@ -6,7 +6,7 @@ public sealed class SeveralClustersTests : FolderTest
     /// <summary>Below those of other tests, for the second cluster's are 100 higher.</summary>
     private readonly int _port = 18_000 + Random.Shared.Next(90);
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Two_local_clusters_started_by_one_command_are_independent_but_know_each_others_address()
     {
         await using var local = Start("--clusters", "2", "--replicas", "1");

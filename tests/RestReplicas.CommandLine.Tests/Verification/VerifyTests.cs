@@ -37,7 +37,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
     public async Task Verify_reports_applied_writes_that_were_answered_as_not_applied() =>
         await Finds(Tampering.DenyWrites, "certainly did not");
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Verify_fails_on_a_cluster_without_a_majority()
     {
         var cluster = await StartCluster(new() { Replicas = 2, RedisServers = 0, HasDefaultTimeouts = true });

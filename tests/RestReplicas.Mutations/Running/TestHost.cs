@@ -31,7 +31,7 @@ public static class TestHost
                 return new(true);
             },
             TestFrameworkOptions.ForDiscovery(Configuration));
-        tests.RemoveAll(test => test.Explicit);
+        tests.RemoveAll(test => test.Traits.GetValueOrDefault("Tier", []).Contains("Extended"));
         while (Console.In.ReadLine()?.Split(' ') is { } words)
         {
             if (words is ["run", var mutant, var ids])

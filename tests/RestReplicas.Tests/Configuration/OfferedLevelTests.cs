@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using RestReplicas.Tests.Common;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Configuration;

@@ -1,4 +1,3 @@
-using RestReplicas.Tests.Common;
 using Xunit.Sdk;
 using Xunit.v3;
 
@@ -40,13 +39,13 @@ public sealed class TimeLimitTests
     }
 
     [Fact]
-    public void Slow_tests_explicit_tests_and_runs_extended_by_environment_variables_have_longer_time_limits()
+    public void Tests_of_the_release_tiers_and_runs_extended_by_environment_variables_have_longer_time_limits()
     {
         const string Method = nameof(Endless.NeverAwaits);
 
         Assert.Equal(TimeLimitRunner.Usual, LimitOf(TestOf(Method, [])));
-        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], speed: "Slow")));
-        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], isExplicit: true)));
+        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], Tier.Release)));
+        Assert.Equal(TimeLimitRunner.Slow, LimitOf(TestOf(Method, [], Tier.Extended)));
         Assert.Equal(TimeLimitRunner.Campaign, LimitOf(TestOf(Method, []), isCampaign: true));
         Assert.True(TimeLimitRunner.Usual > Eventually.Limit);
     }
@@ -82,15 +81,15 @@ public sealed class TimeLimitTests
     private static TimeSpan LimitOf(XunitTest test, bool isCampaign = false, bool isQuickRun = false) =>
         TimeLimitRunner.LimitOf(test, isCampaign, isQuickRun);
 
-    private static XunitTest TestOf(string name, object[] arguments, string speed = "Quick", bool isExplicit = false)
+    private static XunitTest TestOf(string name, object[] arguments, Tier tier = Tier.Full)
     {
         var current = (IXunitTestCase)TestContext.Current.TestCase!;
         var method = new XunitTestMethod(current.TestClass, typeof(Endless).GetMethod(name)!, arguments);
-        var traits = new Dictionary<string, IReadOnlyCollection<string>> { ["Speed"] = [speed] };
+        var traits = new Dictionary<string, IReadOnlyCollection<string>> { [TierAttribute.Trait] = [$"{tier}"] };
         return new XunitTest(
             current,
             method,
-            isExplicit,
+            @explicit: false,
             skipReason: null,
             skipType: null,
             skipUnless: null,

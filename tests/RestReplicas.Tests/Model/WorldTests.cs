@@ -13,7 +13,7 @@ public sealed class WorldTests
     public Task A_single_node_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1);
 
     /// <summary>They are asked in turn. Leaders are killed, and nodes return by snapshots.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public Task Three_nodes_match_the_reference_model_under_random_requests() => Run(voters: 3, seeds: 2);
 
     /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>

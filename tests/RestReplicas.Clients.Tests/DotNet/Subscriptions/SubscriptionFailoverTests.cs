@@ -6,7 +6,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Subscriptions;
 /// <summary>Two processes share a subscription. Each is frozen and killed in turn, and the cluster's leader too.</summary>
 public sealed class SubscriptionFailoverTests : ClusterTest
 {
-    [Theory, Trait("Speed", "Slow")]
+    [Theory, Tier(Tier.Extended)]
     [InlineData("C#", "C#")]
     [InlineData("JavaScript", "JavaScript")]
     [InlineData("C#", "JavaScript")]

@@ -7,7 +7,7 @@ public sealed class TrimmedLogTests(TrimmedLogTests.Node node)
     : SubscriptionTest(new(new ReplicaStoreOptions { Nodes = $"{node.Urls[0]}", Timeout = Eventually.Limit })),
     IClassFixture<TrimmedLogTests.Node>
 {
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_running_subscription_keeps_its_position_in_the_log_and_a_stopped_one_replays_all_documents()
     {
         await Put(1, "a");

@@ -13,12 +13,11 @@ public sealed class PlantedFaultTests
 
     private const long Steps = 10_000;
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Each_bug_injected_to_test_the_simulator_patches_exactly_one_place_in_the_source_code() =>
         Assert.All(PlantedFault.All, fault => FaultCompiler.Plant(fault));
 
-    /// <summary>Explicit, because it takes minutes: <c>tests/release planted-faults</c> runs it.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public void The_simulator_finds_every_deliberately_injected_bug()
     {
         var missed = new List<string>();

@@ -23,7 +23,7 @@ public class DocumentBytesTests
         ["unicode-escaped"] = Bytes($"{{\"x\":\"{string.Concat(Scalars().Select(Escaped))}\"}}"),
     };
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Documents_are_returned_byte_for_byte_by_every_node_in_every_encoding_and_after_a_restart()
     {
         await using var cluster = await WebCluster.Start(3, [.. Large, WebNode.KeepsLeading]);

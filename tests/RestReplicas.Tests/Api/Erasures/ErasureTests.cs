@@ -56,7 +56,7 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task A_learner_that_the_leader_has_dropped_is_named_as_unsearched()
     {
         await using var cluster = await WebCluster.Start(1);

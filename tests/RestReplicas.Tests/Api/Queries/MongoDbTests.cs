@@ -14,12 +14,12 @@ public sealed class MongoDbTests : FolderTest
 
     private delegate Task<List<string>> Finder(string filter);
 
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public Task The_naive_evaluator_selects_the_same_documents_as_MongoDB() => CompareWithMongoDb((_, documents) =>
         Task.FromResult<Finder>(filter => Task.FromResult(NaiveFilter.Ours.Select(documents, filter).ConvertAll(found => found.Id))));
 
     /// <summary>The seeds take turns among the kinds of indexes.</summary>
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_node_selects_the_same_documents_as_MongoDB()
     {
         var node = Own(await WebNode.StartAlone(Folder));
@@ -32,7 +32,7 @@ public sealed class MongoDbTests : FolderTest
         });
     }
 
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Updates_and_upserts_give_the_same_documents_as_in_MongoDB()
     {
         var mongo = Own(await MongoDbServer.Start(Folder));

@@ -26,7 +26,7 @@ public sealed class ReleasedUrlFilterTests : FolderTest
         new("compound", ["n,name", "n,at", "a,b", "tags[],at", "name,a[]", "at,n"]),
     ];
 
-    [Fact(Explicit = true)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Filters_in_URLs_get_the_same_responses_as_from_the_earlier_release()
     {
         var earlierUrl = await StartEarlierRelease();
@@ -113,8 +113,7 @@ public sealed class ReleasedUrlFilterTests : FolderTest
 
     private async Task<string> StartEarlierRelease()
     {
-        var program = Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER");
-        Assert.SkipWhen(program is null, "RESTREPLICAS_EARLIER does not name the RestReplicas.dll of an earlier release.");
+        var program = Needs.EarlierRelease();
         var url = $"http://127.0.0.1:{Ports.Free()}";
         var peerUrl = $"http://127.0.0.1:{Ports.Free()}";
         string[] arguments =

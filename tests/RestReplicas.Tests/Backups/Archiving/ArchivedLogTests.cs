@@ -128,7 +128,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         Assert.Equal(!hasGap, started.Body("7") is not null);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Log_archiving_catches_up_after_S3_errors_truncated_responses_and_slow_responses()
     {
         var (settings, fault) = (Settings(isBucket: true), "");

@@ -45,7 +45,7 @@ public sealed class BackupScheduleTests : BackupTest
         (await copying).Dispose();
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task Backups_continue_through_failover_restart_and_snapshot_install_and_the_newest_is_restored()
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;

@@ -6,7 +6,7 @@ public sealed class FailingCallTests : FolderTest
     private static readonly PreloadedLibrary Library = new("Disks/failing-calls.c");
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Tier(Tier.Extended)]
     public async Task A_file_is_whole_or_the_failure_is_reported_and_the_earlier_file_is_intact()
     {
         const string All = "close directory rename sync write";

@@ -159,7 +159,7 @@ public sealed class FormatTests : FolderTest
     }
 
     /// <summary>The last backup is older than the end of the upgrade, which stands in the log beside it.</summary>
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Tier(Tier.Extended)]
     public async Task New_nodes_join_a_cluster_whose_restored_log_raises_the_cluster_level()
     {
         await Extract("1.0.297");
