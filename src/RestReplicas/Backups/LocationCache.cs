@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
@@ -8,7 +9,8 @@ namespace RestReplicas.Backups;
 /// A node's listing of its location, shared by its schedule and its archiver: all backups and records, and the log files of its own
 /// cluster since the newest backup.
 /// </summary>
-internal sealed class LocationCache(BackupOptions options, ClusterOptions cluster, TimeProvider time) : IDisposable
+[SuppressMessage("Design", "CA1001", Justification = "A disposed SemaphoreSlim never wakes a waiter whose cancellation is under way.")]
+internal sealed class LocationCache(BackupOptions options, ClusterOptions cluster, TimeProvider time)
 {
     private static readonly byte[] RecordContent = "Only the name of this file has a meaning.\n"u8.ToArray();
 
@@ -148,8 +150,6 @@ internal sealed class LocationCache(BackupOptions options, ClusterOptions cluste
         StoredBackup[] added = [new(name, Now)];
         await Change(known => known with { Backups = [.. known.Backups.UnionBy(added, backup => backup.Name)] }, cancellation);
     }
-
-    public void Dispose() => _listingTurn.Dispose();
 
     /// <summary>
     /// Sorts a listing by cluster. Files that a node has found damaged, and backups that none has opened, count as unreadable.

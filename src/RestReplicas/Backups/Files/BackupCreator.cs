@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
@@ -30,7 +31,8 @@ public abstract record BackupCopy
 /// Copies the committed state to a file without this node's identity, for <c>recover --from</c> ("Restored clusters" in PROTOCOL.md). Makes
 /// one copy at a time, for clients and for the schedule. Also reads backups back, to check them.
 /// </summary>
-public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage) : IDisposable
+[SuppressMessage("Design", "CA1001", Justification = "A disposed SemaphoreSlim never wakes a waiter whose cancellation is under way.")]
+public sealed class BackupCreator(Node node, DataDirectory directory, StorageOptions storage)
 {
     private static readonly TimeSpan SaveKeysLimit = TimeSpan.FromSeconds(30);
 
@@ -101,8 +103,6 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
             File.Delete(file);
         }
     }
-
-    public void Dispose() => _making.Dispose();
 
     /// <summary>Claims space for so many copies. Returns the size of one; null if the disk has no room.</summary>
     private long? ClaimSpace(int files, CopyRun run)

@@ -74,12 +74,6 @@ public sealed class ScheduledBackups : BackgroundService
         await base.StopAsync(limit.Token);
     }
 
-    public override void Dispose()
-    {
-        base.Dispose();
-        _location.Dispose();
-    }
-
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (_options.To is null || !WritesLog)
