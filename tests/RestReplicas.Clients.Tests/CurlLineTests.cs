@@ -5,7 +5,7 @@ public sealed partial class CurlLineTests
 {
     private static readonly string[] Kinds = [".md", ".http", ".sh", ".cs", ".js", ".html", ".cfg", ".template", ".yaml", ".yml"];
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Every_curl_command_in_the_project_that_retries_a_write_has_an_Idempotency_Key()
     {
         var wrong = new List<string>();

@@ -1,6 +1,7 @@
 namespace RestReplicas.Clients.Tests;
 
 /// <summary>The cluster of the one command, while its developer visits other pages.</summary>
+[Tier(Tier.Full)]
 public sealed class ForeignOriginTests(ForeignOriginTests.LocalCluster local) : BrowserTest, IClassFixture<ForeignOriginTests.LocalCluster>
 {
     private readonly ConcurrentDictionary<string, string> _asked = new(); // URLs by the browser's own ids

@@ -2,6 +2,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>The files in http/: what httpyac makes of them on a real cluster, and that other editors can run them too.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed partial class HttpFileTests(ServedCluster cluster)
 {
     private static readonly string Http = Path.Combine(Programs.Repository, "http");

@@ -2,6 +2,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>The JavaScript programs of the documentation, on real nodes.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class JavaScriptCallTests(ServedCluster served)
 {
     private string Nodes => string.Join(',', served.Urls);

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>Runs each file of the JavaScript client's own tests. Its folder decides where it runs.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class JavaScriptSuiteTests(ServedCluster served) : BrowserTest
 {
     public static TheoryData<string> Files => new(

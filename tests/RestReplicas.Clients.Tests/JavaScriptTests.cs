@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>Whole programs that use the client for JavaScript.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
 {
     [Fact, Tier(Tier.Extended)]

@@ -4,6 +4,7 @@ using static Microsoft.Playwright.Assertions;
 namespace RestReplicas.Clients.Tests;
 
 /// <summary>What people use a cluster with, where it asks for a key.</summary>
+[Tier(Tier.Full)]
 public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : BrowserTest, IClassFixture<KeyedClientsTests.KeyedCluster>
 {
     private static readonly string Key = ApiKeys.Of("ops");

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>Swagger UI in a browser, asked of a follower.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
 {
     private readonly ConcurrentQueue<(int Status, string Url)> _answers = [];

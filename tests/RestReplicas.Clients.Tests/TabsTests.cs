@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests;
 
 /// <summary>The example of docs/build/change-feed.md, as it stands there.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed partial class TabsTests(ServedCluster cluster)
 {
     /// <summary>More than a browser has connections to a host over HTTP/1.1.</summary>

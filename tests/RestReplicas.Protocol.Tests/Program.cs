@@ -14,5 +14,5 @@ if (process.PriorityClass == ProcessPriorityClass.Normal)
     process.PriorityClass = ProcessPriorityClass.BelowNormal;
 }
 
-var selection = TestSelection.Apply(args, ("SEEDS", "20"));
+var selection = TestSelection.Apply(args, ("SEEDS", "5"));
 return await TestPlatformTestFramework.RunAsync(selection, SelfRegisteredExtensions.AddSelfRegisteredExtensions);

@@ -9,6 +9,7 @@ namespace RestReplicas.Tests;
 /// each other.
 /// A <c>*</c> stands for the files that lie directly in the folder, unless the line names them, as it does <c>Program</c>.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed partial class ArchitectureTests
 {
     private const string Page = "docs/contribute/development.md";

@@ -12,8 +12,9 @@ if (args is [FailingCallCampaign.Command, var folder])
     return await FailingCallCampaign.Run(folder);
 }
 
+(string, string)[] quickVariables = [("SEEDS", "2"), ("STEPS", "40"), ("WEEKS", "2")];
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(TestSelection.Apply(args, ("SEEDS", "2"), ("STEPS", "200")), FileShare.None, RunOnTestPlatform)
+    ? await DotNetTest.Run(TestSelection.Apply(args, quickVariables), FileShare.None, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard's counts and sums.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardAggregationTests(ServedCluster served) : DashboardTest(served)
 {
     private ILocator Cells => Page.Locator(".sums td");

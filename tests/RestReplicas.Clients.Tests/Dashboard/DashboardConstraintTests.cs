@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard changes indexes, and says what a unique index or a schema has refused.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTest(served)
 {
     private const string Unique = """{"path":"room","unique":true}""";

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard loses no document, value or input without saying so.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardDataLossTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>Filters select what their words say, in lists, totals and deletions.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardFilterTests(ServedCluster served) : DashboardShopTest(served)
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard knows every form of id that the product generates.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardGeneratedIdTests(ServedCluster served) : DashboardShopTest(served)
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>What people delete by mistake comes back, by two commands or in the browser, and nothing is lost that came since.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardHistoryTests(ServedCluster served) : DashboardTest(served)
 {
     private const string August = "arrival[prefix]=2027-08";

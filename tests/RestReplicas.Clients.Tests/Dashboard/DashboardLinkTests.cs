@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>Which requests the dashboard makes of names. Its links may come from anybody, and a key is sent with what they lead to.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed partial class DashboardLinkTests(ServedCluster served) : BrowserTest
 {
     private const int Links = 100;

@@ -3,6 +3,7 @@ using static Microsoft.Playwright.Assertions;
 namespace RestReplicas.Clients.Tests.Dashboard;
 
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardQueryTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

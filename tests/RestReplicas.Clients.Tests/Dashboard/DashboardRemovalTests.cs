@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard says what it will delete, puts that back, and shows when a document will be gone by itself.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard changes what the user has agreed to, and nothing else.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardSafetyTests(ServedCluster served) : DashboardTest(served)
 {
     private ILocator Question => Page.Locator("#confirming h2");

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>What the dashboard says of nodes that do not answer, and to those who may not ask.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 {
     [Fact]

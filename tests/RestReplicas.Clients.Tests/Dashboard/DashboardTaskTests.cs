@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The daily tasks of a hotel's reception, by clicks and plain words alone.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

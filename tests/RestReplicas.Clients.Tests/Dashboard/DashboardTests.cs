@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The page at <c>/</c>, in a browser.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>What others wrote is shown by the dashboard as it is stored, whatever is in it.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class DashboardTextTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -173,7 +173,7 @@ public sealed class CallTests
             nodes.Received.Select(got => got.Target["/v1/counters".Length..]));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_resume_position_of_the_change_feed_advances_only_at_the_last_change_of_a_batch()
     {
         static string Change(string id, string kind, string document) =>

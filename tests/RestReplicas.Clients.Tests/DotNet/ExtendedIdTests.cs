@@ -3,6 +3,7 @@ using RestReplicas.Client;
 namespace RestReplicas.Clients.Tests.DotNet;
 
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class ExtendedIdTests(ServedCluster served)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -5,6 +5,7 @@ using static RestReplicas.Clients.Tests.DotNet.ScriptedNodes;
 namespace RestReplicas.Clients.Tests.DotNet;
 
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class HealthCheckTests(KeyedNode node)
 {
     [Fact]

@@ -50,7 +50,7 @@ public sealed class LeaseInterruptionTests(KeyedNode node) : IDisposable
         await using var lease = await _other.AcquireLeaseAsync(_name, Day, Cancelled).WaitAsync(Eventually.Limit, Cancelled);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_acquisition_whose_outcome_is_unknown_is_completed_instead_of_waiting_for_its_own_lease()
     {
         var batches = 0;
@@ -104,7 +104,7 @@ public sealed class LeaseInterruptionTests(KeyedNode node) : IDisposable
         Assert.False(lease.Lost.IsCancellationRequested);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_wall_clock_that_is_set_back_does_not_extend_a_lease()
     {
         var anHourAgo = Stopwatch.GetTimestamp() - (3600 * Stopwatch.Frequency);

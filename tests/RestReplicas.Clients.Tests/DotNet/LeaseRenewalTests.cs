@@ -8,6 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 /// What a lease does when the nodes are slow, silent or refuse it. A slow machine may lose a short lease early, so no test needs one to
 /// last.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class LeaseRenewalTests
 {
     private const string Renewal = """

@@ -17,7 +17,7 @@ public sealed class LeaseTests(KeyedNode node) : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_released_lease_goes_to_the_next_instance_and_writes_of_the_former_holder_are_refused()
     {
         var first = await _store.AcquireLeaseAsync("turns", Hour, Cancelled);

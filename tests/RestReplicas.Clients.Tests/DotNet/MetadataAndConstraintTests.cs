@@ -130,7 +130,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
         Assert.Equal(("#/count", true), (violation.Path, violation.Detail.ContainsAll("5")));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_restore_result_lists_the_conflicting_documents_and_the_number_of_invalid_documents()
     {
         var counters = _store.Collection<Counter>("restores");

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 
 /// <summary>Query strings with a parameter that the client would otherwise add. A node refuses one that is given twice.</summary>
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class OwnParameterTests(KeyedNode node)
 {
     [Theory]

@@ -60,7 +60,7 @@ public sealed class RunAsLeaderTests(KeyedNode node) : IDisposable
         });
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Cancellation_ends_the_work_of_the_leader_and_the_waiting_of_others()
     {
         using var stopping = new CancellationTokenSource();

@@ -86,7 +86,7 @@ public sealed class SendingTests
         Assert.NotEqual(silent, nodes.Received[^1].Node); // not always the second: on a busy machine that one, too, may seem to be silent
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_node_timeout_grows_on_retry_so_that_a_slow_node_can_respond()
     {
         var nodes = new ScriptedNodes(got => Task.Delay(100, Cancelled).ContinueWith(_ => Written(), TaskScheduler.Default));
@@ -95,7 +95,7 @@ public sealed class SendingTests
         Assert.Equal("1.2", (await counters.PutAsync("a", One, cancellationToken: Cancelled)).Version);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_write_that_times_out_while_waiting_for_Retry_After_reports_an_unknown_outcome()
     {
         var nodes = new ScriptedNodes(got => got.Number == 1 ? Refusal(HttpStatusCode.GatewayTimeout, "outcome-unknown", "unknown")

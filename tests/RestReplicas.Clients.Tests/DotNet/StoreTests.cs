@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet;
 
 /// <summary>What programs do with a <see cref="ReplicaStore"/>, on real nodes that are all well.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class StoreTests(ServedCluster cluster) : IDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 12, 22, 12, 0, 0, TimeSpan.Zero);

@@ -2,6 +2,7 @@ namespace RestReplicas.Clients.Tests.Generated;
 
 /// <summary>The OpenAPI documents, as the linters see them that API teams use.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class OpenApiLintTests(ServedCluster cluster)
 {
     private static readonly string Rules = Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated");

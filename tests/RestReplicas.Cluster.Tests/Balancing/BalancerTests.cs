@@ -7,6 +7,7 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>The real HAProxy and nginx, with the files from compose/, before real replicas.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixture<BalancedCluster>
 {
     /// <summary>Several of the balancers' checks of a node's health.</summary>

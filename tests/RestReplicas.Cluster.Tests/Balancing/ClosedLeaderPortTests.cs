@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class ClosedLeaderPortTests : BalancedTest
 {
     [Fact]

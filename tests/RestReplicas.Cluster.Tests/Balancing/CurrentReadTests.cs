@@ -2,6 +2,7 @@ using static RestReplicas.Cluster.Tests.Balancing.PlainClient;
 
 namespace RestReplicas.Cluster.Tests.Balancing;
 
+[Tier(Tier.Full)]
 public sealed class CurrentReadTests : BalancedTest
 {
     [Fact]

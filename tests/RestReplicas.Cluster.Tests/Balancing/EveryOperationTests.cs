@@ -4,6 +4,7 @@ using static RestReplicas.Cluster.Tests.Balancing.PlainClient;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class EveryOperationTests : BalancedTest
 {
     private static readonly TimeSpan LongestDefault = new[] { new ReadOptions().TimeLimit, new WriteOptions().TimeLimit }.Max();

@@ -4,6 +4,7 @@ using static RestReplicas.Cluster.Tests.Balancing.PlainClient;
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class FeedWithoutLeaderTests : BalancedTest
 {
     private const string Feed = "/v1/books/_changes";

@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>Each id comes back as it was, on every way to the leader. A document has its id in the field <c>own</c>.</summary>
+[Tier(Tier.Full)]
 public sealed class IdProperties : BalancedTest
 {
     private const string Fresh = "consistency=linearizable";

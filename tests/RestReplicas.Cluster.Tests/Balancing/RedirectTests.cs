@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>Clients that follow redirects, without a balancer, set as docs/build/retries.md says.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class RedirectTests : ClusterTest
 {
     private const int Writes = 10;

@@ -4,6 +4,7 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 
 /// <summary>The real HAProxy, with the file from compose/, before two clusters.</summary>
 [UnsupportedOSPlatform("windows")]
+[Tier(Tier.Full)]
 public sealed class RoutingTests(RoutedClusters clusters) : IClassFixture<RoutedClusters>
 {
     [Fact]

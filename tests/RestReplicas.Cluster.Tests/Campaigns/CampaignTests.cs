@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Campaigns;
 
 /// <summary>A short campaign; the long one is a command (see <see cref="CampaignCommand"/>).</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class CampaignTests : ClusterTest
 {
     private const int Seed = 5;

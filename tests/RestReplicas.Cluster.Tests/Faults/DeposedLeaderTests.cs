@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>A leader that does not know yet that a majority has elected another one.</summary>
 [Collection(TimeLimits.Name)]
+[Tier(Tier.Full)]
 public sealed class DeposedLeaderTests : ClusterTest
 {
     [Fact]

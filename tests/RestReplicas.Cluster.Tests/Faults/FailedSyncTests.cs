@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>Real syncs that fail with EIO: what is acknowledged stays, and the node comes back from a file that it could sync.</summary>
+[Tier(Tier.Full)]
 public sealed class FailedSyncTests(FailedSyncTests.FailingDisks shared) : IClassFixture<FailedSyncTests.FailingDisks>, IAsyncLifetime
 {
     private readonly List<string> _acknowledged = [];

@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>What readers are told of the age of what they get, and that it is true.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class FreshnessTests(StableLeaderProxiedCluster shared) : IClassFixture<StableLeaderProxiedCluster>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary><c>Replication:KeepSlowLeader</c>. <see cref="DegradedLeaderTests"/> has the default.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class KeepSlowLeaderTests : ClusterTest
 {
     /// <summary>More than a leader tolerates: a 25th of the patient cluster's ElectionSilence of 4 s.</summary>

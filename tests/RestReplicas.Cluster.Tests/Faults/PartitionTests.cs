@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>Networks that split, and a leader that freezes, under load; what was held up arrives late, when that is over.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class PartitionTests(ProxiedCluster shared) : ClusterTest, IClassFixture<ProxiedCluster>
 {
     /// <summary>Longer than a patient leader waits for its followers.</summary>

@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>A disk quota that is used up (EDQUOT) is a full disk, not a damaged one.</summary>
+[Tier(Tier.Full)]
 public sealed class QuotaTests : ClusterTest
 {
     [Theory]

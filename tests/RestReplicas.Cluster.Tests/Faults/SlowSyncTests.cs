@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>A majority is one of disks: what a follower has only written, and not synced, counts for nothing.</summary>
+[Tier(Tier.Full)]
 public sealed class SlowSyncTests : ClusterTest
 {
     [Theory]

@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Faults;
 
 /// <summary>A disk that cannot be read for a while is not a damaged one: nothing is set aside, and nothing is lost.</summary>
+[Tier(Tier.Full)]
 public sealed class UnreadableDiskTests : ClusterTest
 {
     /// <summary>Wherever in the start the disk begins to fail: at each of its reads, until there is a start that needs no more of them.</summary>

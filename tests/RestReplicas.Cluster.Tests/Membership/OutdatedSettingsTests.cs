@@ -4,6 +4,7 @@ namespace RestReplicas.Cluster.Tests.Membership;
 
 /// <summary>The voters change, and nobody updates <c>Cluster:Voters</c>.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class OutdatedSettingsTests : ClusterTest
 {
     private readonly HandMadeCluster _cluster;

@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>Alerts on the metrics of real nodes. <see cref="UpgradeTests"/> has the case of an earlier release.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class AlertTests : ClusterTest
 {
     private const string Secret = "the secret that all nodes of this test share";

@@ -1,5 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
+[Tier(Tier.Full)]
 public sealed class ComposeTests : FolderTest
 {
     [Theory, InlineData("compose.yaml"), InlineData("compose.secure.yaml")]

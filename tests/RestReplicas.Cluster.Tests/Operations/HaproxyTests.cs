@@ -4,6 +4,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>The real HAProxy, with the file from compose/, before real replicas.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class HaproxyTests(HaproxyTests.ForwardingCluster shared) : IClassFixture<HaproxyTests.ForwardingCluster>
 {
     [Fact]

@@ -3,6 +3,7 @@ using RestReplicas.Harness.Systems;
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>Runs every step that opens a database's file beside SQLite, in the <see cref="MacOSSimulation"/>.</summary>
+[Tier(Tier.Full)]
 public sealed class MacOSTests : ClusterTest
 {
     private const int Scans = 10;

@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>The real Prometheus, with the files from compose/, watches real replicas.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class PrometheusTests : ClusterTest
 {
     /// <summary>Panels of the dashboard that have no data here, and why.</summary>

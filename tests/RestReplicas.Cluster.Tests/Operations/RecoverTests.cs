@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>No majority of the disks is left: one disk, or a backup, becomes a cluster again.</summary>
+[Tier(Tier.Full)]
 public sealed class RecoverTests : ClusterTest
 {
     [Fact, Tier(Tier.Extended)]

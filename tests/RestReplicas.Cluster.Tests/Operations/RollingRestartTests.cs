@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>Upgrades: every node is restarted, one after the other, and nobody notices.</summary>
 [Collection(TimeLimits.Name)]
+[Tier(Tier.Full)]
 public sealed class RollingRestartTests : ClusterTest
 {
     /// <summary>One seed for the clients, or as many as <c>ROUNDS</c> says.</summary>

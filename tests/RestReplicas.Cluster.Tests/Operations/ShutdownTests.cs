@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>A node that is asked to stop has ended before its supervisor loses patience: `docker stop` kills after 10 s.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class ShutdownTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

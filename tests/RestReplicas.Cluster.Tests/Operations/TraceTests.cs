@@ -2,6 +2,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>What a collector gets from real replicas.</summary>
 [MostlyWaiting]
+[Tier(Tier.Full)]
 public sealed class TraceTests : ClusterTest
 {
     /// <summary>The span of a client that has sent a request.</summary>

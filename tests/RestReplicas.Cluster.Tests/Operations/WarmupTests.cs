@@ -1,6 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>A node that has started plays a failover through, by itself and beside its work.</summary>
+[Tier(Tier.Full)]
 public sealed class WarmupTests : ClusterTest
 {
     [Fact]

@@ -35,7 +35,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
     public void An_option_that_cannot_work_is_refused(string text) =>
         Assert.Throws<UserErrorException>(() => BalancerDescription.Parse(text));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Renew_adds_a_balancer_to_the_settings_of_the_operator_and_its_files_follow_the_nodes()
     {
         await Init("n1=127.0.0.2 held1=localhost");
@@ -58,7 +58,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         await Cli.Output([.. Nginx(), "-t"]);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Init_turns_current_reads_on_and_the_status_advises_them_until_the_operator_has_chosen()
     {
         await Init($"n1={Address()} {Option}");
@@ -71,7 +71,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         Assert.DoesNotContain("may miss a write", await Run("cluster status", code: 1));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_balancers_wait_a_second_longer_than_the_settings_allow_the_nodes()
     {
         await Init($"n1={Address()} {Option}");
@@ -83,7 +83,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         Assert.True(Read("balancer/restreplicas-nginx.conf").ContainsAll("proxy_read_timeout 21s", "proxy_read_timeout 121s"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Nginx_gets_the_name_that_the_certificates_of_the_operator_share()
     {
         await Init($"n1=n1.example.org n2=127.0.0.2 {Option}");
@@ -96,7 +96,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         Assert.Contains("proxy_ssl_name n2.example.org;", Read("balancer/restreplicas-nginx.conf"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_own_certificate_of_the_balancer_is_kept_and_the_status_warns_of_its_end()
     {
         await Init($"n1={Address()} {Option}");
@@ -108,7 +108,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         await Eventually.Holds(async () => (await Run("cluster status", code: 1)).Contains("valid only until", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Both_balancers_reach_nodes_with_addresses_and_names_but_no_node_of_another_authority()
     {
         await Init($"n1={Address()} n2={Address("localhost")} {Option}");

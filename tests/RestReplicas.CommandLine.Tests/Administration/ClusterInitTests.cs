@@ -30,14 +30,14 @@ public sealed class ClusterInitTests : ClusterFolderTest
     public void An_address_that_others_cannot_use_is_refused(string address) =>
         Assert.Throws<UserErrorException>(() => NodeEndpoint.Parse(address));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_program_that_cannot_deploy_itself_advises_a_deployment_with_the_program_option()
     {
         Assert.Contains("restreplicas cluster deploy shop --program ", await Init(TwoNodes));
         Assert.Contains("restreplicas cluster deploy --program ", await Run("cluster add n3=127.0.0.3"));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("n1=localhost:8081 n2=localhost:9081", "would both listen")]
     [InlineData("../n1=localhost", "is not a node's name")]
     [InlineData("secret=localhost", "of a file in the cluster's folder")]
@@ -51,7 +51,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.Equal([BackupLocation], Directory.GetFileSystemEntries(Folder));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Secrets_are_private_not_printed_and_not_overwritten()
     {
         File.WriteAllText(Path.Combine(Folder, "s3"), "the-secret-of-s3\r\n");
@@ -70,7 +70,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.DoesNotContain(Read("admin.key"), ofNode);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_new_folder_has_extended_ids()
     {
         await Init(TwoNodes);
@@ -78,7 +78,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.True(SettingsOf("n2")["Documents"]!["ExtendedIds"]!.GetValue<bool>());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task What_an_interrupted_init_has_left_is_removed()
     {
         Directory.CreateDirectory(Path.Combine(Folder, ".shop.unfinished/content/n9"));
@@ -89,7 +89,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.Equal([PathOf("monitoring"), PathOf("n1"), PathOf("n2")], Directory.GetDirectories(Shop).Order());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Renew_writes_new_addresses_and_settings_but_overwrites_no_edited_file()
     {
         await Init(TwoNodes);
@@ -113,7 +113,7 @@ public sealed class ClusterInitTests : ClusterFolderTest
         Assert.True(certificate.MatchesHostname("::1"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Keys_change_in_all_folders_and_the_administrator_is_not_locked_out()
     {
         await Init($"n1={Address()} n2={Address()}");

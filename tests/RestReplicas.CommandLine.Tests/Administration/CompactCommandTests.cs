@@ -4,6 +4,7 @@ using RestReplicas.Local.Connections;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 
+[Tier(Tier.Full)]
 public sealed class CompactCommandTests : ClusterTest
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 
+[Tier(Tier.Full)]
 public sealed class FolderCertificateTests : ClusterFolderTest
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace RestReplicas.CommandLine.Tests.Administration;
 
+[Tier(Tier.Full)]
 public sealed class KeyRevokeTests : ClusterFolderTest
 {
     [Fact]

@@ -29,7 +29,7 @@ public sealed class NodePathsTests : ClusterFolderTest
     public void A_node_on_loopback_that_is_deployed_over_SSH_runs_on_Linux() =>
         Assert.Same(NodePaths.Linux, NodePaths.Of([new NodeDescription { Address = "127.0.0.1", Ssh = "db1" }], Windows));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Init_refuses_a_path_that_Git_Bash_has_rewritten_and_says_how_to_prevent_that()
     {
         var output = await Cli.Output([.. Cli.Local, "cluster", "init", "n1=10.0.0.1", "--backups", FromGitBash, "--output", Shop], 1);

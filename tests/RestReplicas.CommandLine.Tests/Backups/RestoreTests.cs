@@ -4,6 +4,7 @@ namespace RestReplicas.CommandLine.Tests.Backups;
 
 /// <summary>What an operator types to restore a backup.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class RestoreTests(ServedCluster served) : FolderTest
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Security;
 namespace RestReplicas.CommandLine.Tests.Building;
 
 /// <summary>Builds a tiny project with <c>src/CompileAhead.targets</c>, and with a script in place of Crossgen.</summary>
+[Tier(Tier.Full)]
 public sealed class CompileAheadTests : FolderTest
 {
     private const string Shell = "/bin/sh";

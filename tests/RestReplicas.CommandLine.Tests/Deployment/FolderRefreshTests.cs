@@ -6,6 +6,7 @@ using RestReplicas.Local.Deployment;
 namespace RestReplicas.CommandLine.Tests.Deployment;
 
 /// <summary>The part of <c>cluster deploy</c> before it connects. <see cref="RolloutTests"/> tests the rest.</summary>
+[Tier(Tier.Full)]
 public sealed class FolderRefreshTests : ClusterFolderTest
 {
     [Fact]

@@ -6,6 +6,7 @@ using RestReplicas.Local.Deployment;
 namespace RestReplicas.CommandLine.Tests.Deployment;
 
 /// <summary><c>cluster deploy</c> with a real folder and simulated machines. The first node leads.</summary>
+[Tier(Tier.Full)]
 public sealed class RolloutTests : ClusterFolderTest
 {
     private const string ThreeNodes = "n1=127.0.0.1 n2=127.0.0.2 n3=127.0.0.3";

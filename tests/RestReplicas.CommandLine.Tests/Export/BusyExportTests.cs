@@ -4,6 +4,7 @@ using RestReplicas.Local.Export;
 namespace RestReplicas.CommandLine.Tests.Export;
 
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class BusyExportTests(ServedCluster served)
 {
     [Fact]

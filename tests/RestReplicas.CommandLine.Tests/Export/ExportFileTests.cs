@@ -8,6 +8,7 @@ namespace RestReplicas.CommandLine.Tests.Export;
 
 /// <summary>Where an export goes.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ExportFileTests(ServedCluster served) : FolderTest
 {
     private const int TooManyForATable = 16_384;

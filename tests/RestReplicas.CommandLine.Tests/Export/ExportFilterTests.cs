@@ -6,6 +6,7 @@ namespace RestReplicas.CommandLine.Tests.Export;
 
 /// <summary><c>export --where</c>.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ExportFilterTests(ServedCluster served) : FolderTest
 {
     private readonly string _name = $"filtered{Guid.NewGuid():N}";

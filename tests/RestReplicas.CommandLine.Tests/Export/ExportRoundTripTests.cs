@@ -63,7 +63,7 @@ public sealed class ExportRoundTripTests : FolderTest
     }
 
     /// <summary>As Python's openpyxl reads it, which is strict.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_exported_workbook_has_typed_numbers_and_intact_strings_when_read_by_openpyxl()
     {
         Needs.Installed("/usr/lib/python3/dist-packages/openpyxl", "python3-openpyxl");
@@ -83,7 +83,7 @@ public sealed class ExportRoundTripTests : FolderTest
             rows);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void An_export_beyond_the_limits_of_Excel_warns_for_CSV_and_fails_for_XLSX()
     {
         var warnings = new List<string>();
@@ -137,7 +137,7 @@ public sealed class ExportRoundTripTests : FolderTest
         Assert.Equal(["""{"n":1234.5,"b":true,"d":"2024-01-31","t":"007","z":null}"""], ImportReader.Documents("x.csv", saved));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Randomly_corrupted_files_yield_valid_documents_or_a_user_error()
     {
         var seed = Seed;

@@ -4,6 +4,7 @@ using RestReplicas.Local.Export;
 namespace RestReplicas.CommandLine.Tests.Export;
 
 /// <summary>What <c>export --format postgresql</c> writes, taken by the real one.</summary>
+[Tier(Tier.Full)]
 public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<PostgreSqlProcess>
 {
     private static readonly DateTimeOffset Written = new(2026, 1, 31, 12, 30, 0, 123, TimeSpan.Zero);

@@ -3,6 +3,7 @@ using RestReplicas.Client;
 namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary>How the commands for clusters reach nodes.</summary>
+[Tier(Tier.Full)]
 public sealed class ApiKeySourceTests : FolderTest
 {
     /// <summary>A file from Windows has a line end that shells leave in variables.</summary>

@@ -1,6 +1,7 @@
 namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary>Answers that a small cluster of this release does not give, from a scripted node.</summary>
+[Tier(Tier.Full)]
 public sealed class DefinitionResponseTests : FolderTest
 {
     private const string Unique = """{"index":{"name":"n","paths":["n"],"unique":true}}""";

@@ -12,6 +12,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary>Into a real cluster, and out of it again.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ImportClusterTests(ServedCluster served) : FolderTest
 {
     /// <summary>It waits long, because a thread of low priority copies the data for a backup.</summary>

@@ -5,6 +5,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary><c>import</c> and <c>export</c> with unique indexes and schemas, on a real cluster.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
 {
     private const string Unique = """{"index":{"name":"n","paths":["n"],"unique":true}}""";

@@ -2,6 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary>The ids under which the command stores records, and what its summary says about them.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ImportIdTests(ServedCluster served) : ClusterTest
 {
     private const string People = "key,n\nann@example.org,1\n_k7Rw2Zp,2\nA/7,5\n";

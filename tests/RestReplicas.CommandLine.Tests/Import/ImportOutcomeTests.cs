@@ -9,6 +9,7 @@ namespace RestReplicas.CommandLine.Tests.Import;
 
 /// <summary>An import has the effect that its records would have one after the other, however it sends them.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 {
     private const int Records = 60;

@@ -1,5 +1,6 @@
 namespace RestReplicas.CommandLine.Tests.Import;
 
+[Tier(Tier.Full)]
 public sealed class InputNotesTests : FolderTest
 {
     private const int Rows = 20;

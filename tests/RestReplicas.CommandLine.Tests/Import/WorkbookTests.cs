@@ -207,7 +207,7 @@ public sealed class WorkbookTests
     }
 
     /// <summary>Whatever is damaged, the answer is documents or a sentence for people.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_randomly_corrupted_sheet_yields_documents_or_a_user_error_but_never_a_crash()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
@@ -228,7 +228,7 @@ public sealed class WorkbookTests
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void An_invalid_or_oversized_workbook_is_refused()
     {
         Assert.Contains("no Excel workbook", Refused(Zip(("a.txt", "a"))), StringComparison.Ordinal);

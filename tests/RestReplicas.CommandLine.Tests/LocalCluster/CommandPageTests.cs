@@ -1,6 +1,7 @@
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
 /// <summary>docs/reference/commands.md has the commands and exit codes that the program has.</summary>
+[Tier(Tier.Full)]
 public sealed partial class CommandPageTests
 {
     /// <summary>The exit codes by the words after <c>restreplicas</c>.</summary>

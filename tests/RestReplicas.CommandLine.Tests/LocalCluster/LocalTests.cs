@@ -1,6 +1,7 @@
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
 /// <summary>The one command: what it starts, says and leaves behind.</summary>
+[Tier(Tier.Full)]
 public sealed class LocalTests : FolderTest
 {
     private readonly int _port = Ports.FreeForLocal();

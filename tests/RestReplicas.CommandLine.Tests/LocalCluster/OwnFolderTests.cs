@@ -4,6 +4,7 @@ using Ports = RestReplicas.Harness.Networks.Ports;
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
 /// <summary>A local cluster in a folder that has files of others.</summary>
+[Tier(Tier.Full)]
 public sealed class OwnFolderTests : FolderTest
 {
     [Fact]

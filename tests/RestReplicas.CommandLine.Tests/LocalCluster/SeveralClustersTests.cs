@@ -1,6 +1,7 @@
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 
 /// <summary>The one command with <c>--clusters</c>.</summary>
+[Tier(Tier.Full)]
 public sealed class SeveralClustersTests : FolderTest
 {
     /// <summary>Below those of other tests, for the second cluster's are 100 higher.</summary>

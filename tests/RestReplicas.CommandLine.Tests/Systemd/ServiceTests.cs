@@ -2,6 +2,7 @@ using RestReplicas.Local.Systemd;
 
 namespace RestReplicas.CommandLine.Tests.Systemd;
 
+[Tier(Tier.Full)]
 public sealed class ServiceTests : FolderTest
 {
     [Fact]

@@ -3,6 +3,7 @@ using RestReplicas.Local.Verification;
 namespace RestReplicas.CommandLine.Tests.Verification;
 
 /// <summary>What clients were told, against all that was committed: every lie about a write is found, also one that nobody could read any more.</summary>
+[Tier(Tier.Full)]
 public sealed class CommittedChangesTests
 {
     private const int Seeds = 200;

@@ -2,6 +2,7 @@ namespace RestReplicas.CommandLine.Tests.Verification;
 
 /// <summary>The users' checker: it believes what is right, finds what is wrong, and says what it could not see.</summary>
 [Collection(ToolCommands.Name)]
+[Tier(Tier.Full)]
 public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
 {
     /// <summary>Acknowledged writes, in which every kind of lie shows.</summary>

@@ -1,6 +1,7 @@
 namespace RestReplicas.Protocol.Tests.Rules;
 
 /// <summary>PROTOCOL.md, Slow machines: a leader notices that writes wait for the network, and only that.</summary>
+[Tier(Tier.Full)]
 public sealed class SlowNetworkTests : ReplicaTestBase
 {
     /// <param name="roundTrips">Of n2, n3, …, in milliseconds; -1: the node does not answer.</param>

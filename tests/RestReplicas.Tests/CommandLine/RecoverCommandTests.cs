@@ -4,6 +4,7 @@ using RestReplicas.Tests.Backups.Restore;
 namespace RestReplicas.Tests.CommandLine;
 
 /// <summary>The options and the output of <c>recover</c> and <c>backups</c>, with the files of a real node.</summary>
+[Tier(Tier.Full)]
 public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
 {
     private static string[] Server => [Programs.DotNet, typeof(Program).Assembly.Location];

@@ -4,6 +4,7 @@ using RestReplicas.Replication.Snapshots;
 
 namespace RestReplicas.Tests.Configuration;
 
+[Tier(Tier.Full)]
 public sealed class LogCategoryTests : FolderTest
 {
     internal static readonly string[] Released =

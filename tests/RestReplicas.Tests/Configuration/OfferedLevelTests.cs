@@ -4,6 +4,7 @@ using RestReplicas.Tests.Storage;
 namespace RestReplicas.Tests.Configuration;
 
 /// <summary>Nodes as users start them, without the variable that lets tests use the level that is still being developed.</summary>
+[Tier(Tier.Full)]
 public sealed class OfferedLevelTests : FolderTest
 {
     private readonly string _url = $"http://127.0.0.1:{Ports.Free()}";

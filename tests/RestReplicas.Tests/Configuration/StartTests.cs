@@ -5,6 +5,7 @@ using RestReplicas.Configuration.Loading;
 namespace RestReplicas.Tests.Configuration;
 
 /// <summary>What an operator sees of a node that cannot start: sentences, exit code 1, no stack trace.</summary>
+[Tier(Tier.Full)]
 public sealed class StartTests : FolderTest
 {
     [Fact]

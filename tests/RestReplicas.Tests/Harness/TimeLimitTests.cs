@@ -9,7 +9,7 @@ public sealed class TimeLimitTests
     [Fact]
     public void All_tests_are_run_with_a_time_limit() => Assert.IsType<TimeLimitRunner>(XunitTestRunner.Instance);
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(nameof(Endless.NeverAwaits))]
     [InlineData(nameof(Endless.IgnoresCancellation))]
     public async Task A_test_that_does_not_end_fails_with_its_name(string method)
@@ -28,7 +28,7 @@ public sealed class TimeLimitTests
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_test_is_cancelled_at_its_time_limit_and_may_clean_up()
     {
         var cancelled = new TaskCompletionSource();

@@ -5,6 +5,7 @@ using RestReplicas.Tests.Model.Generated;
 namespace RestReplicas.Tests.Json;
 
 /// <summary>The scanner beside <see cref="Utf8JsonReader"/>. Keys of indexes depend on both finding the same values.</summary>
+[Tier(Tier.Full)]
 public sealed class JsonScannerTests
 {
     private const int Documents = 3000;

@@ -4,6 +4,7 @@ using RestReplicas.Lease;
 
 namespace RestReplicas.Tests.Lease;
 
+[Tier(Tier.Full)]
 public sealed class ContendedLeaseTests
 {
     [Fact]

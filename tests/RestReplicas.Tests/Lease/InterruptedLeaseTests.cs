@@ -4,6 +4,7 @@ using static RestReplicas.Protocol.LeaseResponse;
 namespace RestReplicas.Tests.Lease;
 
 /// <summary>Servers that are killed, restarted empty, frozen and thawed.</summary>
+[Tier(Tier.Full)]
 public sealed class InterruptedLeaseTests
 {
     /// <summary>Short enough for connections to frozen servers to be given up. What takes longer on a busy machine is asked again.</summary>

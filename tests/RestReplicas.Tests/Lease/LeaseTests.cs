@@ -20,7 +20,7 @@ public sealed class LeaseTests
         Assert.IsType<HeldByOther>(await a.Acquire());
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task At_most_one_of_several_concurrent_contenders_is_granted_the_lease(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -35,7 +35,7 @@ public sealed class LeaseTests
         }
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task The_holder_treats_its_lease_as_expired_before_the_key_expires_in_Redis(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -55,7 +55,7 @@ public sealed class LeaseTests
         await Eventually.Holds(async () => (await world.OnEach($"PTTL {LeaseWorld.Key}")).All(left => int.Parse(left) > 10_000));
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task An_expired_lease_goes_to_another_node_and_the_former_holder_cannot_renew_it(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -68,7 +68,7 @@ public sealed class LeaseTests
         Assert.All(await world.Values(), v => Assert.Equal(granted.Token, v));
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task A_released_lease_is_free_immediately_and_other_nodes_are_notified(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -86,7 +86,7 @@ public sealed class LeaseTests
             limit: world.Options.Ttl / 4);
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task Releasing_with_an_old_token_does_not_remove_the_lease_of_another_node(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -116,7 +116,7 @@ public sealed class LeaseTests
         await Eventually.Holds(() => world.NotifiedNodes.Contains("a"));
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, Tier(Tier.Full), InlineData(1), InlineData(3)]
     public async Task A_lease_key_without_a_TTL_can_be_replaced(int servers)
     {
         await using var world = await LeaseWorld.Start(servers);
@@ -128,7 +128,7 @@ public sealed class LeaseTests
     }
 
     /// <summary>The connections live as long as the node, which may contend for the lease again and again.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Acquiring_and_releasing_the_lease_leaks_no_event_handler_on_the_Redis_connection()
     {
         await using var world = await LeaseWorld.Start(1);

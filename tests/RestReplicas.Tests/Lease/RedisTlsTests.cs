@@ -3,6 +3,7 @@ using RestReplicas.Lease;
 namespace RestReplicas.Tests.Lease;
 
 /// <summary>A real server with TLS, whose certificate comes from a private authority.</summary>
+[Tier(Tier.Full)]
 public sealed class RedisTlsTests : FolderTest
 {
     private readonly TestAuthority _authority;

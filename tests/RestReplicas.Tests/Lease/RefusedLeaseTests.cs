@@ -3,6 +3,7 @@ using RestReplicas.Lease;
 namespace RestReplicas.Tests.Lease;
 
 /// <summary>Real servers that answer, and refuse: an operator is told why, once, and told when it is over.</summary>
+[Tier(Tier.Full)]
 public sealed class RefusedLeaseTests
 {
     private static readonly LeaseOptions Patient = new() { CallLimit = TimeSpan.FromSeconds(20), Ttl = TimeSpan.FromMinutes(2) };

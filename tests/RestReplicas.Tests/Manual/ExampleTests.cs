@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Manual;
 
 /// <summary>Runs the guides' curl commands in order on a new node, and compares its responses with those on the pages.</summary>
+[Tier(Tier.Full)]
 public sealed partial class ExampleTests : FolderTest
 {
     private const string ShownUrl = "http://127.0.0.1:8081";

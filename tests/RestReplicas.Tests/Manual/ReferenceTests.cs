@@ -11,6 +11,7 @@ using RestReplicas.Tests.Api.Swagger;
 namespace RestReplicas.Tests.Manual;
 
 /// <summary>The reference pages have what the code has, and nothing else. CommandPageTests does the same for commands.</summary>
+[Tier(Tier.Full)]
 public sealed partial class ReferenceTests : FolderTest
 {
     [Fact]

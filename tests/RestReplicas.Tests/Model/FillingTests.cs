@@ -8,6 +8,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Model;
 
 /// <summary>Every kind of write meets an index that is being filled: here the store fills in one document after each write.</summary>
+[Tier(Tier.Full)]
 public sealed class FillingTests
 {
     private const int Documents = 30;

@@ -10,6 +10,7 @@ using RestReplicas.Tests.Storage;
 namespace RestReplicas.Tests.Peers;
 
 /// <summary>Snapshots from the peer listener of a real node into a directory of another, over real HTTP that breaks.</summary>
+[Tier(Tier.Full)]
 public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
 {
     private const string Secret = "a secret of this cluster";

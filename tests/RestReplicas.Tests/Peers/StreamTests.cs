@@ -4,6 +4,7 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Tests.Peers;
 
 /// <summary>The stream between two real nodes. With two voters, each write needs the follower's acknowledgement.</summary>
+[Tier(Tier.Full)]
 public sealed partial class StreamTests : FolderTest
 {
     private const string Secret = "a secret of this cluster";

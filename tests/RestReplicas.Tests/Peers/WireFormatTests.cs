@@ -66,7 +66,7 @@ public sealed class WireFormatTests
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Decoding_random_bytes_with_a_valid_checksum_neither_crashes_nor_allocates_excessively()
     {
         var random = new Random(7);

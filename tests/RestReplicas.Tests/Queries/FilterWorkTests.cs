@@ -5,6 +5,7 @@ using RestReplicas.Storage.Queries;
 namespace RestReplicas.Tests.Queries;
 
 /// <summary>Filters at the limits do not multiply the work of evaluating and planning.</summary>
+[Tier(Tier.Full)]
 public sealed class FilterWorkTests
 {
     [Fact]

@@ -81,7 +81,7 @@ public sealed class FoldedTextTests
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void String_folding_is_idempotent()
     {
         var folded = FoldedText.Of(string.Concat(Characters));
@@ -113,7 +113,7 @@ public sealed class FoldedTextTests
     [Fact]
     public void Invalid_UTF8_folds_to_a_replacement_character() => Assert.Equal("a\ufffdb"u8, FoldedText.Of([(byte)'A', 0xFF, (byte)'B']));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Contains_agrees_with_a_plain_search_in_the_whole_folded_string()
     {
         string[] letters = ["a", "A", "a", "á", "b", "B", " ", "\u0301", "ß", "\ufdfa", "한"];

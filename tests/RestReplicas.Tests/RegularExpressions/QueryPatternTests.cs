@@ -5,6 +5,7 @@ using RestReplicas.Tests.Schemas;
 namespace RestReplicas.Tests.RegularExpressions;
 
 /// <summary>What queries need of patterns: ignoring case, and a fixed beginning.</summary>
+[Tier(Tier.Full)]
 public sealed class QueryPatternTests : IDisposable
 {
     private static readonly string[] Characters =

@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>Nodes that were given different settings do no harm, and say what is wrong.</summary>
+[Tier(Tier.Full)]
 public sealed class DifferentSettingsTests : FolderTest
 {
     private readonly Dictionary<string, string> _voters = WebNode.Voters(3);

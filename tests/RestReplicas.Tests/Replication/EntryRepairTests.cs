@@ -4,6 +4,7 @@ using RestReplicas.Tests.Storage;
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>PROTOCOL.md, Damage, <em>Damaged promises</em>: a committed entry that is corrupted on a disk is fetched again from a peer.</summary>
+[Tier(Tier.Full)]
 public sealed class EntryRepairTests
 {
     [Fact]

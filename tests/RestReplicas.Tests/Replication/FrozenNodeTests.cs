@@ -4,6 +4,7 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>A node that stands still for a while, as on a machine that sleeps or a disk that hangs, while it is asked for things.</summary>
+[Tier(Tier.Full)]
 public sealed class FrozenNodeTests : FolderTest, IAsyncLifetime
 {
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);

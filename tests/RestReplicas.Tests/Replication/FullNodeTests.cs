@@ -2,6 +2,7 @@ namespace RestReplicas.Tests.Replication;
 
 /// <summary>A node that runs out of space, reserve and all: what its clients are told, and what it logs.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class FullNodeTests
 {
     /// <summary>A limit under which the large document fits into the log, but cannot be applied.</summary>

@@ -4,6 +4,7 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>The database or its WAL is deleted under a running node.</summary>
+[Tier(Tier.Full)]
 public sealed class LostFileTests : FolderTest
 {
     [Theory]

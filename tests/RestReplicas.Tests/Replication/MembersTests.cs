@@ -3,6 +3,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication;
 
+[Tier(Tier.Full)]
 public sealed class MembersTests
 {
     private static readonly TimeSpan Limit = Eventually.Limit;

@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Replication;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class MovedNodeTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using RestReplicas.Common;
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>Nodes that are far behind, beside changes of the leader and a lack of space.</summary>
+[Tier(Tier.Full)]
 public sealed class NewNodeTests
 {
     private static readonly (string, string) SmallWindow = ("Storage:LogWindowBytes", "65536");

@@ -2,6 +2,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication;
 
+[Tier(Tier.Full)]
 public sealed class NodeTests : FolderTest
 {
     private static readonly TimeSpan Limit = Eventually.Limit;

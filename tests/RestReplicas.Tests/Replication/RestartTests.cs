@@ -5,6 +5,7 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Tests.Replication;
 
 /// <summary>After a failed save a node starts again from its database. Whoever waits gets an answer from what that holds.</summary>
+[Tier(Tier.Full)]
 public sealed class RestartTests : FolderTest
 {
     /// <summary>A time limit that no request should reach.</summary>

@@ -3,6 +3,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication;
 
+[Tier(Tier.Full)]
 public sealed class TransferTests : FolderTest
 {
     [Fact]

@@ -8,6 +8,7 @@ using RestReplicas.Tests.Storage;
 namespace RestReplicas.Tests.Scheduling;
 
 /// <summary>Queries that run until the test ends them, beside other work and beside a store that writes.</summary>
+[Tier(Tier.Full)]
 public sealed class QueryRunnerTests : IDisposable
 {
     private const long MaxWal = 4 << 20;

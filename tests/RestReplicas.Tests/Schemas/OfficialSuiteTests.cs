@@ -5,6 +5,7 @@ namespace RestReplicas.Tests.Schemas;
 /// <summary>
 /// The cases of github.com/json-schema-org/JSON-Schema-Test-Suite, where they lie beside the clone. They are no part of this project.
 /// </summary>
+[Tier(Tier.Full)]
 public class OfficialSuiteTests
 {
     private static readonly string[] CheckedFormats = ["date", "date-time", "email", "uuid"];

@@ -65,7 +65,7 @@ public class PatternTests
         Assert.False(schema.Accepts("\"ab\""));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Random_patterns_match_the_same_strings_as_dotnet_Regex()
     {
         for (var round = 0; round < 1_500; round++)
@@ -81,7 +81,7 @@ public class PatternTests
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Any_random_pattern_either_compiles_or_is_refused_with_an_error()
     {
         const string Syntax = @"\\\(()[]{}?*+|^$-,<>=!:pucxk01adé";

@@ -88,7 +88,7 @@ public class SchemaCostTests
     public void A_catastrophic_backtracking_pattern_is_evaluated_within_the_budget() =>
         Assert.False(Compile("""{"pattern":"^(?=a)(a+)+$"}""").Accepts($"\"{Repeat("a", 50_000)}!\""));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void UniqueItems_validates_an_array_of_a_hundred_thousand_items() =>
         Assert.False(Compile("""{"uniqueItems":true}""").Accepts($"[{Join(100_000, n => $"[{n % 99_999}]")}]"));
 

@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Schemas.SchemaText;
 namespace RestReplicas.Tests.Schemas;
 
 /// <summary>Compares with JsonSchema.Net. The schemas refer only to themselves, so it has nothing to fetch.</summary>
+[Tier(Tier.Full)]
 public class SecondOpinionTests
 {
     private readonly RandomText _random = new();

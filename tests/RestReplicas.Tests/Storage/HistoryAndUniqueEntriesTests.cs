@@ -9,6 +9,7 @@ namespace RestReplicas.Tests.Storage;
 /// A store applies a <see cref="MixedLog"/> while something happens to it. Its outcomes, digest and rows are compared with those of a store
 /// that has applied the same entries in one transaction.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class HistoryAndUniqueEntriesTests : FolderTest
 {
     private const int EntriesPerStep = 40;

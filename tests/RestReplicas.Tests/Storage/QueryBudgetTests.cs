@@ -4,6 +4,7 @@ using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Storage;
 
+[Tier(Tier.Full)]
 public sealed class QueryBudgetTests
 {
     private int _pauses;

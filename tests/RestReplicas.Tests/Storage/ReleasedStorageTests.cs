@@ -72,7 +72,7 @@ public sealed class ReleasedStorageTests : StoreTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Trimming_the_log_deletes_the_outcomes_of_the_trimmed_entries()
     {
         for (var i = 1; i <= 5; i++)

@@ -4,6 +4,7 @@ using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Telemetry;
 
+[Tier(Tier.Full)]
 public sealed class EventJournalTests : FolderTest
 {
     private readonly RecordingLogger _log = new();

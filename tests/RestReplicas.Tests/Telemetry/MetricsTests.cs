@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Telemetry;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class MetricsTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using StackExchange.Redis;
 
 namespace RestReplicas.Tests.Warmup;
 
+[Tier(Tier.Full)]
 public sealed class FailoverWarmupTests : FolderTest
 {
     /// <summary>However slow the machine is, Redis is waited for, and the leader that was asked for is elected.</summary>

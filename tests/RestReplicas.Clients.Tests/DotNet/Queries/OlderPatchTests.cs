@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>A patch changes the values that a document reads as, whatever form it is stored in.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 /// more queries.
 /// </summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class QueryProperties(ServedCluster cluster, ITestOutputHelper output)
 {
     private static readonly int Seed = Setting("SEED", 1);

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Lambdas together with strings, searches, and long lists of values.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
     [Fact]

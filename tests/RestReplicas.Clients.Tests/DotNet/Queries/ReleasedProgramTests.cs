@@ -19,7 +19,7 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
         Assert.Equal(1, await Delete(accounts.Where(a => a.IsBroke || a.Credits == 5)));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_string_of_a_plain_query_works_in_a_URL_and_continuation_tokens_carry_over()
     {
         const string Match = """{"email":"ann","plan":"pro","logins":2,"notes":["a","b"]}""";
@@ -57,7 +57,7 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
         Assert.Equal("later", await Ids(accounts.Query()));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_query_whose_meaning_was_corrected_is_refused_in_a_URL_and_under_an_earlier_key()
     {
         var accounts = await Given<Account>("""{"logins":2,"plan":"free"}""", """{"logins":2}""");
@@ -71,7 +71,7 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
         Assert.Equal("1", await Ids(query));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_earlier_definition_of_a_unique_index_is_accepted_after_the_new_one()
     {
         using var writingNulls = new ReplicaStore(Nodes);

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Top groups, weeks, and the filters of a report.</summary>
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
 {
     private static readonly DateTimeOffset Sunday = new(2026, 12, 27, 23, 30, 0, TimeSpan.FromHours(-8));

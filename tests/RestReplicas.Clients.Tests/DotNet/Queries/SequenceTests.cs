@@ -8,7 +8,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
 {
     private static readonly string Kilobyte = new('x', 1000);
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Only_the_needed_documents_are_transferred()
     {
         var query = (await Fill(1000, number => new Post(number, Kilobyte))).OrderBy(p => p.Number);
@@ -23,7 +23,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         AssertTransferred(1, 1300);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Chains_of_Skip_and_Take_mean_the_same_as_in_LINQ()
     {
         var posts = await Fill(12, number => new Post(number));
@@ -73,7 +73,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
             string.Join(' ', result.GetMethods().Where(own => own.DeclaringType != typeof(object)).Select(own => own.Name).Order()));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_skip_beyond_the_largest_offset_continues_with_ids()
     {
         var posts = await Fill(11_110, number => new Post(number, number < 10_000 ? "" : Kilobyte));
@@ -104,7 +104,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         AssertTransferred(1, 600);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_omitted_property_reads_as_its_initial_value_but_totals_and_changes_see_it()
     {
         var posts = await Fill(2, number => new Post(number, "text"));

@@ -6,7 +6,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 [Collection(OutsideClients.Name)]
 public sealed class TypedWriteTests(ServedCluster cluster) : TypedCallTest(cluster)
 {
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_typed_patch_stores_the_same_JSON_as_serializing_the_changed_object()
     {
         CultureInfo.CurrentCulture = OtherCulture.Create();

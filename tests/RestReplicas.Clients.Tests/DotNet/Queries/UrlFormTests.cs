@@ -6,6 +6,7 @@ using RestReplicas.Client.Indexes;
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 /// <summary>Continuation tokens, idempotency keys and stored indexes depend on each byte that the client writes for a lambda.</summary>
+[Tier(Tier.Full)]
 public sealed class UrlFormTests
 {
     /// <remarks>The hashes are those of release 1.0.1785. To find a difference, print the lines before and after your change.</remarks>

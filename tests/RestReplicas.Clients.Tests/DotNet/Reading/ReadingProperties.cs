@@ -6,6 +6,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Reading;
 
 /// <summary><c>SEED</c> and <c>ROUNDS</c> choose other and more classes.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class ReadingProperties(ServedCluster cluster)
 {
     private readonly HashSet<(bool Preserves, Outcome Outcome)> _seen = [];

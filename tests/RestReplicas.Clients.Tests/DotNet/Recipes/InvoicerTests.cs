@@ -3,6 +3,7 @@ using RestReplicas.Client;
 namespace RestReplicas.Clients.Tests.DotNet.Recipes;
 
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class InvoicerTests(KeyedNode node) : IDisposable
 {
     private readonly ReplicaStore _store = node.CreateStore();

@@ -20,7 +20,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         await AssertJournal("Created a 1", "Created b 2", "Created c 3", "Replaced a 3", "Deleted b");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_change_whose_handler_returns_because_of_a_stop_is_repeated_by_the_next_instance()
     {
         await Put(1, "a");
@@ -55,7 +55,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         await Assert.ThrowsAsync<InvalidOperationException>(() => kept!.ExecuteAsync(cancellationToken: Cancelled));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Changes_during_the_listing_are_delivered_once_on_either_side_of_the_current_page()
     {
         var ids = Enumerable.Range(100, 150).Select(number => $"m{number}").ToList();
@@ -117,7 +117,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         await AssertJournal("Created a 1", "Created b 1", "Deleted a", "Deleted b", "Created a 2");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_batch_of_an_instance_that_has_lost_the_lease_is_not_applied()
     {
         await Put(1, "a");
@@ -144,7 +144,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         Assert.Null(await Items.GetAsync("late", cancellationToken: Cancelled));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_batch_that_arrives_after_its_repetition_is_not_applied()
     {
         await Put(1, "a");
@@ -186,7 +186,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         await AssertJournal("Created a 1", "Created b 1");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_position_from_another_log_starts_a_marked_replay_that_the_next_instance_completes()
     {
         await Put(1, "a", "b");
@@ -203,7 +203,7 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
         await AssertJournal("Replayed a 1", "Replayed b 1", "Replaced a 2");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_position_of_a_quiet_collection_advances_with_the_log_but_not_because_of_its_own_writes()
     {
         var polls = 0;

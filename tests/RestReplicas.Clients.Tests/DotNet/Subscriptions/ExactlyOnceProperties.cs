@@ -7,6 +7,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Subscriptions;
 /// writes, failures and changes of the instance happen between the handler's calls, during the listing and after it.
 /// </summary>
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class ExactlyOnceProperties(KeyedNode node) : SubscriptionTest(node.CreateStore())
 {
     private const int Ids = 300;

@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Subscriptions;
 
 /// <summary>How a subscription gets past a change that fails, and when it must not.</summary>
 [Collection(KeyedNodeClients.Name)]
+[Tier(Tier.Full)]
 public sealed class FailedChangeTests(KeyedNode node) : SubscriptionTest(node.CreateStore())
 {
     private readonly ConcurrentQueue<SubscriptionException> _errors = [];

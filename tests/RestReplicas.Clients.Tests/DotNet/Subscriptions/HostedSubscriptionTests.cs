@@ -10,7 +10,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Subscriptions;
 [Collection(KeyedNodeClients.Name)]
 public sealed class HostedSubscriptionTests(KeyedNode node) : SubscriptionTest(node.CreateStore())
 {
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_handler_that_throws_is_repeated_and_degrades_the_health_check_until_it_succeeds()
     {
         await Put(1, "a", "b");

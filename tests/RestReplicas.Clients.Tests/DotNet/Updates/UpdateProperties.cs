@@ -4,6 +4,7 @@ namespace RestReplicas.Clients.Tests.DotNet.Updates;
 
 /// <summary><c>SEED</c> and <c>ROUNDS</c> choose other and more updates.</summary>
 [Collection(OutsideClients.Name)]
+[Tier(Tier.Full)]
 public sealed class UpdateProperties(ServedCluster cluster)
 {
     private static readonly int Seed = Setting("SEED");

@@ -13,7 +13,7 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
 
     public void Dispose() => _other.Dispose();
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_claim_reads_few_documents_although_it_selects_the_default_value()
     {
         await Jobs.PutIndexAsync("queue", [j => j.State, j => j.Priority], cancellationToken: Cancelled);
@@ -35,7 +35,7 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
         Assert.All(costs.Where(cost => cost != ""), cost => Assert.Matches("\"[0-9] documents read, index queue", cost));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_claim_gets_a_waiting_job_although_other_workers_take_those_that_it_has_converted()
     {
         var older = _other.Collection<JsonObject>(_name);

@@ -4,6 +4,7 @@ namespace RestReplicas.Protocol.Tests.Simulation.Planting;
 /// A simulator is as good as the bugs it has caught: it finds every one of these. <c>FAULT=quorum SEEDS=5000</c> looks longer
 /// for those with that word in their name.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class PlantedFaultTests
 {
     private static readonly int Seeds =

@@ -4,6 +4,7 @@ namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>Pages of the nodes themselves, and what becomes of a page's request that only the leader can answer.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class AccessOfNodesTests : FolderTest
 {
     private const string Transfer = "/cluster/transfer?to=n9"; // refused by whoever leads

@@ -7,6 +7,7 @@ namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>What a request waits for or sends ends with its key. (Feeds: KeysFileTests.)</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class KeyLifetimeTests : FolderTest
 {
     private const string Long = "timeout=60000";

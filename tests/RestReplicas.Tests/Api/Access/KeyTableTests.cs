@@ -6,6 +6,7 @@ using RestReplicas.Telemetry;
 namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>Every route with every kind of key: at the leader, across a redirect, and through a follower that forwards.</summary>
+[Tier(Tier.Full)]
 public sealed class KeyTableTests : IDisposable
 {
     private const string Batch = """{"operations":[{"op":"post","collection":"books","document":{}}]}""";

@@ -129,7 +129,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
     }
 
     /// <summary>The log keeps the keys of writes: who may only read could push out those of others.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_read_only_API_key_may_send_a_batch_of_only_checks_and_no_log_entry_is_written()
     {
         var version = (await Node.Put("/v1/orders/checked", "{}", All)).Is(201).Field("version");
@@ -240,7 +240,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         bool IsTold(string end) => history.Latest(EventJournal.Access, 2).Any(told => Encoding.UTF8.GetString(told.Json.Span).EndsWith(end, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_openapi_document_says_which_operations_need_a_key()
     {
         var description = await Swagger.Description.Of(Node);

@@ -18,7 +18,7 @@ public sealed class KeysFileSequenceTests : FolderTest
         ("\"\"", []), ("\",\"", []), ("\" \"", []), ("null", []), ("[]", []), ("{}", []),
     ];
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_invalid_keys_file_is_reported_until_fixed_and_the_last_valid_API_keys_stay_in_effect()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var asked) ? asked : 1;

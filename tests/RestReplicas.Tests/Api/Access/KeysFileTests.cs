@@ -6,6 +6,7 @@ using RestReplicas.Telemetry;
 namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>The file of <c>Access:KeysFile</c> while a node runs.</summary>
+[Tier(Tier.Full)]
 public sealed class KeysFileTests : FolderTest, IAsyncLifetime
 {
     private static readonly (string, string) Shop = Keys.Header("shop");

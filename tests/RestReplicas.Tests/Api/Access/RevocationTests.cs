@@ -5,6 +5,7 @@ using static RestReplicas.Tests.Api.Access.RevocationRequests;
 namespace RestReplicas.Tests.Api.Access;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class RevocationTests : FolderTest
 {
     [Fact]

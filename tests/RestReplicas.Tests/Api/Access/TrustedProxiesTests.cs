@@ -48,7 +48,7 @@ public sealed class TrustedProxiesTests : FolderTest
     }
 
     /// <summary>The name that the client asked, not that of the node behind the proxy.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Host_and_origin_checks_use_X_Forwarded_Host_from_a_trusted_proxy()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Access:Proxies:0", "127.0.0.1"), ("Access:Hosts:0", "db.example"));

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Batches;
 
+[Tier(Tier.Full)]
 public sealed class BatchFilterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private const string Ticket = """{"owner":"ann"}""";

@@ -175,7 +175,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.Null(problem.Field("position"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_batch_with_too_many_operations_or_too_many_bytes_or_too_deep_nesting_is_refused()
     {
         string Puts(int count, string document) => $$"""{"operations":[{{string.Join(',', Enumerable.Range(0, count).Select(i => $$"""{"op":"put","collection":"bounds","id":"d{{i}}","document":{{document}}}"""))}}]}""";

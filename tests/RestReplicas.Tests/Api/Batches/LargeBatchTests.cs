@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Batches;
 
 /// <summary>Beyond the 30 MB that the web server allows by itself: the setting is the only limit, for clients and for peers.</summary>
+[Tier(Tier.Full)]
 public class LargeBatchTests
 {
     private const int Most = 48 << 20;

@@ -13,7 +13,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
 
     private WebNode Node => fixture.Node;
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("undo")]
     [InlineData("patch")]
     [InlineData("delete")]
@@ -43,7 +43,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
         await AssertSteps((await Node.Undo(_c, mistake)).Is(200), documents: 7, most: 2);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_step_of_a_restore_counts_the_unique_values_of_expired_rows_that_it_replaces()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
@@ -58,7 +58,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
         await AssertSteps((await node.Undo(_c, mistake)).Is(200), documents: 5, most: 2, node);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("PATCH")]
     [InlineData("PUT")]
     public async Task A_patch_by_filter_succeeds_while_many_clients_write_one_of_its_documents(string method)

@@ -11,6 +11,7 @@ using RestReplicas.Tests.Documents.Patches;
 namespace RestReplicas.Tests.Api.BulkChanges;
 
 /// <summary>One request for many documents.</summary>
+[Tier(Tier.Full)]
 public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
 {
     private const int Books = 500; // more than a step

@@ -148,7 +148,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
         Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?{filter}&all=true")).Is(200).Field("deleted"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_comparison_of_another_kind_in_a_URL_is_confirmed_in_a_body()
     {
         IsRefused(await Node.Send("DELETE", $"/v1/{_c}?at[lt]=6/1/2020"), "in a body");

@@ -8,6 +8,7 @@ namespace RestReplicas.Tests.Api.BulkChanges;
 
 /// <summary>When the guard of bulk changes judges, and by which documents.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class GuardSampleTests : FolderTest
 {
     private const string NotPro = """{"where":{"plan":{"$ne":"pro"}}}""";

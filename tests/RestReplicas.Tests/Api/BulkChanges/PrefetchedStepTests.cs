@@ -3,6 +3,7 @@ using RestReplicas.Tests.Api.Queries;
 namespace RestReplicas.Tests.Api.BulkChanges;
 
 /// <summary>Bulk changes that are long enough to compute steps ahead.</summary>
+[Tier(Tier.Full)]
 public sealed class PrefetchedStepTests : FolderTest
 {
     private const int Documents = 6_000;

@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.BulkChanges;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class RemovalClusterTests : FolderTest
 {
     private const int Books = 1000;

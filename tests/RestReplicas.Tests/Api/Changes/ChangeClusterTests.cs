@@ -2,6 +2,7 @@ namespace RestReplicas.Tests.Api.Changes;
 
 /// <summary>The change feed of several nodes.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class ChangeClusterTests
 {
     private static readonly (string, string) Stream = ("Accept", "text/event-stream");

@@ -4,6 +4,7 @@ using RestReplicas.Tests.Api.Consistency;
 namespace RestReplicas.Tests.Api.Changes;
 
 /// <summary>The change feed as server-sent events, on nodes with limits of their own.</summary>
+[Tier(Tier.Full)]
 public sealed class ChangeStreamTests : FolderTest
 {
     [Fact]

@@ -3,6 +3,7 @@ using RestReplicas.Tests.Api.Consistency;
 namespace RestReplicas.Tests.Api.Changes;
 
 /// <summary>Where the log begins, to the position.</summary>
+[Tier(Tier.Full)]
 public sealed class HistoryEndTests : FolderTest
 {
     [Fact]

@@ -34,7 +34,7 @@ public sealed class IdFilterTests(WebNodeFixture fixture) : FolderTest, IClassFi
         Assert.Equal("""["things"]""", (await Node.Get($"/v1/things/_changes?since={last}&.id=none")).Field("emptied"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Bookmarks_emptied_and_reset_pass_a_filter()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Changes:Heartbeat", "00:00:00.050"));
@@ -49,7 +49,7 @@ public sealed class IdFilterTests(WebNodeFixture fixture) : FolderTest, IClassFi
         Assert.Equal("reset", (await foreign.Next()).EventType);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Streams_with_different_prefixes_get_exactly_their_changes_through_a_change_of_the_leader()
     {
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Changes:TailBytes", "4096"));

@@ -8,6 +8,7 @@ namespace RestReplicas.Tests.Api.Changes;
 /// even one that says why it ends; only who takes something again, but is too far behind, is told by <c>dropped</c>.
 /// </summary>
 [Collection(Alone.Name)]
+[Tier(Tier.Full)]
 public sealed class SlowReaderTests : FolderTest
 {
     private const int Many = 300;

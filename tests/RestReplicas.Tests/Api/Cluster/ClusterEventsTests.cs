@@ -5,6 +5,7 @@ using RestReplicas.Tests.Api.Changes;
 namespace RestReplicas.Tests.Api.Cluster;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class ClusterEventsTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using RestReplicas.Api.Cluster;
 
 namespace RestReplicas.Tests.Api.Cluster;
 
+[Tier(Tier.Full)]
 public class ClusterStatusTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]

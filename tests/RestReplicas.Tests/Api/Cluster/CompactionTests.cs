@@ -3,6 +3,7 @@ using RestReplicas.Replication;
 
 namespace RestReplicas.Tests.Api.Cluster;
 
+[Tier(Tier.Full)]
 public sealed class CompactionTests : FolderTest
 {
     [Fact]

@@ -106,7 +106,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         Assert.InRange(double.Parse(answer["Replica-Staleness"]!, CultureInfo.InvariantCulture), 0.0, 20.0);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_linearizable_read_on_a_follower_sees_the_preceding_write()
     {
         for (var i = 0; i < 20; i++)
@@ -129,7 +129,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         (await _follower.Get("/v1/reads/x?consistency=leader", ("Cache-Control", "only-if-cached"))).IsProblem(504, "too-stale");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_follower_serves_a_read_with_maxStaleness_0_after_confirming_with_the_leader()
     {
         for (var i = 0; i < 20; i++)
@@ -259,7 +259,7 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         (await _follower.Put("/v1/forwarded/x", "{}", ("Replica-Forwarded-By", "n9"))).IsProblem(503, "no-leader");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Every_node_reports_the_leader_the_voters_and_the_quorum_of_the_cluster()
     {
         foreach (var node in Cluster.Nodes)

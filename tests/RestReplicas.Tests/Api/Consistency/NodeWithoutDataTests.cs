@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Consistency;
 
 /// <summary>A node that has applied nothing knows neither its cluster's documents nor its level.</summary>
+[Tier(Tier.Full)]
 public sealed class NodeWithoutDataTests : FolderTest
 {
     private static readonly (string, string) ShortReads = ("Reads:TimeLimit", "00:00:00.3");

@@ -90,7 +90,7 @@ public sealed class ReadPlannerTests
         Assert.Equal(expected, string.Join(' ', words));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void No_change_of_the_node_makes_a_read_repeat_a_step_or_pass_without_its_confirmation()
     {
         var random = new Random(1);

@@ -47,7 +47,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         Assert.Equal("d0000=1 d0001=2 d0002=2", await Node.Values(_c));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_patch_by_filter_succeeds_even_if_its_documents_together_hold_more_unique_index_values_than_fit_in_one_log_entry()
     {
         await Node.FillWith(_c, 11, i => N(Numbers(i * 1000, 1000)));
@@ -140,7 +140,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         Assert.Equal("d0000=0 d0001=1 d0002=2 new=3", await Node.Values(_c));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_restore_retried_with_its_idempotency_key_reports_the_same_conflicts_after_a_value_is_freed()
     {
         var key = ("Idempotency-Key", _c);

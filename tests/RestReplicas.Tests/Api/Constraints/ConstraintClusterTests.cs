@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Api.Constraints;
 
 /// <summary>Rules that are not committed yet, and rules that outlive their leader.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class ConstraintClusterTests
 {
     private const string NeedsN = """{"required":["n"]}""";

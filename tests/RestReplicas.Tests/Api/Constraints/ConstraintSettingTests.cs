@@ -5,6 +5,7 @@ using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 namespace RestReplicas.Tests.Api.Constraints;
 
 /// <summary>Rules on nodes with keys, with a clock that is moved, and at an earlier level.</summary>
+[Tier(Tier.Full)]
 public sealed class ConstraintSettingTests : FolderTest
 {
     [Fact]

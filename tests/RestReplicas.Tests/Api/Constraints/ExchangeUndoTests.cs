@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 namespace RestReplicas.Tests.Api.Constraints;
 
 /// <summary>An undo restores documents together that have taken values of a unique index from each other.</summary>
+[Tier(Tier.Full)]
 public sealed class ExchangeUndoTests(ConstraintNode fixture) : IClassFixture<ConstraintNode>
 {
     private readonly string _c = $"c{Guid.NewGuid():N}";

@@ -213,7 +213,7 @@ public sealed class SchemaHttpTests(ConstraintNode fixture) : IClassFixture<Cons
         string query) =>
         (await Node.Get($"/v1/{_c}?{query}")).IsProblem(400, "invalid-request");
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_document_whose_schema_validation_takes_too_long_gets_413()
     {
         (await Node.Put(Url, """{"properties":{"n":{"pattern":"a.{5000}b"}}}""")).Is(201);

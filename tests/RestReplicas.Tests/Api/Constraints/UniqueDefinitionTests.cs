@@ -85,7 +85,7 @@ public sealed class UniqueDefinitionTests(ConstraintNode fixture) : IClassFixtur
         (await Node.PutN(_c, "c", 1)).IsUniqueConflictWith("a");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_batch_may_replace_or_delete_documents_with_at_most_30000_unique_values_in_total()
     {
         (await Node.DefineIndex(_c, ConstraintRequests.UniqueElementsOfN)).Is(201);

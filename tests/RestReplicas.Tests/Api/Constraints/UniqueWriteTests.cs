@@ -165,7 +165,7 @@ public sealed class UniqueWriteTests(ConstraintNode fixture) : IClassFixture<Con
         (await Node.PutN(_c, "b", "[1000]")).Is(201);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_batch_may_write_at_most_10000_unique_values()
     {
         (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);

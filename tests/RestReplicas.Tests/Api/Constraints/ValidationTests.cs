@@ -42,7 +42,7 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
         Assert.Equal("cursor", (await Validate("{}", first.Field("next"))).IsProblem(400, "invalid-request").Field("parameter"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Documents_that_are_too_costly_to_check_are_invalid_and_end_the_page_early()
     {
         await Node.FillNumbered(_collection, 1000);

@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Api.Documents;
 
 /// <summary>What clients and operators see of a node whose file is not what was written.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class DamagedStateTests
 {
     [Fact]

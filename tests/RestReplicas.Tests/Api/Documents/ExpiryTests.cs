@@ -2,6 +2,7 @@ using RestReplicas.Tests.Api.Consistency;
 
 namespace RestReplicas.Tests.Api.Documents;
 
+[Tier(Tier.Full)]
 public sealed class ExpiryTests : FolderTest, IAsyncLifetime
 {
     private WebNode _node = null!;

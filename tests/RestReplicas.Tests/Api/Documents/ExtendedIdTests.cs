@@ -19,7 +19,7 @@ public sealed class ExtendedIdTests(WebNodeFixture fixture) : FolderTest, IClass
         Assert.Null((await Node.Post("/v1/own", """{"id":"a@b"}""")).Is(201).Field("hint"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Below_level_8_no_entry_names_such_an_id_even_with_the_setting()
     {
         await using var node = await WebNode.StartAlone(Folder, Setting, WebNode.StaysAtLevel(7));
@@ -31,7 +31,7 @@ public sealed class ExtendedIdTests(WebNodeFixture fixture) : FolderTest, IClass
         Assert.Equal("id", (await node.Merge(Ann, """{"n":1}""")).Is(400).Field("parameter"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_stored_id_stays_usable_after_the_setting_is_turned_off()
     {
         await using var cluster = WebCluster.Empty(1);

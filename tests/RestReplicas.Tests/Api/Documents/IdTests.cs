@@ -71,7 +71,7 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
         Assert.Null((await Node.Put("/v1/own/put", document)).Field("hint"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task POST_accepts_a_document_nested_up_to_MaxDepth_and_refuses_a_deeper_document()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Documents:MaxDepth", "200"));

@@ -4,6 +4,7 @@ namespace RestReplicas.Tests.Api.Documents;
 
 /// <summary>What clients see of full disks: a bound of the database is one, as good as a disk's.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class StorageFullTests
 {
     private static readonly (string, string)[] Small =

@@ -14,7 +14,7 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
 
     private WebNode Node => fixture.Node;
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Nothing_remains_on_any_node_of_a_document_that_only_the_log_or_one_follower_had()
     {
         await using var cluster = WebCluster.Empty(3, WebNode.KeepsLeading, ("Storage:LogWindowBytes", "65536"));
@@ -91,7 +91,7 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
         Assert.DoesNotMatch(Ann, record);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_documents_of_an_emptied_collection_are_erased_in_steps_and_a_previews_cursor_skips_none()
     {
         await Node.Fill(_c, 1300, OfAnn);

@@ -5,6 +5,7 @@ using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Erasures;
 
+[Tier(Tier.Full)]
 public sealed class HeldErasureTests : FolderTest
 {
     private const int Documents = WriteWeight.MaxSmallPages + 1;

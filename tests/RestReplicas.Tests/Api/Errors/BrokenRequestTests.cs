@@ -23,7 +23,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         { "Transfer-Encoding: chunked\r\n\r\nZZ\r\n{}\r\n0\r\n\r\n", true, 400, "invalid-request" },
     };
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [MemberData(nameof(BrokenBodies), DisableDiscoveryEnumeration = true)]
     public async Task A_stalled_oversized_or_badly_chunked_body_gets_a_4xx_problem_and_is_not_stored(
         string rest, bool closes, int status, string type)

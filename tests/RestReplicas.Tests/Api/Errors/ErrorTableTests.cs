@@ -2,6 +2,7 @@ namespace RestReplicas.Tests.Api.Errors;
 
 /// <summary>The rows of the error table that need a cluster in trouble.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public partial class ErrorTableTests
 {
     [Fact]

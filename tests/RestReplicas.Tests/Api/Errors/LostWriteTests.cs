@@ -3,6 +3,7 @@ using RestReplicas.Tests.Api.Http;
 namespace RestReplicas.Tests.Api.Errors;
 
 /// <summary>Writes that no majority had, and that the next leader did not keep.</summary>
+[Tier(Tier.Full)]
 public sealed class LostWriteTests : FolderTest
 {
     [Fact]

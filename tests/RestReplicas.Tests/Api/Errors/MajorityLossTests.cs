@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Errors;
 
 /// <summary>What writes and reads are told while too few nodes are there.</summary>
+[Tier(Tier.Full)]
 public sealed class MajorityLossTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using RestReplicas.Replication;
 
 namespace RestReplicas.Tests.Api.Errors;
 
+[Tier(Tier.Full)]
 public sealed class ProblemPagesTests : FolderTest
 {
     /// <summary>A write that met a bug may have happened, and nobody is shown a stack trace, not even in development.</summary>

@@ -86,7 +86,7 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
         Assert.EndsWith("They have 'priority'.", hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Only_an_array_that_could_match_stops_an_upsert_and_the_refusal_names_its_document()
     {
         (await Node.Put($"/v1/{_c}/_indexes/key?timeout=60000", """{"path":"login.id","unique":true}""")).Is(201);

@@ -5,6 +5,7 @@ using static RestReplicas.Tests.Api.FirstMatches.UpdateRequests;
 namespace RestReplicas.Tests.Api.FirstMatches;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class FirstMatchClusterTests
 {
     private const int Clients = 64;

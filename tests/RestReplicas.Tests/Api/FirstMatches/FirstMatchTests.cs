@@ -49,7 +49,7 @@ public sealed class FirstMatchTests(WebNodeFixture fixture) : IClassFixture<WebN
         Assert.Equal(jobs - 1, (await Node.Get($"/v1/{_jobs}?state=waiting")).Json.GetProperty("items").GetArrayLength());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Competing_claims_take_one_log_entry_for_each_job()
     {
         await Node.FillWith(_jobs, 100, Job);
@@ -99,7 +99,7 @@ public sealed class FirstMatchTests(WebNodeFixture fixture) : IClassFixture<WebN
         answer.IsProblem(400, "invalid-patch").AssertDetailContains("$incr");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_claim_gets_the_job_whose_queued_claims_fail()
     {
         (await Node.DefineIndex(_jobs)).Is(201);

@@ -4,6 +4,7 @@ using RestReplicas.Tests.Api.History;
 namespace RestReplicas.Tests.Api.FirstMatches;
 
 /// <summary>A response says why documents were not changed.</summary>
+[Tier(Tier.Full)]
 public sealed class UnchangedDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private readonly string _c = $"c{Guid.NewGuid():N}";

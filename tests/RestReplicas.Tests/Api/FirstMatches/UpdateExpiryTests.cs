@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Api.FirstMatches.UpdateRequests;
 namespace RestReplicas.Tests.Api.FirstMatches;
 
 /// <summary>Writes that remove an expiry, or give one only to a new document.</summary>
+[Tier(Tier.Full)]
 public sealed class UpdateExpiryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private readonly string _c = $"c{Guid.NewGuid():N}";

@@ -13,7 +13,7 @@ public sealed class UpdateTargetTests(WebNodeFixture fixture) : IClassFixture<We
 
     private string Url => $"/v1/{_c}/a";
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("uses")]
     [InlineData(".version")]
     public async Task Workers_that_take_the_least_used_document_get_different_ones(string sort)
@@ -25,7 +25,7 @@ public sealed class UpdateTargetTests(WebNodeFixture fixture) : IClassFixture<We
             Assert.Equal(1, (await Node.Update(_c, take)).Is(200).Number("uses")));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Many_workers_share_few_documents_and_none_starves()
     {
         await Node.Fill(_c, 3, """{"uses":0}""");

@@ -27,7 +27,7 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.Equal(Enumerable.Range(1, 50), answers.Select(answer => answer.Number("n")).Order());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Upserts_lose_no_count_while_others_create_and_rename_the_holder()
     {
         (await Node.DefineIndex(_tags, UniqueName)).Is(201);

@@ -2,6 +2,7 @@ namespace RestReplicas.Tests.Api.Health;
 
 /// <summary>What a rolling upgrade and load balancers go by.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class HealthTests
 {
     [Fact]

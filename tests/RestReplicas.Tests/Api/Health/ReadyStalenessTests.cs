@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Health;
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class ReadyStalenessTests
 {
     private const string Fresh = "/health/ready?maxStaleness=1000";

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.History;
 
+[Tier(Tier.Full)]
 public sealed class AuthorTests
 {
     private static readonly (string, string) Shop = ("X-Api-Key", ApiKeys.Of("shop"));

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.History;
 
+[Tier(Tier.Full)]
 public sealed class ExactUndoTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Tests.Api.History;
 
+[Tier(Tier.Full)]
 public sealed class ForgettingTests
 {
     private const string Name = "Madeupname";

@@ -5,6 +5,7 @@ using RestReplicas.Queries;
 namespace RestReplicas.Tests.Api.History;
 
 /// <summary>Requests about the past that ask for too much, or for something else than they seem to.</summary>
+[Tier(Tier.Full)]
 public sealed partial class HistoryCostTests
 {
     [Fact]

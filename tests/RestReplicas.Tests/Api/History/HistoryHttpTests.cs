@@ -4,6 +4,7 @@ using RestReplicas.Tests.Replication;
 namespace RestReplicas.Tests.Api.History;
 
 /// <summary>What people do by mistake can be undone.</summary>
+[Tier(Tier.Full)]
 public sealed class HistoryHttpTests
 {
     private const string August = "arrival[prefix]=2027-08";

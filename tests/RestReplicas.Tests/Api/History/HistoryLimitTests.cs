@@ -2,6 +2,7 @@ using RestReplicas.Documents.History;
 
 namespace RestReplicas.Tests.Api.History;
 
+[Tier(Tier.Full)]
 public sealed class HistoryLimitTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace RestReplicas.Tests.Api.History;
 /// Clients write, change overlapping selections and undo at the same time, while leaders are killed. Each request has an actor of its own,
 /// so the feed tells the model who made each change, without the names that are tested.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class RequestUndoProperties
 {
     private const int Documents = 60;

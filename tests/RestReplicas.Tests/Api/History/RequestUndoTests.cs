@@ -109,7 +109,7 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
     public async Task A_value_that_names_no_request_is_refused(string value, string fact) =>
         (await Node.Send("POST", $"/v1/{_c}/_restore?.request={value}")).IsProblem(400, "invalid-request").AssertDetailContains(fact);
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Missing_history_gives_410()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, ("History:Keep", "00:00:00"));
@@ -119,7 +119,7 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
         (await node.UndoRequest("a", await node.Patch("/v1/a?n=0", Increment))).IsProblem(410, "history-gone");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Below_level_8_there_is_no_name_and_the_new_requests_are_refused()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, WebNode.StaysAtLevel(7));

@@ -4,6 +4,7 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Tests.Api.History;
 
 /// <summary>A night is booked and deleted. Then a hold with the same id expires, which hides only the versions of the hold.</summary>
+[Tier(Tier.Full)]
 public sealed class ReusedIdTests : IAsyncLifetime
 {
     private const string Night = "/v1/nights/n";

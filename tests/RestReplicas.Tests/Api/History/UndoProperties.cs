@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Api.History;
 /// In a cluster where people work, nothing is sampled. Random requests come a second apart, and the past is compared with a list of all
 /// states: at every position and time, with every version and its authors, and after undoing any change of many documents.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class UndoProperties
 {
     private const int Steps = 150;

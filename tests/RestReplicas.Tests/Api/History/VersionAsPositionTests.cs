@@ -2,6 +2,7 @@ using RestReplicas.Tests.Api.Constraints;
 
 namespace RestReplicas.Tests.Api.History;
 
+[Tier(Tier.Full)]
 public sealed class VersionAsPositionTests(ConstraintNode fixture) : IClassFixture<ConstraintNode>
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Hosting;
 
+[Tier(Tier.Full)]
 public sealed class BrokenUploadTests : FolderTest
 {
     [Theory]

@@ -13,6 +13,7 @@ namespace RestReplicas.Tests.Api.Hosting;
 /// <summary>
 /// A node that stops answers a request or refuses its connection. Otherwise the client cannot know whether a write happened.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class DrainingTests : FolderTest
 {
     private const string Probe = "HEAD /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";

@@ -34,7 +34,7 @@ public sealed class TlsTests : FolderTest
         await base.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Certificates_API_keys_and_the_cluster_secret_are_rotated_without_a_failed_request()
     {
         _keysFile = Path.Combine(Folder, "keys.json");
@@ -101,7 +101,7 @@ public sealed class TlsTests : FolderTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_cluster_goes_from_http_to_https_node_by_node_while_clients_write()
     {
         await Task.WhenAll(Names.Select(name => Start(name, "http", "http", "http")));
@@ -128,7 +128,7 @@ public sealed class TlsTests : FolderTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_TLS_port_serves_HTTP_2_and_answers_plain_HTTP_with_400_and_a_hint()
     {
         await Start("n1");
@@ -150,7 +150,7 @@ public sealed class TlsTests : FolderTest
         Assert.Contains("https://", await plain.Content.ReadAsStringAsync(Cancelled), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_node_warns_of_an_untrusted_certificate_when_forwarding_and_clears_the_warning_once_it_sees_a_trusted_one()
     {
         using var other = new TestAuthority(Folder, "other");
@@ -171,7 +171,7 @@ public sealed class TlsTests : FolderTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_rejected_peer_certificate_causes_a_warning_with_the_peer_and_the_reason()
     {
         using var other = new TestAuthority(Folder, "other");
@@ -191,7 +191,7 @@ public sealed class TlsTests : FolderTest
             () => string.Join('\n', _nodes["n1"].Node.Warnings.Messages));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_peer_certificate_without_clientAuth_is_reported_by_the_node_that_rejects_it()
     {
         const string serverAuthentication = "1.3.6.1.5.5.7.3.1";

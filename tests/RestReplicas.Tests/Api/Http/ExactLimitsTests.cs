@@ -154,7 +154,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         static string Names(int many) => string.Join(',', Enumerable.Range(0, many).Select(i => $"a{i}"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_sort_without_an_index_may_scan_exactly_MaxScan_documents()
     {
         for (var i = 0; i < 100; i++)

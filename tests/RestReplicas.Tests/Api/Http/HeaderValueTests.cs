@@ -56,7 +56,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
         public override void OnStarting(Func<object, Task> callback, object state) => Start = () => callback(state);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Retry_After_is_set_on_429_for_too_many_feed_readers_or_request_bodies()
     {
         await using var node = await WebNode.StartAlone(
@@ -81,7 +81,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
         first!.Dispose();
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("?timeout=900", 900)]
     [InlineData("", 300)]
     public async Task A_read_whose_minPosition_is_never_reached_gets_504_after_its_own_timeout_or_the_default_timeout(

@@ -3,6 +3,7 @@ using RestReplicas.Api.Cluster;
 namespace RestReplicas.Tests.Api.Http;
 
 /// <summary>Many requests on one connection: the tabs of a browser, or the clients of a gateway.</summary>
+[Tier(Tier.Full)]
 public sealed class Http2Tests : FolderTest, IAsyncLifetime
 {
     private readonly TestAuthority _authority;

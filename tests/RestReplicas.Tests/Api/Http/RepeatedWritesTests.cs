@@ -7,6 +7,7 @@ namespace RestReplicas.Tests.Api.Http;
 
 /// <summary>Balancers repeat writes, and their clients get the last answer only.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class RepeatedWritesTests : FolderTest
 {
     [Fact]

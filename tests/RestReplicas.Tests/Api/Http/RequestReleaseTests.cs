@@ -39,7 +39,7 @@ public sealed class RequestReleaseTests(RequestReleaseTests.OneOfEach node) : IC
         }
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("/v1/_changes")]
     [InlineData("/cluster/events")]
     public async Task An_event_stream_releases_its_reader_slot_when_the_client_disconnects(string path)

@@ -4,6 +4,7 @@ namespace RestReplicas.Tests.Api.Http;
 
 /// <summary>A browser that knows nothing of positions, and sends its cookies back.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class SessionCookieTests : FolderTest
 {
     private static readonly (string, string) On = ("Sessions:Cookie", "true");

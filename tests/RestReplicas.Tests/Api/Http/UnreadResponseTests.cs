@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Http;
 
 /// <summary>Clients that ask for much and read nothing of it.</summary>
+[Tier(Tier.Full)]
 public sealed class UnreadResponseTests : FolderTest
 {
     private const int Size = 1_000_000;

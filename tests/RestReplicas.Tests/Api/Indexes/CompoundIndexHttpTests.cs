@@ -2,6 +2,7 @@ using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Indexes;
 
+[Tier(Tier.Full)]
 public sealed class CompoundIndexHttpTests
 {
     [Fact]

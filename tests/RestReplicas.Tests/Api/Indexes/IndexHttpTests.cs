@@ -112,7 +112,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.Matches("desc=\"1 documents read, index i\"$", list["Server-Timing"]);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_sort_over_MaxScan_gets_422_until_an_index_is_built_and_then_works_on_every_node()
     {
         await using var cluster = await WebCluster.Start(3, ("Documents:MaxScan", "100"));
@@ -143,7 +143,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.Equal("d060", (await (await cluster.Follower()).Get(next)).Json.GetProperty("items")[0].GetProperty("id").GetString());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Writes_succeed_and_are_indexed_while_an_index_is_being_built()
     {
         var seen = new List<string>();

@@ -4,6 +4,7 @@ namespace RestReplicas.Tests.Api.LeaderRouting;
 
 /// <summary>Queries in JSON that are sent to a follower.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class ForwardedQueryTests(WebClusterFixture fixture) : IClassFixture<WebClusterFixture>
 {
     private const string Second = """{"where":{"n":2}}""";

@@ -13,7 +13,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly (string, string)[] Forwards = [("Writes:OnFollower", "Forward"), ("Writes:TimeLimit", "00:00:50"), ("Reads:TimeLimit", "00:00:50")];
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_forwarded_write_with_an_idempotency_key_survives_a_failover_and_is_applied_once()
     {
         await using var cluster = await WebCluster.Start(3, [WebNode.ReplacesSlowLeader, .. Forwards]);
@@ -40,7 +40,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     }
 
     /// <summary>The leader dies while it waits for the third node, which is behind then. So only the follower that has the client's request can succeed it.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_write_without_an_idempotency_key_is_applied_once_if_its_forwarding_follower_becomes_leader()
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, .. Forwards]);
@@ -63,7 +63,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     }
 
     /// <summary>The other node is nobody's leader, and says nothing, like one that is frozen.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_request_forwarded_to_a_replaced_leader_is_retried_only_if_a_retry_is_safe()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
@@ -105,7 +105,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     }
 
     /// <summary>Clients keep an X-Api-Key across a redirect, and would send it in the clear.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_https_request_is_forwarded_instead_of_redirected_to_an_http_leader()
     {
         var follower = await fixture.Cluster.Follower();
@@ -143,7 +143,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     }
 
     /// <summary>By the leader itself, and by a follower that has its answer from the leader.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Location_Link_and_cookie_paths_include_X_Forwarded_Prefix()
     {
         foreach (var node in fixture.Cluster.Nodes)

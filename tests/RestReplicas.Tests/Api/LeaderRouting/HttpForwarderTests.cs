@@ -69,7 +69,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
         Assert.Equal((isPassedOn, true), (response is not null, wasSent));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Forwarding_times_out_if_the_leader_sends_no_response_or_only_a_part()
     {
         _leader.Start();

@@ -2,6 +2,7 @@ using RestReplicas.Api.LeaderRouting;
 
 namespace RestReplicas.Tests.Api.LeaderRouting;
 
+[Tier(Tier.Full)]
 public sealed class LeaderChangesTests
 {
     /// <summary>What was sent to it before it was cut off may be lost, or arrive after seconds.</summary>

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.LeaderRouting;
 
+[Tier(Tier.Full)]
 public sealed class PublicUrlTests : FolderTest
 {
     [Theory]

@@ -5,6 +5,7 @@ namespace RestReplicas.Tests.Api.LeaderRouting;
 /// same as if the leader had been asked.
 /// </summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class TargetTests(ForwardingTests.TrustedProxyCluster fixture) : IClassFixture<ForwardingTests.TrustedProxyCluster>
 {
     private const int Targets = 300;

@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Limits;
 
 /// <summary>A node that bears four connections of clients.</summary>
+[Tier(Tier.Full)]
 public sealed class ConnectionLimitTests : FolderTest
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace RestReplicas.Tests.Api.Limits;
 /// Every route that can be costly, with a greedy key beside a modest one. The greedy key has a backlog in every queue, and sends more
 /// requests than all clients together may have. So its requests must wait behind its own work or be refused, and the other's must pass.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class GreedyClientTests(GreedyClientTests.SmallLimits fixture) : IClassFixture<GreedyClientTests.SmallLimits>
 {
     private const int Limit = 8;

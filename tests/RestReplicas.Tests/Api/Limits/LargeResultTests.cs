@@ -5,6 +5,7 @@ using RestReplicas.Tests.Api.Consistency;
 namespace RestReplicas.Tests.Api.Limits;
 
 /// <summary>What becomes of a request is bounded like the request, on every route that writes.</summary>
+[Tier(Tier.Full)]
 public sealed class LargeResultTests : FolderTest
 {
     private const int Documents = 100;

@@ -59,7 +59,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
             .AssertDetailContains($"restreplicas import FILE --to {small.Node.Url} --collection books");
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("""{"operations":[""", "]}")]
     [InlineData("""{"operations":[{"op":"patch","collection":"a","id":"b","patch":[""", "]}]}")]
     public void A_batch_or_patch_with_too_many_operations_is_refused_before_memory_is_allocated_for_them(string before, string after)
@@ -82,7 +82,7 @@ public sealed class ReceivingLimitsTests(ReceivingLimitsTests.SmallNode small) :
         (await small.Node.Patch("/v1/arrays/x", patch)).IsProblem(413, "too-large").AssertDetailContains("Documents:MaxPatchWork");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task MaxPatchWork_limits_the_total_work_of_all_patches_in_a_batch()
     {
         var changes = $"[{string.Join(',', Enumerable.Repeat("""{"op":"add","path":"/a/0","value":1},{"op":"copy","from":"/a","path":"/b"}""", 10))}]";

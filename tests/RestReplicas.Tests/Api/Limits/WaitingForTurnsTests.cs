@@ -6,6 +6,7 @@ using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Api.Limits;
 
+[Tier(Tier.Full)]
 public class WaitingForTurnsTests
 {
     [Fact]

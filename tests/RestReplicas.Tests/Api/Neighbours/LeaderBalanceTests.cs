@@ -35,7 +35,7 @@ public sealed class LeaderBalanceTests
     }
 
     /// <summary>All leaders look at the same time, and wait for many looks before they move, as <see cref="LeaderSpreader"/> does.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Rebalancing_ends_from_any_start_with_leaders_spread_as_evenly_as_the_voters_allow()
     {
         for (var seed = 0; seed < 5_000; seed++)

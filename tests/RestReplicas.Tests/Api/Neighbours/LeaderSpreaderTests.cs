@@ -9,6 +9,7 @@ namespace RestReplicas.Tests.Api.Neighbours;
 
 /// <summary>Three nodes, and on the machine of n1 a neighbour, which that machine alone can lead. It speaks TLS.</summary>
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
 {
     private WebNode _neighbour = null!;

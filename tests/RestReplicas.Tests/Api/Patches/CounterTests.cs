@@ -105,6 +105,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 }
 
 [Collection(WebClusters.Name)]
+[Tier(Tier.Full)]
 public class CounterClusterTests
 {
     private const string Url = "/v1/counters/x?timeout=60000";

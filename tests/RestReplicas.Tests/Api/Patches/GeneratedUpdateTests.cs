@@ -4,6 +4,7 @@ using RestReplicas.Tests.Model.Naive;
 namespace RestReplicas.Tests.Api.Patches;
 
 /// <summary>Compares generated updates with <see cref="NaiveUpdate"/>.</summary>
+[Tier(Tier.Full)]
 public sealed class GeneratedUpdateTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace RestReplicas.Tests.Api.Patches;
 /// Where values grow with the ids, matches lie close together, and a query changes its plan within a page. A few values are out of
 /// order, so that the first plan has already found some documents. With even seeds, queries are stopped anywhere.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class GrowingValueTests : FolderTest
 {
     private const int Count = 900;

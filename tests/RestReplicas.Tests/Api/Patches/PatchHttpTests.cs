@@ -33,7 +33,7 @@ public class PatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         (await Patch("/v1/limits/x", $$"""{"c":"{{new string('y', 1024 * 1024)}}"}""")).IsProblem(413, "too-large");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_patch_that_cannot_be_computed_within_its_timeout_gets_429_and_changes_nothing()
     {
         var document = $$"""{"a":[{{string.Join(',', Enumerable.Repeat("1", 500_000))}}]}""";

@@ -71,7 +71,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
         Assert.Equal(HttpStatusCode.BadRequest, garbage.StatusCode);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_peer_message_at_the_size_limit_is_read_and_one_more_byte_gets_413()
     {
         await using var small = await WebNode.Start(

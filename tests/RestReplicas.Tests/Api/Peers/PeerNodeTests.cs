@@ -6,6 +6,7 @@ using RestReplicas.Tests.Peers;
 namespace RestReplicas.Tests.Api.Peers;
 
 /// <summary>What a node does for its peers more than once.</summary>
+[Tier(Tier.Full)]
 public sealed class PeerNodeTests : FolderTest
 {
     private static readonly NodeName Leader = new("n2");

@@ -93,7 +93,7 @@ public class AggregationOptionTests(WebNodeFixture fixture) : IClassFixture<WebN
             (await Node.Get("/v1/years/_summary?group=at[year]&.zone=Europe/Berlin&.avg=price")).Is(200).Text);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_multi_page_aggregation_omits_averages_and_its_cursor_requires_the_same_time_zone()
     {
         var directory = TemporaryFolders.CreateFolder();

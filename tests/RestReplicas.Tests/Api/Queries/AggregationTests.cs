@@ -20,7 +20,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
 
     private WebNode Node => fixture.Node;
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Aggregation_pages_add_up_to_the_totals_of_the_reference_implementation(bool isIndexed)
@@ -73,7 +73,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
         Assert.Matches("^list;.*\"5 documents read, without an index\"$", (await Node.Get("/v1/nights/_summary?group=.updatedAt[year]"))["Server-Timing"]);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("exponents", "9e399", "9e-399")]
     [InlineData("growing", "1", "9e399")]
     public async Task A_page_of_long_totals_ends_at_a_few_megabytes_and_later_pages_have_the_rest(string collection, string a, string b)
@@ -110,7 +110,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
         Assert.Equal("group", refusal.Field("parameter"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_zeros_at_the_end_of_a_group_value_count_towards_the_size_of_a_page()
     {
         await Store("zeros", Enumerable.Range(1, 100).Select(n => $$"""{"g":{{n}}.{{new string('0', 60_000)}}}"""));

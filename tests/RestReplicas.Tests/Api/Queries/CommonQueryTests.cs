@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Queries;
 
 /// <summary>What people ask of a list first.</summary>
+[Tier(Tier.Full)]
 public class CommonQueryTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private WebNode Node => fixture.Node;

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class ConsistentTotalTests : FolderTest
 {
     private const int Accounts = 20_000;

@@ -9,7 +9,7 @@ public sealed class GeneratedQueryTests : FolderTest
 
     public static TheoryData<string> Kinds => [.. IndexSet.All.Select(indexes => indexes.Kind)];
 
-    private static int QueriesPerSeed => TestSelection.IsQuickRun ? 60 : 250;
+    private static int QueriesPerSeed => TestSelection.IsQuickRun ? 10 : 250;
 
     [Theory, MemberData(nameof(Kinds))]
     public async Task Lists_aggregations_and_changes_select_what_the_naive_evaluator_selects(string kindOfIndexes)

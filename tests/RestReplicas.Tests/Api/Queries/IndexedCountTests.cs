@@ -3,6 +3,7 @@ using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class IndexedCountTests : FolderTest
 {
     private static IEnumerable<string> Orders => Enumerable.Range(0, 100)

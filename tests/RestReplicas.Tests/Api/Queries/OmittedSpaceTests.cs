@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class OmittedSpaceTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public class QueryHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private WebNode Node => fixture.Node;

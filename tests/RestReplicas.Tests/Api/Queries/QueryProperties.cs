@@ -64,7 +64,7 @@ public class QueryProperties
         from shown in Gen.Choose(1, 1000)
         select new QueryLimits(documents, rows, read, shown);
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Filters_match_the_same_documents_as_the_reference_implementation() =>
         Prop.ForAll(
             (from document in Documents from filter in Filters select (document, filter)).ToArbitrary(),
@@ -72,7 +72,7 @@ public class QueryProperties
                 == ConditionOf(tried.filter).Holds(SampleDocument.Parse("x", tried.document)))
         .CheckWithSeed(5000);
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData]
     [InlineData("a", "b", "b.a")]
     [InlineData("a", "a.a", "b.0", "b.1", "c.b")]
@@ -138,7 +138,7 @@ public class QueryProperties
     }
 
     /// <summary>An upgrade moves them in indexes in the background, and lists and writes go on meanwhile.</summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
     [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
     [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
@@ -275,7 +275,7 @@ public class QueryProperties
                select "?" + string.Join('&', names.Zip(values).Select(p => $"{Escape(p.First)}={Escape(p.Second)}"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Any_query_string_yields_either_a_list_request_or_an_error()
     {
         Prop.ForAll(

@@ -4,6 +4,7 @@ using RestReplicas.Tests.Api.Constraints;
 
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class QueryStatisticsTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private const int Documents = 1200;

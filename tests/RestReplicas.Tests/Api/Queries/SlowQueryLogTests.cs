@@ -6,6 +6,7 @@ using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class SlowQueryLogTests
 {
     [Fact]

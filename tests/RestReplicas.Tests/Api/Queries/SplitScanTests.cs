@@ -4,6 +4,7 @@ using RestReplicas.Scheduling;
 namespace RestReplicas.Tests.Api.Queries;
 
 /// <summary>Scans with helpers on real threads. <see cref="Generated.GeneratedQueryTests"/> has the variety of queries.</summary>
+[Tier(Tier.Full)]
 public sealed class SplitScanTests : FolderTest
 {
     private const int Documents = 5_000;

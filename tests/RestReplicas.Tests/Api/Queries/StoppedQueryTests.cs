@@ -1,5 +1,6 @@
 namespace RestReplicas.Tests.Api.Queries;
 
+[Tier(Tier.Full)]
 public sealed class StoppedQueryTests : FolderTest
 {
     private const string MaxScan = "Documents:MaxScan";

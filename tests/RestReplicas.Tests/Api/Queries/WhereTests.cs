@@ -49,7 +49,7 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         (await Post("_find", nested)).Is(status);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_filter_that_takes_too_much_work_for_one_document_is_refused_with_advice_that_works()
     {
         await Put("long", $$"""{"text":"{{new string('x', 900_000)}}"}""");

@@ -2,6 +2,7 @@ using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Api.Swagger;
 
+[Tier(Tier.Full)]
 public sealed class GenerationTests : FolderTest
 {
     /// <summary>On .NET's thread pool, the first requests would hold up the cluster's messages until the document is complete.</summary>

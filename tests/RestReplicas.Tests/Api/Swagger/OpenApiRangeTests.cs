@@ -1,6 +1,7 @@
 namespace RestReplicas.Tests.Api.Swagger;
 
 /// <summary>The ranges in the OpenAPI document are those that the node keeps, with whatever settings.</summary>
+[Tier(Tier.Full)]
 public sealed class OpenApiRangeTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNodeFixture>
 {
     /// <summary>GET is asked as HEAD, which waits for nothing.</summary>

@@ -107,7 +107,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     }
 
     /// <summary>Swagger UI would invent filters, and a restore refuses them beside its body.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_filters_in_the_URL_of_a_restore_have_an_empty_example()
     {
         var parameters = Description.Parameters((await Operations())["POST /v1/{collection}/_restore"]);

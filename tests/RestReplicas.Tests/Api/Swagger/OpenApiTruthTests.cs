@@ -4,6 +4,7 @@ using RestReplicas.Tests.Api.Http;
 namespace RestReplicas.Tests.Api.Swagger;
 
 /// <summary>What nodes really answer stands in the OpenAPI document: the status, the media type, every header, and the body.</summary>
+[Tier(Tier.Full)]
 public class OpenApiTruthTests
 {
     /// <summary>The standard HTTP headers that describe the connection and the body.</summary>

@@ -5,6 +5,7 @@ using RestReplicas.Api.OpenApi;
 namespace RestReplicas.Tests.Api.Swagger;
 
 /// <summary>Nothing is missing in the OpenAPI document, of any operation.</summary>
+[Tier(Tier.Full)]
 public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     /// <summary>

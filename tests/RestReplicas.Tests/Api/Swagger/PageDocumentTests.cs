@@ -3,6 +3,7 @@ using RestReplicas.Tests.Manual;
 namespace RestReplicas.Tests.Api.Swagger;
 
 /// <summary>The document that Swagger UI shows, and the released documents from which it is derived.</summary>
+[Tier(Tier.Full)]
 public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     /// <summary>Each line of the file has a method, a path, a tag, an operation id, and the statuses.</summary>

@@ -7,6 +7,7 @@ namespace RestReplicas.Tests.Backups.Archiving;
 
 /// <summary>What <c>recover</c> makes of the backups and the log beside them.</summary>
 [Collection(SharedCeph.Name)]
+[Tier(Tier.Full)]
 public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
 {
     [Theory]

@@ -12,7 +12,7 @@ public sealed class BackupEncryptionTests : FolderTest
     private readonly byte[] _content = RandomNumberGenerator.GetBytes(300_000);
 
     /// <summary>A file from Windows is another one to gpg, and the same to nodes.</summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(Key + "\nanother line\n", true)]
     [InlineData(Key, true)]
     [InlineData(Key + "\r\n", false)]
@@ -31,7 +31,7 @@ public sealed class BackupEncryptionTests : FolderTest
         Assert.Equal(isSame ? _content : null, isSame ? await File.ReadAllBytesAsync(Path.Combine(Folder, "backup.db"), Cancelled) : null);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Encryption_round_trips_and_a_wrong_key_damage_and_truncation_give_different_errors()
     {
         var encrypted = Encrypted();
@@ -50,7 +50,7 @@ public sealed class BackupEncryptionTests : FolderTest
         Assert.Contains("passphrase", Refusal([0xA3, 1, 2, 3, 4], Key), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("--compress-algo=none")]
     [InlineData("--compress-algo=zip")]
     [InlineData("--compress-algo=zlib")]
@@ -70,7 +70,7 @@ public sealed class BackupEncryptionTests : FolderTest
         Assert.False(IsWrongKey(damaged, Key));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_file_with_an_excessive_compression_ratio_is_refused()
     {
         var encrypted = FromGpg(new byte[17 << 20], "--compress-algo=bzip2");
@@ -93,7 +93,7 @@ public sealed class BackupEncryptionTests : FolderTest
     }
 
     /// <summary>Such a key yields the two bytes that are checked first, then arbitrary bytes, and a wrong checksum.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_wrong_key_that_passes_the_OpenPGP_quick_check_is_still_reported_as_a_wrong_key()
     {
         for (var first = 0; first < 256; first++)

@@ -8,6 +8,7 @@ using RestReplicas.Backups.Schedule;
 namespace RestReplicas.Tests.Backups.Locations;
 
 [Collection(SharedCeph.Name)]
+[Tier(Tier.Full)]
 public sealed class BackupStoreTests(CephServer ceph) : BackupTest
 {
     private const long Part = 5L << 20; // servers take no smaller one before the last

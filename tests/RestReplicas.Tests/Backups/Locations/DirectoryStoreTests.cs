@@ -60,7 +60,7 @@ public sealed class DirectoryStoreTests : BackupTest
         }
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("")]
     [InlineData("log")]
     [InlineData("log/shop")]
@@ -90,7 +90,7 @@ public sealed class DirectoryStoreTests : BackupTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_listing_can_start_after_any_name_and_returns_the_later_names_in_order()
     {
         string[] files = [".hidden", "a-b/1", "a.log", "a/1", "a/2", "a/b/1", "a0", "b/1"];
@@ -145,7 +145,7 @@ public sealed class DirectoryStoreTests : BackupTest
         Assert.False(Directory.Exists(Path.Combine(Folder, "log/shop/a")));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_file_is_stored_and_listed_while_another_node_removes_its_folder()
     {
         for (var i = 0; i < 50; i++)
@@ -173,7 +173,7 @@ public sealed class DirectoryStoreTests : BackupTest
         Assert.Equal(["finished", "running.part"], Directory.GetFiles(path).Select(Path.GetFileName).Order());
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Writing_a_small_file_to_a_full_backup_directory_reports_a_full_disk_and_leaves_no_partial_file()
     {
         using var disk = SmallDisk.TryMount(megabytes: 1);

@@ -22,6 +22,7 @@ namespace RestReplicas.Tests.Backups.Locations;
 /// </item>
 /// </list>
 /// </remarks>
+[Tier(Tier.Full)]
 public sealed class EarlierLocationTests : BackupTest
 {
     /// <summary>The first of the two clusters in created-again.</summary>

@@ -82,7 +82,7 @@ public sealed class S3ServerQuirkTests : BackupTest
         Assert.Equal(isDone, failure is null);
     }
 
-    [Theory, MemberData(nameof(Quirks))]
+    [Theory, Tier(Tier.Full), MemberData(nameof(Quirks))]
     public async Task Listings_are_complete_sorted_and_free_of_duplicates_despite_S3_server_quirks(Quirk quirk)
     {
         string[] keys = [.. Backups.Select(name => $"{name}"), LogFolder, $"{LogFolder}a/", .. Logs, "log/shop-eu/a/1"];
@@ -175,7 +175,7 @@ public sealed class S3ServerQuirkTests : BackupTest
         Assert.StartsWith(server.Url, error.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(403, "QuotaExceeded")]
     [InlineData(400, "XMinioAdminBucketQuotaExceeded")]
     [InlineData(507, "XMinioStorageFull")]

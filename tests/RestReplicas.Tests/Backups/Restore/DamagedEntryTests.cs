@@ -5,6 +5,7 @@ using RestReplicas.Tests.Storage;
 namespace RestReplicas.Tests.Backups.Restore;
 
 /// <summary>A damaged log entry whose idempotency key is not saved yet, on a single voter.</summary>
+[Tier(Tier.Full)]
 public sealed class DamagedEntryTests : FolderTest
 {
     private string Original => Path.Combine(Folder, "original");

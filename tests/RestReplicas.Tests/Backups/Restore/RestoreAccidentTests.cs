@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Backups.Restore;
 
 /// <summary>Accidents of operators, on real nodes. <c>Simulation/</c> has many more, and those that take weeks.</summary>
 [Collection(SharedCeph.Name)]
+[Tier(Tier.Full)]
 public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
 {
     [Theory]

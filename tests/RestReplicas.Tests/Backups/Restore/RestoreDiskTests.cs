@@ -7,6 +7,7 @@ using RestReplicas.Storage.Files;
 namespace RestReplicas.Tests.Backups.Restore;
 
 /// <summary><c>recover --data</c> on the disks of real nodes, beside their backup location.</summary>
+[Tier(Tier.Full)]
 public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
 {
     private string Disk => Path.Combine(Folder, "n1");

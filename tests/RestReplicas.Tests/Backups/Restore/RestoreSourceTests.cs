@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Backups.Restore;
 
 /// <summary>What <c>recover --from</c> takes, and what it says if it cannot.</summary>
 [Collection(SharedCeph.Name)]
+[Tier(Tier.Full)]
 public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
 {
     [Theory]

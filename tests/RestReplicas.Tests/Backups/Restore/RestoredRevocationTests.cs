@@ -5,6 +5,7 @@ using static RestReplicas.Tests.Api.Access.RevocationRequests;
 namespace RestReplicas.Tests.Backups.Restore;
 
 [Collection(SharedCeph.Name)]
+[Tier(Tier.Full)]
 public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
 {
     [Theory]

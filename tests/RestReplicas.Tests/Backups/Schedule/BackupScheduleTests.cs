@@ -6,6 +6,7 @@ using RestReplicas.Tests.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Schedule;
 
+[Tier(Tier.Full)]
 public sealed class BackupScheduleTests : BackupTest
 {
     private const int Kept = 3;

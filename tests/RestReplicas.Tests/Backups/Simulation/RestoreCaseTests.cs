@@ -41,7 +41,7 @@ public sealed class RestoreCaseTests
         await Gives(lost, 20, line: lost);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_restored_cluster_and_its_original_running_side_by_side_each_retain_their_full_number_of_backups()
     {
         var real = await Written(_site.Create(), 1);

@@ -177,7 +177,7 @@ public sealed class RestoreSourceCaseTests
         Task<SimRestore> Before(Position position) => Operator.FromLocation(RestoreTarget.Before(position));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(3)]
     [InlineData(10)]
     [InlineData(30)]
@@ -339,7 +339,7 @@ public sealed class RestoreSourceCaseTests
         AssertResult(1, 0, await _site.Recover(child.Created.AddSeconds(1.1)), "--line ID");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_rolling_change_of_the_backup_encryption_key_causes_no_warning()
     {
         var cluster = await Written(_site.Create(nodes: 3, _site.NewKey()), 1);

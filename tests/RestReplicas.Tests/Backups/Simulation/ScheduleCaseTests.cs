@@ -279,7 +279,7 @@ public sealed class ScheduleCaseTests
     /// Release a5aa2d1 lists the backups on each node and the log on each follower once a minute, and its leader writes a file every ten
     /// seconds if there were writes.
     /// </summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(1, false)]
     [InlineData(3, false)]
     [InlineData(3, true)]

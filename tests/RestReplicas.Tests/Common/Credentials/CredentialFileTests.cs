@@ -19,7 +19,7 @@ public sealed class CredentialFileTests : FolderTest
         _thumbprint = _authority.Issue("n1");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void The_certificate_chain_is_built_even_if_the_PEM_file_is_in_reverse_order()
     {
         var parts = File.ReadAllText(_authority.Certificate("n1")).Split("\n\n")[0].Split("-----BEGIN", StringSplitOptions.RemoveEmptyEntries).Select(p => "-----BEGIN" + p);
@@ -130,7 +130,7 @@ public sealed class CredentialFileTests : FolderTest
         Assert.Contains("at least 16 characters", Assert.Single(credentials.Problems), StringComparison.Ordinal);
     }
 
-    [Fact, UnsupportedOSPlatform("windows")]
+    [Fact, Tier(Tier.Full), UnsupportedOSPlatform("windows")]
     public void A_world_readable_secret_or_key_file_causes_a_warning_with_the_chmod_command()
     {
         var secret = Path.Combine(Folder, "secret");
@@ -160,7 +160,7 @@ public sealed class CredentialFileTests : FolderTest
     }
 
     /// <summary>No node can be replaced before the others trust the authority that its certificate will come from.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Peers_with_certificates_from_two_CAs_connect_only_when_each_trusts_both_CAs()
     {
         using var next = new TestAuthority(Folder, "next");

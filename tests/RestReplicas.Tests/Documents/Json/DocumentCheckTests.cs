@@ -102,7 +102,7 @@ public class DocumentCheckTests
         Assert.InRange(fault!.Path.Length, 100, 600);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_document_with_a_large_object_followed_by_many_small_objects_is_accepted()
     {
         var names = string.Join(',', Enumerable.Range(0, 50_000).Select(i => $"\"k{i}\":0"));

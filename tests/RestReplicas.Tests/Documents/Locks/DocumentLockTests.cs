@@ -66,7 +66,7 @@ public class DocumentLockTests
     }
 
     /// <summary>Some leave just as the turn is passed to them: it goes on to the next, or all after them would wait for ever.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_lock_granted_just_as_its_waiter_is_cancelled_passes_to_the_next_waiter()
     {
         var turns = new DocumentLocks();

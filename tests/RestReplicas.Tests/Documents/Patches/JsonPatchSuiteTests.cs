@@ -7,6 +7,7 @@ namespace RestReplicas.Tests.Documents.Patches;
 /// The JSON Patch community's cases (github.com/json-patch/json-patch-tests), where they lie beside the clone. They are no part
 /// of this project.
 /// </summary>
+[Tier(Tier.Full)]
 public class JsonPatchSuiteTests
 {
     [Theory]

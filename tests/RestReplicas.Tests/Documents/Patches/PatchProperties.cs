@@ -7,6 +7,7 @@ using RestReplicas.Json;
 namespace RestReplicas.Tests.Documents.Patches;
 
 /// <summary>What holds for every document and every patch. A failure prints the seed that replays it.</summary>
+[Tier(Tier.Full)]
 public class PatchProperties
 {
     private static readonly DocumentOptions Small = new() { MaxBytes = 2048, MaxDepth = 6 };

@@ -3,6 +3,7 @@ using RestReplicas.Storage.DataDirectories;
 namespace RestReplicas.Tests.Replication.Identity;
 
 /// <summary>A disk votes under one name, and from one place.</summary>
+[Tier(Tier.Full)]
 public sealed class DiskNameTests : FolderTest
 {
     [Fact]

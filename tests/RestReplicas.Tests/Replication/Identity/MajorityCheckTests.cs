@@ -7,7 +7,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 /// <summary>The warnings of a cluster that has lost its majority, and the way back to three voters.</summary>
 public sealed class MajorityCheckTests
 {
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task After_two_of_three_disks_are_lost_the_nodes_print_a_recover_command_that_brings_back_all_voters()
     {
         await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);

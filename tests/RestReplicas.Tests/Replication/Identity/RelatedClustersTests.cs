@@ -9,7 +9,7 @@ namespace RestReplicas.Tests.Replication.Identity;
 /// </summary>
 public sealed class RelatedClustersTests
 {
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Nodes_of_a_replaced_cluster_elect_no_leader_while_the_restored_cluster_is_down_or_unreachable()
     {
         await using var world = await Make(inPlace: true);
@@ -41,7 +41,7 @@ public sealed class RelatedClustersTests
             && world["n2"].Peers.RestoredFrom is not null && world["n2"].Status.WarningsExceptSlowness().Count == 0);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_restored_cluster_leads_when_it_starts_together_with_the_original_nodes()
     {
         await using var world = await Make(inPlace: true);
@@ -53,7 +53,7 @@ public sealed class RelatedClustersTests
         await world.WaitForStableLeader(restored: true);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_node_restored_by_mistake_refuses_writes_and_the_healthy_original_cluster_keeps_leading()
     {
         await using var world = await Make(inPlace: true);
@@ -67,7 +67,7 @@ public sealed class RelatedClustersTests
         refused.AssertDetailContains(world[Restored].Status.Yields!);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_node_restored_by_mistake_does_not_lead_even_if_the_original_cluster_responds_slowly()
     {
         await using var world = await Make(inPlace: true);
@@ -79,7 +79,7 @@ public sealed class RelatedClustersTests
         Assert.False(world.RestoredLeads);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_node_that_cannot_record_on_disk_that_a_restored_cluster_superseded_its_own_still_yields_and_warns()
     {
         await using var world = await Make(inPlace: true);
@@ -96,7 +96,7 @@ public sealed class RelatedClustersTests
         bool Warns() => world["n2"].Status.Warnings.Any(warning => warning.Contains("cannot record", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_copy_restored_at_another_address_stops_leading_when_the_original_cluster_returns()
     {
         await using var redis = await RedisProcess.StartNew();
@@ -109,7 +109,7 @@ public sealed class RelatedClustersTests
         await world.WaitUntilYields(Restored, "Cluster:Name");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task When_the_original_cluster_and_its_restored_copy_reconnect_only_the_original_keeps_leading()
     {
         await using var world = await Make(inPlace: false);
@@ -122,7 +122,7 @@ public sealed class RelatedClustersTests
         await world.WaitForStableLeader(restored: false);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Setting_Yield_to_Never_lets_the_nodes_of_a_replaced_cluster_elect_a_leader_again()
     {
         await using var world = await Make(inPlace: true);

@@ -3,6 +3,7 @@ using RestReplicas.Tests.Peers;
 namespace RestReplicas.Tests.Replication.Pending;
 
 /// <summary>Whoever comes to a node takes a place there. However that ends, the place is free again.</summary>
+[Tier(Tier.Full)]
 public sealed class RequestQueueLimitsTests : FolderTest
 {
     private const int Places = 16;

@@ -3,6 +3,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication.Status;
 
+[Tier(Tier.Full)]
 public sealed class ReportTests
 {
     [Fact]

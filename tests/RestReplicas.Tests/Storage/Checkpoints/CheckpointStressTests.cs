@@ -14,6 +14,7 @@ namespace RestReplicas.Tests.Storage.Checkpoints;
 /// Checkpoints without end beside commits, as SQLite before 3.51.3 lost some of them. Two seconds; <c>STRESS=300</c> makes it
 /// as many.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class CheckpointStressTests : IDisposable
 {
     private const int CommitsBetweenLooks = 2000;

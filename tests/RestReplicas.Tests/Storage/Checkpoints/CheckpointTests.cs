@@ -9,6 +9,7 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Tests.Storage.Checkpoints;
 
+[Tier(Tier.Full)]
 public sealed class CheckpointTests
 {
     private const long MaxWal = 2 << 20;

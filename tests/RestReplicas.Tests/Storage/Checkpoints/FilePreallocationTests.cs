@@ -3,6 +3,7 @@ using RestReplicas.Storage.Checkpoints;
 
 namespace RestReplicas.Tests.Storage.Checkpoints;
 
+[Tier(Tier.Full)]
 public sealed class FilePreallocationTests
 {
     private const int Mebibyte = 1 << 20;

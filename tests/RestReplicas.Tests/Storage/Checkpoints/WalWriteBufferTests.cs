@@ -6,6 +6,7 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Tests.Storage.Checkpoints;
 
+[Tier(Tier.Full)]
 public sealed class WalWriteBufferTests : FolderTest
 {
     private readonly string _file;

@@ -70,7 +70,7 @@ public sealed class ConstraintDamageTests : StoreTest, IAsyncLifetime
         Assert.Throws<DamagedStateException>(() => World.Reader.Indexes("things"));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(7, ConstraintState.Ready)]
     [InlineData(2, ConstraintState.Failed)]
     public async Task A_forced_recovery_checks_documents_against_unique_indexes_again(int value, ConstraintState state)

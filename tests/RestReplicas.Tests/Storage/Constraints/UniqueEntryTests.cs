@@ -120,7 +120,7 @@ public sealed class UniqueEntryTests : StoreTest
         Assert.IsType<Outcome.Stale>(await World.Run(CommandOf(PutOf("a", 1) with { Schema = present })));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Constraints_give_the_same_outcomes_and_digest_after_a_snapshot_install_and_a_restart()
     {
         await World.RunAll(PutDocuments(300, i => i), Unique());

@@ -20,7 +20,7 @@ public sealed class DirectoryTests : FolderTest
         DataDirectory.Open(Root, "test").Dispose();
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void A_data_directory_in_use_is_locked_against_other_processes()
     {
         using (DataDirectory.Open(Root, "test"))

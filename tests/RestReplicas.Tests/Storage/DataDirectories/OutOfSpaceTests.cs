@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.DataDirectories;
 
 /// <summary>A store that has no space left, not even a reserve, stays open and continues when there is some.</summary>
+[Tier(Tier.Full)]
 public sealed class OutOfSpaceTests
 {
     /// <summary>Space for three large documents or entries, but not for four.</summary>

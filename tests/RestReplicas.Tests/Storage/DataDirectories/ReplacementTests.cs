@@ -110,7 +110,7 @@ public sealed class ReplacementTests : FolderTest
         Assert.True(Open(out _).Replacement);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Once_a_node_votes_again_only_its_two_newest_quarantined_data_directories_are_kept()
     {
         var (cluster, other) = (new ClusterId(Guid.NewGuid()), new ClusterId(Guid.NewGuid()));

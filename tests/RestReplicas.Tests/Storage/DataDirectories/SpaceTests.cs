@@ -3,6 +3,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.DataDirectories;
 
+[Tier(Tier.Full)]
 public sealed class SpaceTests
 {
     private const long Reserve = 1 << 20;

@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.DataDirectories;
 
 /// <summary>XFS needs the whole length of a <c>fallocate</c> free, even where the file has those blocks.</summary>
+[Tier(Tier.Full)]
 public sealed class XfsTests
 {
     [Fact]

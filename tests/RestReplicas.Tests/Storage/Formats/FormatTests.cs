@@ -10,6 +10,7 @@ using RestReplicas.Tests.Api.Swagger;
 namespace RestReplicas.Tests.Storage.Formats;
 
 /// <summary>What was stored with a released version opens, whole, before and after its format has changed.</summary>
+[Tier(Tier.Full)]
 public sealed class FormatTests : FolderTest
 {
     /// <summary>Long time limits, so that the node stays leader and reports each write's outcome even on a busy machine.</summary>

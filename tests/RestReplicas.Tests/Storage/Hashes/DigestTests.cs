@@ -8,7 +8,7 @@ public sealed class DigestTests
 {
     private static readonly long _day = (long)TimeSpan.FromHours(24).TotalMilliseconds;
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(ClusterLevel.First)]
     [InlineData(ClusterLevel.KeysInMemory)]
     [InlineData(ClusterLevel.Newest)]

@@ -13,6 +13,7 @@ namespace RestReplicas.Tests.Storage.History;
 /// At each moment, a plain model remembers all documents. Whatever came since, lists of that moment have exactly these, or the node says from which
 /// moment on it knows.
 /// </summary>
+[Tier(Tier.Full)]
 public sealed class HistoryProperties
 {
     /// <summary>Times whose chronological order differs from their order as strings.</summary>

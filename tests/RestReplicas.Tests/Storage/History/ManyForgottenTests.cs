@@ -3,6 +3,7 @@ using static SQLitePCL.raw;
 
 namespace RestReplicas.Tests.Storage.History;
 
+[Tier(Tier.Full)]
 public sealed class ManyForgottenTests
 {
     private const int Marks = 3000;

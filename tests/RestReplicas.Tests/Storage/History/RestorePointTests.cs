@@ -5,6 +5,7 @@ using RestReplicas.Storage.State;
 namespace RestReplicas.Tests.Storage.History;
 
 /// <summary>Which states are moments from <see cref="ClusterLevel.ExactUndo"/> on, and how long a deletion can be undone.</summary>
+[Tier(Tier.Full)]
 public sealed class RestorePointTests
 {
     private const long Hour = 3_600_000;

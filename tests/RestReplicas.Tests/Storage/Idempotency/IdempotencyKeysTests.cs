@@ -16,7 +16,7 @@ public sealed class IdempotencyKeysTests : FolderTest
     private const long Minute = 60_000;
 
     /// <summary>However often a node starts again, takes back a transaction or goes on from another one's snapshot.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Nodes_remember_the_same_idempotency_keys_despite_restarts_rollbacks_trims_and_snapshots()
     {
         for (var seed = 1; seed <= 25; seed++)
@@ -54,7 +54,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         }
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("k")]
     [InlineData("relay:1000-k")]
     public async Task A_retried_write_is_still_deduplicated_after_a_trim_or_restart_or_upgrade_or_snapshot_or_recovery(string key)
@@ -121,7 +121,7 @@ public sealed class IdempotencyKeysTests : FolderTest
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Log_trimming_still_works_after_a_forced_recovery_has_dropped_damaged_idempotency_keys()
     {
         using var world = await AtLevel(ClusterLevel.Newest);

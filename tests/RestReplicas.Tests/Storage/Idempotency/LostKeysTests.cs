@@ -24,7 +24,7 @@ public sealed class LostKeysTests : StoreTest
         await World.Trim(2);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("DELETE FROM client_keys WHERE last = 6", "from index 5 to 6")]
     [InlineData("DELETE FROM relay_keys WHERE last = 6", "from index 5 to 6")]
     [InlineData("DELETE FROM client_keys WHERE last = 4", "from index 3 to 4")]
@@ -72,7 +72,7 @@ public sealed class LostKeysTests : StoreTest
         Assert.Empty(World.Damage);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("UPDATE log SET payload = x'00' WHERE idx = 1")]
     [InlineData("DELETE FROM outcomes")]
     [InlineData("DELETE FROM outcomes; UPDATE log SET payload = x'00' WHERE idx = 1")]
@@ -94,7 +94,7 @@ public sealed class LostKeysTests : StoreTest
         Assert.Equal([4, 4], await RestartAndReadEndsOfKeys());
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("DELETE FROM client_keys")]
     [InlineData("DELETE FROM client_keys WHERE last >= 6; DELETE FROM relay_keys WHERE last >= 6")]
     public async Task A_file_whose_forced_recovery_by_an_earlier_release_left_a_gap_opens_and_gives_snapshots(string gap)
@@ -116,7 +116,7 @@ public sealed class LostKeysTests : StoreTest
         Assert.Empty(World.Damage);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_restored_cluster_loses_no_key_with_its_newest_row()
     {
         await SaveThreeRows();
@@ -132,7 +132,7 @@ public sealed class LostKeysTests : StoreTest
     }
 
     /// <summary>The model is the index of each key's first use. An intact second store has the same log, and repairs the first.</summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

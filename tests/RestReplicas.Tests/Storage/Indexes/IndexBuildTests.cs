@@ -8,6 +8,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Indexes;
 
 /// <summary>Builds from sorted runs, one document or entry in each step.</summary>
+[Tier(Tier.Full)]
 public sealed class IndexBuildTests : IDisposable
 {
     private const int Ids = 40;

@@ -35,7 +35,7 @@ public sealed partial class IndexTests
         Assert.InRange(page.Cost.Rows, page.Items.Count, 4);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_list_uses_the_index_that_serves_its_filters_best()
     {
         Command[] indexes = [Index("a", "at"), Index("b", "status"), Index("c", "status,at"), Index("d", "name")];
@@ -46,7 +46,7 @@ public sealed partial class IndexTests
         Assert.Equal(new QueryCost(1, "d"), Page(World, "", "status=paid&name=Müller 7", limit: 3).Cost);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_selective_filter_is_preferred_to_an_index_that_only_provides_the_sort_order()
     {
         await RunAndFill([Index("a", "at"), Index("b", "status"), Index("c", "tags[]"), .. Enumerable.Range(0, 1000).Select(Order)]);
@@ -95,7 +95,7 @@ public sealed partial class IndexTests
         Assert.Equal(new QueryCost(found, "i"), page.Cost);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(ClusterLevel.Instants)]
     [InlineData(ClusterLevel.Newest)]
     public async Task A_search_in_several_fields_uses_each_fields_index_and_finds_arrays_and_long_strings(int level)
@@ -118,7 +118,7 @@ public sealed partial class IndexTests
         Assert.Null(Page(World, "", "[name,at][like]=needle").Cost.Index);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_substring_search_switches_from_a_document_scan_to_the_index_only_if_the_first_documents_do_not_fill_the_page()
     {
         var late = Enumerable.Range(0, 150).Select(i => Put($"e{i:D3}", """{"name":"urgent"}"""));
@@ -129,7 +129,7 @@ public sealed partial class IndexTests
         Assert.Equal(new QueryCost(124 + 1, "i"), Page(World, "", "name[like]=urgent", limit: 1).Cost);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_search_finds_the_right_document_if_an_index_entry_points_to_the_wrong_row()
     {
         await RunAndFill([Index("i", "name"), .. Enumerable.Range(0, 200).Select(Order)]);

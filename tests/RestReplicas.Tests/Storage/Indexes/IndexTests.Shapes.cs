@@ -40,7 +40,7 @@ public sealed partial class IndexTests
         Assert.False(ArrayCrossing.IsIn(Encoding.UTF8.GetBytes(body), IndexPaths.Parse("a.b")!));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("new")]
     [InlineData("without")] // its key is "missing" before and after
     public async Task An_index_is_flat_until_a_write_puts_an_array_on_the_way_of_a_path(string id)
@@ -106,7 +106,7 @@ public sealed partial class IndexTests
     }
 
     /// <summary>Each step of the background work reads one document.</summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(WithObject, true)]
     [InlineData(WithArray, false)]
     public async Task A_write_to_a_document_that_was_already_checked_counts_for_the_shape(string body, bool isFlat)
@@ -129,7 +129,7 @@ public sealed partial class IndexTests
         Assert.Equal(isFlat, LocalIndex.ReadAll(connection, "things").Single().IsFlat);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_snapshot_carries_the_shapes_of_its_indexes()
     {
         await RunAndFill([Put("a", WithArray), Index("sku", "lines.sku"), Index("city", "to.city")]);
@@ -143,7 +143,7 @@ public sealed partial class IndexTests
         Assert.Equal("", FlatIndexes(other));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_background_check_finds_an_index_that_is_wrongly_marked_as_flat()
     {
         await RunAndFill([Put("a", WithArray), Index("sku", "lines.sku")]);

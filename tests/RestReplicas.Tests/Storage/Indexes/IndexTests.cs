@@ -28,7 +28,7 @@ public sealed partial class IndexTests : StoreTest
         await Eventually.Holds(() => World.Query("SELECT count(*) FROM index_entries UNION ALL SELECT count(*) FROM index_contents").Sum() == 0);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_collection_has_at_most_16_indexes_and_is_listed_even_if_it_has_only_indexes()
     {
         for (var i = 0; i < 16; i++)
@@ -68,7 +68,7 @@ public sealed partial class IndexTests : StoreTest
         Assert.Throws<DamagedStateException>(() => Page(World, "n"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_index_build_resumes_after_a_restart_and_includes_concurrent_writes()
     {
         await World.RunAll([.. Enumerable.Range(0, 3000).Select(i => Put($"d{i:D4}", $$"""{"n":{{i % 10}},"x":"{{new string('x', 500)}}"}"""))]);
@@ -83,7 +83,7 @@ public sealed partial class IndexTests : StoreTest
         Assert.Equal("z a", string.Join(' ', Page(World, "n", limit: 2).Items.Select(d => d.Id)));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Indexes_work_on_a_node_that_installed_a_snapshot()
     {
         await RunAndFill([Put("a", """{"n":1}"""), Index("by-n", "n")]);
@@ -125,7 +125,7 @@ public sealed partial class IndexTests : StoreTest
         await Eventually.Holds(() => Page(World, "n") is { Cost.Index: "by-n", Items: [{ Id: "b" }] });
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_background_check_finds_and_repairs_missing_entries_in_every_index()
     {
         await RunAndFill([Put("a", """{"n":1,"m":1}"""), Put("b", """{"n":2,"m":2}"""), Index("by-n", "n"), Index("by-m", "m")]);

@@ -3,6 +3,7 @@ using RestReplicas.Common;
 namespace RestReplicas.Tests.Storage.Pacing;
 
 /// <summary>Flow control as a whole, under loads that last.</summary>
+[Tier(Tier.Full)]
 public sealed class SimulatedLoadTests
 {
     private readonly SimulatedClient _user = new(IoWork.SmallWrites, pages: 2, pause: 10);

@@ -49,7 +49,7 @@ public sealed class CachingTests
     }
 
     /// <summary>Entry n sets document n modulo 8 to n: so each document's value follows from the position.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Reads_concurrent_with_writes_return_exactly_the_state_at_their_reported_position()
     {
         using var world = new StoreWorld(new() { PooledReaders = 2 });

@@ -2,6 +2,7 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Tests.Storage.Reader;
 
+[Tier(Tier.Full)]
 public sealed class RowHintTests
 {
     [Fact]

@@ -13,7 +13,7 @@ public sealed class DiskSpaceTests
 
     private static readonly string Large = new('x', 500_000);
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task An_idle_store_gives_the_space_of_its_WAL_back()
     {
         using var world = new StoreWorld(new() { IdleTime = TimeSpan.FromMilliseconds(200) }, isChecked: false);
@@ -24,7 +24,7 @@ public sealed class DiskSpaceTests
         Assert.Equal(1, world.ReopenAndGetState().Log.LastIndex);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_WAL_that_a_long_copy_has_let_grow_prevents_no_snapshot_and_shrinks_again()
     {
         using var world = new StoreWorld(new() { CheckpointBytes = MiB, MaxWalBytes = 2 * MiB }, isChecked: false);
@@ -70,7 +70,7 @@ public sealed class DiskSpaceTests
         await Eventually.Holds(() => world.Disk.Load.Overdrawn == IoWork.None, limit: TimeSpan.FromSeconds(30));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Room_for_copies_counts_as_scarce_while_the_next_one_still_fits()
     {
         using var world = new StoreWorld(new() { Reserve = MiB });
@@ -88,7 +88,7 @@ public sealed class DiskSpaceTests
         await Eventually.Holds(() => !world.Store.IsRoomForCopiesScarce);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_log_for_others_yields_when_the_disk_fills_although_nothing_is_written()
     {
         using var world = new StoreWorld(new() { Reserve = MiB, LogWindowBytes = MiB, LogBytes = 64 * MiB });

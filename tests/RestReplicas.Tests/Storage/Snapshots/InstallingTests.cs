@@ -21,7 +21,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
 
     public async ValueTask InitializeAsync() => await Fill(_source);
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Installing_a_snapshot_on_an_empty_disk_copies_the_state_and_keeps_the_disk_id_and_term_and_vote()
     {
         var disk = _target.State.Disk;
@@ -44,7 +44,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal("C", _target.Body("c"));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(ClusterLevel.First, ClusterLevel.First)]
     [InlineData(ClusterLevel.First, ClusterLevel.History)]
     [InlineData(ClusterLevel.HashedVotes, ClusterLevel.KeysInMemory)]
@@ -62,7 +62,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal("A", target.Body("a"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Repairing_a_node_with_a_snapshot_keeps_the_log_entries_after_the_snapshot()
     {
         await Fill(_target);
@@ -80,7 +80,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Empty(Directory.EnumerateFiles(_target.Data.RolledBack));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Installing_a_snapshot_saves_the_discarded_log_entries_to_a_file()
     {
         var same = _source.Store.Log.ReadEntries(3, 3, 1 << 20);
@@ -96,7 +96,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal((2, 6L), (lines.Length, _target.State.Log.LastIndex));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_snapshot_is_installed_even_if_the_discarded_log_entries_cannot_be_saved()
     {
         await _target.Save(Configured(), Noop(1, 2), CommandEntry(2, 3, Put("x")));
@@ -108,7 +108,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         File.Delete(_target.Data.RolledBack);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_crash_at_any_step_of_a_snapshot_install_leaves_the_old_or_the_new_state()
     {
         await _target.SaveAndApply(Configured(), CommandEntry(1, 2, Put("mine", "M")));
@@ -129,7 +129,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         }
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("begun")]
     [InlineData("moved")]
     [InlineData("filled")]
@@ -147,7 +147,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal("A", _target.Body("a"));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("UPDATE log SET payload = x'00' WHERE idx = 5")]
     [InlineData("UPDATE log SET idx = 99 WHERE idx = 5")]
     [InlineData("DELETE FROM log WHERE idx = 5")]
@@ -190,7 +190,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Throws<InvalidDataException>(() => _target.Install(snapshot, _hard));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Another_clusters_snapshot_is_refused()
     {
         await _target.Save(Entry.Create(
@@ -230,7 +230,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         static long Count(ReadConnection reader) => Dapper.SqlMapper.QuerySingle<long>(reader.Connection, "SELECT count(*) FROM documents");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_snapshot_install_leaves_no_file_of_the_old_database_open()
     {
         Needs.Linux("list the open files");
@@ -242,7 +242,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
             open => open.LinkTarget?.StartsWith(Path.Combine(_target.Path, "gen-1"), StringComparison.Ordinal) == true);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_rebuilt_database_keeps_the_disk_id_term_vote_log_and_documents()
     {
         await _source.WaitUntilSaved(_source.Enqueue(_hard, null, CommandEntry(4, 7, Put("late"))));
@@ -261,7 +261,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal([_source.Data.Generation], Generations(_source.Path));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_crash_at_any_step_of_a_compaction_keeps_the_vote_the_log_and_the_documents()
     {
         await _source.WaitUntilSaved(_source.Enqueue(_hard, null, CommandEntry(4, 7, Put("late"))));
@@ -282,7 +282,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Rebuilding_a_database_with_a_corrupt_log_entry_fails_and_keeps_the_old_database()
     {
         await _source.Save(CommandEntry(4, 7, Put("late")));
@@ -293,7 +293,7 @@ public sealed class InstallingTests : FolderTest, IAsyncLifetime
         Assert.Equal([_source.Data.Generation], Generations(_source.Path));
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_rebuilt_database_is_marked_as_damaged_if_the_old_state_was_damaged(bool wasMarked)

@@ -6,6 +6,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Snapshots;
 
 /// <summary>Restores of a backup with a log that is much larger than the documents.</summary>
+[Tier(Tier.Full)]
 public sealed class LogReplayTests : FolderTest
 {
     private const int Documents = 200;

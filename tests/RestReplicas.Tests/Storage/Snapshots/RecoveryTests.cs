@@ -6,6 +6,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Snapshots;
 
+[Tier(Tier.Full)]
 public sealed class RecoveryTests : StoreTest, IAsyncLifetime
 {
     private static readonly ClusterId _old = new(Guid.NewGuid());

@@ -9,6 +9,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Snapshots;
 
 /// <summary>Backups and snapshots of a database whose file is much larger than its documents.</summary>
+[Tier(Tier.Full)]
 public sealed class RoomForCopiesTests : FolderTest
 {
     private const long Reserve = 1 << 20;

@@ -35,7 +35,7 @@ public sealed class SnapshotTests : StoreTest
         Assert.Equal([2], Sql(file, "SELECT count(*) FROM documents"));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_snapshot_taken_during_writes_is_consistent()
     {
         const int entries = 3000;
@@ -77,7 +77,7 @@ public sealed class SnapshotTests : StoreTest
         Assert.Equal(first.Checksum, Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, Cancelled)));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_failed_snapshot_leaves_no_file()
     {
         await World.Run(Put("a"));

@@ -4,6 +4,7 @@ using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Tests.Storage.Sqlite;
 
+[Tier(Tier.Full)]
 public sealed class ReadAheadTests : FolderTest
 {
     private const int Rows = 300;

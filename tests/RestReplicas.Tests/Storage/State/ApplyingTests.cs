@@ -50,7 +50,7 @@ public sealed class ApplyingTests : StoreTest
         Assert.Equal(new Position(new(2), 3), World.ReopenAndGetState().Applied);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Applying_resumes_at_the_last_applied_entry_after_a_restart()
     {
         World = new(new() { UnappliedBytes = 0 });
@@ -84,7 +84,7 @@ public sealed class ApplyingTests : StoreTest
         Assert.Equal(0, World.ReopenAndGetState().Applied.Index);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(ClusterLevel.HashedVotes)]
     [InlineData(ClusterLevel.Newest)]
     public async Task A_write_computed_from_an_outdated_document_version_is_refused_and_its_idempotency_key_stays_unused(int level)

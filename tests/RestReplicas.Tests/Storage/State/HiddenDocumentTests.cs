@@ -7,6 +7,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.State;
 
 /// <summary>Hidden documents: they have expired or their collection was emptied, and their rows are still there.</summary>
+[Tier(Tier.Full)]
 public sealed class HiddenDocumentTests
 {
     private static readonly Change.DeleteAll Emptied = new("things", KeepsIndexes: false);

@@ -12,7 +12,7 @@ public sealed class LongCheckTests : StoreTest
 {
     private readonly ConcurrentQueue<string> _damage = [];
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_pass_continues_after_a_restart_and_checks_the_remaining_rows_but_not_the_digest(bool isRestDamaged)

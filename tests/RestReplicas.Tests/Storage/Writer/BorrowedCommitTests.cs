@@ -3,6 +3,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Writer;
 
 /// <summary>Commits on another thread than the store's own.</summary>
+[Tier(Tier.Full)]
 public sealed class BorrowedCommitTests : StoreTest
 {
     private long _index;

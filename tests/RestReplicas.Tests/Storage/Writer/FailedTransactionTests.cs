@@ -4,6 +4,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Writer;
 
 /// <summary>Lets each read, and each write, of every kind of transaction fail in turn. <c>SEED=7</c> tries another log.</summary>
+[Tier(Tier.Full)]
 public sealed class FailedTransactionTests : FolderTest
 {
     private static readonly int Seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var seed) ? seed : 1;

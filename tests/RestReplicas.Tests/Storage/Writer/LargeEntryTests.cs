@@ -3,6 +3,7 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 namespace RestReplicas.Tests.Storage.Writer;
 
 /// <summary>Work that is ready does not wait while a large entry is applied.</summary>
+[Tier(Tier.Full)]
 public sealed class LargeEntryTests : StoreTest
 {
     private static readonly string LargeBody = $$"""{"text":"{{new string('x', 50_000)}}"}""";

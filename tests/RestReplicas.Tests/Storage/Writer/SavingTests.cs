@@ -141,7 +141,7 @@ public sealed class SavingTests : StoreTest
         Assert.Equal(new Position(new(2), 1), Assert.Single(World.Store.Log.ReadEntries(1, 9, 1)).Position);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_full_disk_fails_the_save_and_keeps_all_earlier_entries()
     {
         World = new(new() { MaxDatabaseBytes = 200_000, Reserve = 0 });
@@ -195,7 +195,7 @@ public sealed class SavingTests : StoreTest
         Assert.True(read.IsIntact && read.Payload.Span.SequenceEqual(entries[0].Payload.Span));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_WAL_file_stays_within_its_size_limit()
     {
         World = new(new() { CheckpointBytes = 1 << 20, MaxWalBytes = 2 << 20 }, isChecked: false);

@@ -114,7 +114,7 @@ public sealed class TrimmingTests : StoreTest
         Assert.Equal([true], savedBeforeNext);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task Log_trimming_keeps_the_configured_number_of_bytes_with_only_a_small_excess()
     {
         var options = new StorageOptions { LogWindowBytes = 64 << 10, LogBytes = 256 << 10 };
@@ -142,7 +142,7 @@ public sealed class TrimmingTests : StoreTest
     }
 
     /// <summary>Outcomes are a sixth of what small documents take, and what is counted at a start is counted in groups.</summary>
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData(1500, 0)]
     [InlineData(1000, 12)]
     public async Task After_a_restart_the_log_trim_point_is_computed_accurately_for_small_and_large_entries(int small, int large)
@@ -160,7 +160,7 @@ public sealed class TrimmingTests : StoreTest
         Assert.InRange(KeptAfter(World.Bounds[^1].Idle), options.LogWindowBytes, most);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_database_file_stops_growing_when_the_log_is_trimmed()
     {
         World = new(new() { LogWindowBytes = 64 << 10, LogBytes = 64 << 10 });
