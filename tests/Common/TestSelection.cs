@@ -6,6 +6,9 @@ internal static class TestSelection
     /// <summary>Whether this process is part of the quick run, in which randomized tests try fewer cases.</summary>
     public static bool IsQuickRun { get; private set; }
 
+    /// <summary>Tests that depend on time need both processors, so their projects take turns. The quick run has no such tests.</summary>
+    public static FileShare SharingOfTimedTests => IsQuickRun ? FileShare.Read : FileShare.None;
+
     /// <summary>Adds the filters for the tiers to a test project's arguments.</summary>
     /// <param name="quickVariables">Environment variables that shorten the quick run. A user's own values take precedence.</param>
     public static string[] Apply(string[] arguments, params (string Name, string Value)[] quickVariables)

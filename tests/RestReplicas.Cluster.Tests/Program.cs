@@ -12,7 +12,8 @@ return args switch
     [CostCommand.Name, .. var rest] => await CostCommand.Run(rest),
     [LargeCommand.Name, .. var rest] => await LargeCommand.Run(rest),
     [BalancerCommand.Name, .. var rest] => await BalancerCommand.Run(rest),
-    _ when DotNetTest.HasStarted(args) => await DotNetTest.Run(TestSelection.Apply(args), FileShare.None, RunOnTestPlatform),
+    _ when DotNetTest.HasStarted(args) =>
+        await DotNetTest.Run(TestSelection.Apply(args), TestSelection.SharingOfTimedTests, RunOnTestPlatform),
     _ => await ConsoleRunner.Run(args),
 };
 

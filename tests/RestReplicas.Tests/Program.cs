@@ -14,7 +14,7 @@ if (args is [FailingCallCampaign.Command, var folder])
 
 (string, string)[] quickVariables = [("SEEDS", "2"), ("STEPS", "40"), ("WEEKS", "2")];
 return DotNetTest.HasStarted(args)
-    ? await DotNetTest.Run(TestSelection.Apply(args, quickVariables), FileShare.None, RunOnTestPlatform)
+    ? await DotNetTest.Run(TestSelection.Apply(args, quickVariables), TestSelection.SharingOfTimedTests, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);
 
 static Task<int> RunOnTestPlatform(string[] arguments) =>
