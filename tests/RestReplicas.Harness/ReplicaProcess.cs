@@ -6,6 +6,9 @@ namespace RestReplicas.Harness;
 internal sealed class ReplicaProcess : IAsyncDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>Each has the log open, and Windows does not delete a folder with an open file.</summary>
+    private readonly List<ChildProcess> _started = [];
     private ChildProcess? _process;
 
     public ReplicaProcess(string name, string url, string log)
@@ -52,6 +55,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
 
         string[] command = [.. CommandPrefix, Programs.DotNet, Program];
         _process = new ChildProcess(command[0], command[1..], Settings, Log);
+        _started.Add(_process);
     }
 
     /// <summary>Until it answers, or fails the test with what it printed.</summary>
@@ -90,9 +94,9 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Http.Dispose();
-        if (_process is not null)
+        foreach (var process in _started)
         {
-            await _process.DisposeAsync();
+            await process.DisposeAsync();
         }
     }
 
