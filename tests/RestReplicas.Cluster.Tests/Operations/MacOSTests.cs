@@ -37,11 +37,12 @@ public sealed class MacOSTests : ClusterTest
 
         var backup = Path.Combine(Folder, "copy.db");
         await RunTool(first, "backup", "--from", first.Url, "--output", backup);
-        await Eventually.Holds(() => Directory.GetFiles(Backups, "*.db.gpg").Length > 0, () => "a scheduled backup");
+        await WaitUntilRestorable(cluster);
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
 
         await AssertHasDocuments(await Restore(settings, from: backup));
         var scheduled = await Restore(settings, from: Backups);
+        await AssertHasDocuments(scheduled);
         (await scheduled.Http.Put("/v1/books/saga", "{}")).Succeeded();
     }
 
@@ -70,6 +71,18 @@ public sealed class MacOSTests : ClusterTest
         (await leader.Http.Ask("POST", $"/cluster/compact/{leader.Name}?pause=true")).Succeeded();
     }
 
+    /// <summary>The small log may be trimmed before it is archived. A later backup closes that gap.</summary>
+    private static async Task WaitUntilRestorable(TestCluster cluster)
+    {
+        var written = DateTime.UtcNow;
+        await Eventually.Holds(async () =>
+        {
+            var leader = await cluster.Leader();
+            var status = JsonNode.Parse((await leader.Http.Get("/cluster")).Text)!;
+            return (DateTime?)status["backup"]?["restorableUntil"] > written;
+        });
+    }
+
     private static async Task AssertHasDocuments(ReplicaProcess node)
     {
         var books = (await node.Http.Get("/v1/books?title=Edda&consistency=linearizable")).Json.GetProperty("items");
@@ -90,6 +103,7 @@ public sealed class MacOSTests : ClusterTest
             ["Storage__LogBytes"] = "65536",
             ["Backups__To"] = Directory.CreateDirectory(Backups).FullName,
             ["Backups__KeyFile"] = key,
+            ["Backups__Every"] = "00:00:10",
             ["Backups__LogEvery"] = "00:00:01",
         };
     }
