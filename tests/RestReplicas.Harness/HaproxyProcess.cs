@@ -16,7 +16,7 @@ internal sealed partial class HaproxyProcess : Balancer
     {
         var proxy = new HaproxyProcess();
         await File.WriteAllTextAsync(proxy._resolvers, names is null ? "" : $"resolvers test\n    nameserver test {names.Address}\n    hold valid 2s\n");
-        var composed = Options().Match(await File.ReadAllTextAsync(Configuration("compose.yaml"))).Groups[1].Value.Replace("resolvers system", "resolvers test", StringComparison.Ordinal);
+        var composed = await OptionsForNames();
         var variables = proxy.Variables(
             cluster,
             (node, url) => names is not null ? string.Create(CultureInfo.InvariantCulture, $"{node.Name}:{url.Port} {composed}")
@@ -35,6 +35,19 @@ internal sealed partial class HaproxyProcess : Balancer
         await base.DisposeAsync();
         File.Delete(_resolvers);
         File.Delete(_configurationCopy);
+    }
+
+    /// <summary>
+    /// Returns the options of compose.yaml, changed so that only the test's name server is asked. The system may know a name such as "n1"
+    /// as another machine, which would then get the first requests.
+    /// </summary>
+    private static async Task<string> OptionsForNames()
+    {
+        var options = Options().Match(await File.ReadAllTextAsync(Configuration("compose.yaml"))).Groups[1].Value
+            .Replace("resolvers system", "resolvers test", StringComparison.Ordinal)
+            .Replace("init-addr last,libc,none", "init-addr none", StringComparison.Ordinal);
+        Assert.Matches("resolvers test .*init-addr none$", options);
+        return options;
     }
 
     /// <summary>

@@ -6,5 +6,4 @@ source tests/e2e/lib.bash
 # docs/contribute/testing.md, "Tiers".
 
 step "The C# tests of the tier Extended"
-unset "${patience[@]%=*}"
-nsenter --net=/proc/1/ns/net tests/run --tier Extended
+run_tier Extended

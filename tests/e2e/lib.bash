@@ -86,6 +86,13 @@ has_no_warning() {
 # dotnet: with the network outside, from which packages come. Scripts are in one of their own.
 dotnet() { nsenter --net=/proc/1/ns/net dotnet "$@"; }
 
+# run_tier TIER: its C# tests, with the network outside. The pages' host names lead to other machines there, so they are removed first.
+run_tier() {
+    sed -i '/\.example\.org$/d' /etc/hosts
+    unset "${patience[@]%=*}" # the tests set their own timing
+    nsenter --net=/proc/1/ns/net tests/run --tier "$1"
+}
+
 # tests_pass COMMAND...: runs tests with xUnit's own command line, which also exits with 0 if a filter selects none, or all are skipped.
 tests_pass() {
     local log summary='Total: ([0-9]+), Errors: 0, Failed: 0, Skipped: ([0-9]+), Not Run: ([0-9]+)'
