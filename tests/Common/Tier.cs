@@ -5,13 +5,17 @@ namespace RestReplicas.Tests.Common;
 /// <summary>Says when a test runs. A script in tests/e2e names its tier in the line "# TIER".</summary>
 internal enum Tier
 {
-    /// <summary><c>dotnet test</c> and <c>tests/run</c>. The test needs only the SDK, and cannot fail because the machine is slow.</summary>
+    /// <summary>
+    /// <c>dotnet test</c> and <c>tests/run</c>. The test needs only the SDK, and cannot fail because the machine is slow.
+    /// </summary>
     Quick,
 
     /// <summary><c>tests/run</c>. The test needs another program, takes seconds, or depends on time.</summary>
     Full,
 
-    /// <summary><c>tests/release</c>, which CI runs. The test takes about 20 seconds or more, and guards what the README promises.</summary>
+    /// <summary>
+    /// <c>tests/release</c>, which CI runs. The test takes about 20 seconds or more, and guards what the README promises.
+    /// </summary>
     Release,
 
     /// <summary><c>tests/release --all</c>, before a release. The test takes too long for CI.</summary>

@@ -22,7 +22,8 @@ public sealed class TierTests
     public void Only_the_tier_says_when_a_test_runs()
     {
         Assert.DoesNotContain(Tests, test => test.GetCustomAttribute<FactAttribute>()!.Explicit);
-        Assert.DoesNotContain(Tests, test => test.IsDefined(typeof(TraitAttribute)) || test.ReflectedType!.IsDefined(typeof(TraitAttribute)));
+        Assert.DoesNotContain(
+            Tests, test => test.IsDefined(typeof(TraitAttribute)) || test.ReflectedType!.IsDefined(typeof(TraitAttribute)));
     }
 
     [Fact]

@@ -37,7 +37,8 @@ internal sealed class TimeLimitRunner(Func<IXunitTest, TimeSpan> limitOf, TimeSp
     {
         var isCampaign = CampaignVariables.Any(name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
         var chosen = ParseLimit(Environment.GetEnvironmentVariable(Variable));
-        Instance = new TimeLimitRunner(test => chosen ?? LimitOf(test, isCampaign, TestSelection.IsQuickRun), cleanupLimit: TimeSpan.FromMinutes(1));
+        Instance = new TimeLimitRunner(
+            test => chosen ?? LimitOf(test, isCampaign, TestSelection.IsQuickRun), cleanupLimit: TimeSpan.FromMinutes(1));
     }
 
     /// <returns>Null if <see cref="Variable"/> is not set.</returns>

@@ -55,7 +55,8 @@ internal static class ProcessTable
         ? Directory.EnumerateDirectories("/proc").Where(folder => Path.GetFileName(folder).All(char.IsAsciiDigit)).SelectMany(ReadProc)
         : AskPs("-A");
 
-    private static Entry? Find(int process) => (CurrentSystem.IsLinux ? ReadProc($"/proc/{process}") : AskPs("-p", $"{process}")).FirstOrDefault();
+    private static Entry? Find(int process) =>
+        (CurrentSystem.IsLinux ? ReadProc($"/proc/{process}") : AskPs("-p", $"{process}")).FirstOrDefault();
 
     /// <summary>A small Linux system has no <c>ps</c>. Returns nothing if the process has ended.</summary>
     private static Entry[] ReadProc(string folder)

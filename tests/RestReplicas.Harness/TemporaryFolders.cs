@@ -62,5 +62,6 @@ internal static class TemporaryFolders
     }
 
     /// <summary>Windows denies access to a file that is still open, or mapped.</summary>
-    private static bool IsInUse(Exception error) => error is IOException || (CurrentSystem.IsWindows && error is UnauthorizedAccessException);
+    private static bool IsInUse(Exception error) =>
+        error is IOException || (CurrentSystem.IsWindows && error is UnauthorizedAccessException);
 }

@@ -42,7 +42,9 @@ internal static class FileCalls
         }
     }
 
-    /// <summary>Syncs a file without its timestamps, which a journaling file system would have to commit. Returns false if that fails.</summary>
+    /// <summary>
+    /// Syncs a file without its timestamps, which a journaling file system would have to commit. Returns false if that fails.
+    /// </summary>
     public static bool TrySyncData(SafeFileHandle file) => Libc.SyncData(file) == 0;
 
     /// <summary>Closes a file that no other thread uses. A network disk may report a failed write only now.</summary>

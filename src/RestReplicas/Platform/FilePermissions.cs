@@ -34,7 +34,9 @@ public static class FilePermissions
         return new FileStream(path, options);
     }
 
-    /// <summary>Creates a directory that only this user can read. Its parents, and an existing directory, have their usual permissions.</summary>
+    /// <summary>
+    /// Creates a directory that only this user can read. Its parents, and an existing directory, have their usual permissions.
+    /// </summary>
     public static void CreatePrivateDirectory(string path)
     {
         if (CurrentSystem.IsWindows || Directory.Exists(path))

@@ -28,7 +28,9 @@ public readonly struct FileStatus
     /// <summary>Whether the path names a file that is already open, such as /proc/self/fd/3. Its link need not lead to a file.</summary>
     internal static bool IsOpenFile(string path) => path.StartsWith("/proc/", StringComparison.Ordinal);
 
-    /// <summary>Returns the number that identifies a file on its disk; null if it cannot be read, and on other systems than Linux.</summary>
+    /// <summary>
+    /// Returns the number that identifies a file on its disk; null if it cannot be read, and on other systems than Linux.
+    /// </summary>
     internal static ulong? InodeOf(string path)
     {
         try

@@ -3,7 +3,9 @@ namespace RestReplicas.Platform;
 /// <summary>The limits, priorities and exit codes of processes.</summary>
 internal static class Processes
 {
-    /// <summary>Returns how many files this process may open (<c>ulimit -n</c>); null on other systems than Linux, or without a limit.</summary>
+    /// <summary>
+    /// Returns how many files this process may open (<c>ulimit -n</c>); null on other systems than Linux, or without a limit.
+    /// </summary>
     public static long? MaxOpenFiles()
     {
         const string Limits = "/proc/self/limits";
@@ -23,6 +25,8 @@ internal static class Processes
         }
     }
 
-    /// <summary>Returns the signal that has ended a process, or null. Except on Windows, .NET reports 128 + signal, as a shell does.</summary>
+    /// <summary>
+    /// Returns the signal that has ended a process, or null. Except on Windows, .NET reports 128 + signal, as a shell does.
+    /// </summary>
     public static int? SignalOf(int exitCode) => !CurrentSystem.IsWindows && exitCode > 128 ? exitCode - 128 : null;
 }

@@ -27,11 +27,14 @@ internal static class SystemErrors
     public static bool IsQuotaExceeded(int errno) => CurrentSystem.IsLinux ? errno == 122 : CurrentSystem.IsMacOS && errno == 69;
 
     /// <summary>Whether the file system lacks a call: EINVAL, or ENOSYS, ENOTSUP and EOPNOTSUPP, whose numbers differ.</summary>
-    public static bool IsUnsupported(int errno) => CurrentSystem.IsLinux ? errno is Invalid or 38 or 95 : errno is Invalid or 45 or 78 or 102;
+    public static bool IsUnsupported(int errno) =>
+        CurrentSystem.IsLinux ? errno is Invalid or 38 or 95 : errno is Invalid or 45 or 78 or 102;
 
     /// <summary>Whether SQLite reports a read that fails with this error as damaged data. It does so only on Unix.</summary>
     public static bool IsDamageForSqlite(int error) => !CurrentSystem.IsWindows && error is InputOutput or NoDevice or OutOfRange;
 
-    /// <summary>Whether Windows may have refused a rename because another program has the source, the target or a file below open.</summary>
+    /// <summary>
+    /// Whether Windows may have refused a rename because another program has the source, the target or a file below open.
+    /// </summary>
     public static bool MayBeOpenElsewhere(int error) => error is WindowsSharingViolation or WindowsAccessDenied;
 }

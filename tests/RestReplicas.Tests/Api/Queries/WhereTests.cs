@@ -2,7 +2,9 @@ using RestReplicas.Queries;
 
 namespace RestReplicas.Tests.Api.Queries;
 
-/// <summary>The limits, guards, hints and plans of filters in JSON. What they select is checked in <see cref="GeneratedQueryTests"/>.</summary>
+/// <summary>
+/// The limits, guards, hints and plans of filters in JSON. What they select is checked in <see cref="GeneratedQueryTests"/>.
+/// </summary>
 public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>, IAsyncLifetime
 {
     private readonly string _orders = $"/v1/orders{Guid.NewGuid():N}";
