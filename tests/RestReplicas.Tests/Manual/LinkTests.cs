@@ -15,7 +15,7 @@ public sealed partial class LinkTests
 
     private static IEnumerable<ManualPage> Chapters => ManualPage.All.Where(page => page.Name is not ("README.md" or Contents));
 
-    [Fact, Tier(Tier.Full)]
+    [Fact]
     public void Every_relative_link_in_the_docs_points_to_an_existing_file_and_anchor()
     {
         var pages = ManualPage.All.Concat(Specification.Select(name => new ManualPage(name)));
@@ -47,7 +47,7 @@ public sealed partial class LinkTests
     public void Addresses_that_released_programs_print_lead_to_a_page() =>
         Assert.All(PrintedByReleases, name => Assert.Contains(new ManualPage(name).Links, link => Leads(name, link)));
 
-    [Fact, Tier(Tier.Full)]
+    [Fact]
     public void Every_page_is_named_as_its_title() => Assert.All(Chapters, page =>
     {
         var title = page.Text[2..page.Text.IndexOf('\n', StringComparison.Ordinal)];

@@ -1,7 +1,6 @@
 namespace RestReplicas.Tests.Manual;
 
 /// <summary>Finds in a second what tests/release would find only at its end: scripts and pages that no longer fit.</summary>
-[Tier(Tier.Full)]
 public sealed class ScriptTests
 {
     private readonly List<PageBlock> _blocks = [.. ManualPage.All.SelectMany(page => page.Blocks())];
