@@ -9,7 +9,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
 {
     private static readonly string Key = ApiKeys.Of("ops");
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Swagger_UI_on_a_follower_also_sends_the_entered_API_key_to_the_leader()
     {
         var (leader, follower) = await keyed.Roles();
@@ -56,7 +56,7 @@ public sealed class KeyedClientsTests(KeyedClientsTests.KeyedCluster keyed) : Br
         Assert.StartsWith("403 {\"type\":\"foreign-page\"", await Fetch("GET", leader.Url + "/cluster/backup"), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public Task The_example_http_files_work_with_an_API_key() => HttpFileTests.Succeed(keyed, Key, "documents.http", "cluster.http");
 
     private async Task<ILocator> Execute(string operation)

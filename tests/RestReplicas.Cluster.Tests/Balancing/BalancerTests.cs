@@ -223,7 +223,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         }
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Swagger_UI_reads_and_writes_under_the_path_prefix_of_a_proxy()
     {
         await using var browser = await Browser.Start();

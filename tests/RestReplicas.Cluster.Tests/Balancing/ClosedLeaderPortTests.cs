@@ -6,7 +6,7 @@ namespace RestReplicas.Cluster.Tests.Balancing;
 [Tier(Tier.Full)]
 public sealed class ClosedLeaderPortTests : BalancedTest
 {
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Errors_and_the_status_name_the_closed_port_until_the_advised_restart()
     {
         var cluster = PrepareCluster(Shape);

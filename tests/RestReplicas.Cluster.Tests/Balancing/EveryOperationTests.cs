@@ -12,7 +12,7 @@ public sealed class EveryOperationTests : BalancedTest
     /// <summary>A node takes 32 KiB, with the headers that a balancer adds.</summary>
     private static readonly (string, string?) LargestHeader = ("Cookie", "a=" + new string('x', 31 << 10));
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Each_operation_gets_the_response_of_a_node_at_its_longest_time_and_with_its_largest_headers()
     {
         var cluster = PrepareCluster(Shape with { HasStableLeader = true });

@@ -23,7 +23,7 @@ public sealed class FeedWithoutLeaderTests : BalancedTest
         }
         """;
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Browsers_leave_a_node_that_is_cut_off_and_outlast_a_cluster_without_a_leader()
     {
         var cluster = await StartCluster(Shape with { HasProxies = true });

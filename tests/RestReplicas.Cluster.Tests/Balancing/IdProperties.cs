@@ -13,7 +13,7 @@ public sealed class IdProperties : BalancedTest
 
     private string Collection => $"/v1/{_name}";
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Ids_are_kept_by_every_route_at_the_leader_at_followers_and_behind_both_balancers()
     {
         Needs.Programs("haproxy", "nginx");

@@ -31,7 +31,7 @@ public sealed class RedirectTests : ClusterTest
         Assert.All(await Task.WhenAll(results), result => Assert.EndsWith("exit 0, status 201", result, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_Python_program_passes_a_frozen_and_a_broken_node_and_follows_the_feed_through_a_failover()
     {
         Needs.Installed("/usr/lib/python3/dist-packages/requests", "python3-requests");

@@ -8,7 +8,7 @@ public sealed class KeepSlowLeaderTests : ClusterTest
     /// <summary>More than a leader tolerates: a 25th of the patient cluster's ElectionSilence of 4 s.</summary>
     private const int SyncMilliseconds = 500;
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task With_KeepSlowLeader_a_leader_with_a_slow_disk_warns_but_keeps_leading()
     {
         var shape =

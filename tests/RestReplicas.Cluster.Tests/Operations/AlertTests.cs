@@ -7,7 +7,7 @@ public sealed class AlertTests : ClusterTest
 {
     private const string Secret = "the secret that all nodes of this test share";
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_restarted_voter_that_cannot_talk_to_its_peers_fires_alerts_until_it_can()
     {
         var cluster = await StartCluster(new() { Settings = new() { ["Cluster__Secret"] = Secret } });
@@ -21,7 +21,7 @@ public sealed class AlertTests : ClusterTest
         await recording.WaitForNoAlert();
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_restore_that_leaves_one_voter_fires_alerts_until_the_others_vote()
     {
         var cluster = await StartCluster(new() { RedisServers = 0 });

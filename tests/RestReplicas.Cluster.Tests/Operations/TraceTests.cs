@@ -10,7 +10,7 @@ public sealed class TraceTests : ClusterTest
     private const string Traced = $"00-4bf92f3577b34da6a3ce929d0e0e4736-{Client}-01";
     private const string Untraced = "00-4bf92f3577b34da6a3ce929d0e0e4736-1111111111111111-00";
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Traces_of_forwarded_writes_have_a_span_for_each_processing_step_and_show_a_leader_failover()
     {
         await using var collector = new TraceCollector();
@@ -65,7 +65,7 @@ public sealed class TraceTests : ClusterTest
         One(late, "8 answered", next, led);
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Trace_export_respects_the_rate_limits_and_an_unreachable_collector_blocks_no_request()
     {
         const int OfClients = 100;

@@ -108,7 +108,7 @@ public sealed class BalancerFolderTests : ClusterFolderTest
         await Eventually.Holds(async () => (await Run("cluster status", code: 1)).Contains("valid only until", StringComparison.Ordinal));
     }
 
-    [Fact, Tier(Tier.Full)]
+    [Fact, Tier(Tier.Extended)]
     public async Task Both_balancers_reach_nodes_with_addresses_and_names_but_no_node_of_another_authority()
     {
         await Init($"n1={Address()} n2={Address("localhost")} {Option}");

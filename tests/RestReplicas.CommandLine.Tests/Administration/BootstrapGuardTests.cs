@@ -42,7 +42,7 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         await Run("cluster transfer n2");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_missing_or_empty_location_starts_no_cluster_until_the_operator_asks_once()
     {
         await Init($"n1={Address()}");
@@ -79,7 +79,7 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         Assert.Equal(503, (int)JsonNode.Parse(await Cli.Output(read))!["status"]!);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Extended)]
     [InlineData("_indexes/email", """{"path":"email","unique":true}""")]
     [InlineData("_schema", """{"required":["email"]}""")]
     public async Task A_node_without_its_disk_waits_if_the_backups_have_only_a_constraint(string route, string constraint)

@@ -3,7 +3,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 [Tier(Tier.Full)]
 public sealed class ClusterCommandTests : ClusterFolderTest
 {
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_node_is_added_promoted_and_removed_and_each_command_can_be_repeated()
     {
         var first = Address("localhost");

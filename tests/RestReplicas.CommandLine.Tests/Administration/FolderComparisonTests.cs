@@ -7,7 +7,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 [Tier(Tier.Full)]
 public sealed class FolderComparisonTests : ClusterFolderTest
 {
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_status_fails_for_undelivered_changes_and_in_an_outdated_copy()
     {
         await Init($"n1={Address()}");

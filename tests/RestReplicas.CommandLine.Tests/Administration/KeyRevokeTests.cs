@@ -34,7 +34,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         Assert.True(await Refuses("n2", report));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_revocation_that_did_not_reach_the_cluster_fails_the_status_until_it_is_repeated()
     {
         await Init($"n1={Address()}");

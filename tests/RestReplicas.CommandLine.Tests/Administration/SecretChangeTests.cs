@@ -3,7 +3,7 @@ namespace RestReplicas.CommandLine.Tests.Administration;
 [Tier(Tier.Full)]
 public sealed class SecretChangeTests : ClusterFolderTest
 {
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task The_old_secret_is_dropped_only_when_all_nodes_have_the_new_one()
     {
         const string Finish = "cluster change-secret --finish";

@@ -15,7 +15,7 @@ public sealed class CompileAheadTests : FolderTest
 
     private string Result => Path.Combine(Project, "bin", "Debug", "net10.0", "Tiny.dll");
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_build_uses_the_normal_assembly_until_the_compiler_works_again()
     {
         Assert.SkipUnless(File.Exists(Shell), $"The stand-in for the compiler needs {Shell}.");

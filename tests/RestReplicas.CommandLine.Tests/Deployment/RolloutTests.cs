@@ -15,7 +15,7 @@ public sealed class RolloutTests : ClusterFolderTest
     private string _program = "1.0";
     private TimeSpan _voteLimit = Eventually.Limit;
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task A_deployment_that_loses_its_connection_at_any_message_is_completed_by_the_next()
     {
         await Init(ThreeNodes);

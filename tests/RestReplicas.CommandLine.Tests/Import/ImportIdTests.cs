@@ -10,7 +10,7 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     private readonly string _name = $"ids{Guid.NewGuid():N}";
     private ReplicaProcess _node = served.Cluster.Nodes[0];
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Generated_ids_come_back_from_each_format()
     {
         var ids = GeneratedIds.Create(300);

@@ -69,7 +69,7 @@ public sealed partial class VerifyTests(ServedCluster served) : ClusterTest
         await Refuses([$"http://{silent.LocalEndpoint}"], "5 s");
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Extended)]
     public async Task Verify_prints_a_one_line_error_for_duplicate_nodes_or_nodes_of_different_clusters()
     {
         var one = Served[0];

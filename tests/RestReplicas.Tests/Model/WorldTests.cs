@@ -17,11 +17,11 @@ public sealed class WorldTests
     public Task Three_nodes_match_the_reference_model_under_random_requests() => Run(voters: 3, seeds: 2);
 
     /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>
-    [Fact, Tier(Tier.Full)]
+    [Fact, Tier(Tier.Extended)]
     public Task A_node_at_the_older_compatibility_level_4_matches_the_reference_model_under_random_requests() =>
         Run(voters: 1, seeds: 1, level: 4);
 
-    [Fact, Tier(Tier.Full)]
+    [Fact, Tier(Tier.Extended)]
     public Task A_node_at_cluster_level_5_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1, level: 5);
 
     private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
