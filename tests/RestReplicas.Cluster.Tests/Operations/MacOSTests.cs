@@ -13,11 +13,12 @@ public sealed class MacOSTests : ClusterTest
 
     private string Backups => Path.Combine(Folder, "backups");
 
+    private string KeyFile => Path.Combine(Folder, "backup.key");
+
     [Fact]
     public async Task Three_nodes_take_writes_fail_over_compact_send_a_snapshot_and_restore_a_backup_under_the_rules_of_macOS()
     {
-        var settings = await Settings();
-        var cluster = await StartCluster(new() { Settings = settings });
+        var cluster = await StartCluster(new() { Settings = await Settings() });
         await cluster.Put("/v1/books/edda", """{"title":"Edda"}""");
         var first = await cluster.Leader();
         await AssertSimulated(first);
@@ -30,6 +31,7 @@ public sealed class MacOSTests : ClusterTest
 
         await cluster.Put("/v1/books/_indexes/title", """{"path":"title"}""");
         await CompactWhenLogIsTrimmed(cluster, away: first);
+        await ScheduleBackups(first);
         first.Start();
         await cluster.WaitForDocumentOnAllNodes($"/v1/scans/{Scans - 1}");
         Assert.True(Directory.Exists(Path.Combine(DataOf(first), "gen-2")), "the first leader has installed a snapshot");
@@ -37,11 +39,11 @@ public sealed class MacOSTests : ClusterTest
 
         var backup = Path.Combine(Folder, "copy.db");
         await RunTool(first, "backup", "--from", first.Url, "--output", backup);
-        await WaitUntilRestorable(cluster);
+        await WaitUntilRestorable(first);
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
 
-        await AssertHasDocuments(await Restore(settings, from: backup));
-        var scheduled = await Restore(settings, from: Backups);
+        await AssertHasDocuments(await Restore(from: backup));
+        var scheduled = await Restore(from: Backups);
         await AssertHasDocuments(scheduled);
         (await scheduled.Http.Put("/v1/books/saga", "{}")).Succeeded();
     }
@@ -71,15 +73,13 @@ public sealed class MacOSTests : ClusterTest
         (await leader.Http.Ask("POST", $"/cluster/compact/{leader.Name}?pause=true")).Succeeded();
     }
 
-    /// <summary>The small log may be trimmed before it is archived. A later backup closes that gap.</summary>
-    private static async Task WaitUntilRestorable(TestCluster cluster)
+    private static async Task WaitUntilRestorable(ReplicaProcess node)
     {
         var written = DateTime.UtcNow;
         await Eventually.Holds(async () =>
         {
-            var leader = await cluster.Leader();
-            var status = JsonNode.Parse((await leader.Http.Get("/cluster")).Text)!;
-            return (DateTime?)status["backup"]?["restorableUntil"] > written;
+            var status = JsonNode.Parse((await node.Http.Get("/cluster")).Text)!;
+            return status["nodes"]!.AsArray().Any(report => (DateTime?)report!["backup"]?["restorableUntil"] > written);
         });
     }
 
@@ -93,29 +93,28 @@ public sealed class MacOSTests : ClusterTest
         }
     }
 
-    private async Task<Dictionary<string, string>> Settings()
+    private static async Task<Dictionary<string, string>> Settings() => new(await MacOSSimulation.Variables())
     {
-        var key = Path.Combine(Folder, "backup.key");
-        await File.WriteAllTextAsync(key, "correct horse battery staple\n", Cancelled);
-        return new(await MacOSSimulation.Variables())
-        {
-            ["Storage__LogWindowBytes"] = "65536",
-            ["Storage__LogBytes"] = "65536",
-            ["Backups__To"] = Directory.CreateDirectory(Backups).FullName,
-            ["Backups__KeyFile"] = key,
-            ["Backups__Every"] = "00:00:10",
-            ["Backups__LogEvery"] = "00:00:01",
-        };
+        ["Storage__LogWindowBytes"] = "65536",
+        ["Storage__LogBytes"] = "65536",
+    };
+
+    /// <summary>Call it last: the small log is trimmed before it is archived, and a node refuses to compact during a backup.</summary>
+    private async Task ScheduleBackups(ReplicaProcess node)
+    {
+        await File.WriteAllTextAsync(KeyFile, "correct horse battery staple\n", Cancelled);
+        node.Settings["Backups__To"] = Directory.CreateDirectory(Backups).FullName;
+        node.Settings["Backups__KeyFile"] = KeyFile;
+        node.Settings["Backups__Every"] = "00:00:10";
+        node.Settings["Backups__LogEvery"] = "00:00:00.2";
     }
 
     /// <summary>Returns the running node of a new cluster.</summary>
-    private async Task<ReplicaProcess> Restore(Dictionary<string, string> settings, string from)
+    private async Task<ReplicaProcess> Restore(string from)
     {
-        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Settings = settings });
+        var cluster = PrepareCluster(new() { Replicas = 1, RedisServers = 0, Settings = await Settings() });
         var node = cluster.Nodes[0];
-        await RunTool(node, "recover", "--from", from, "--force");
-        node.Settings.Remove("Backups__To");
-        node.Settings.Remove("Backups__KeyFile");
+        await RunTool(node, "recover", "--from", from, $"--Backups:KeyFile={KeyFile}", "--force");
         await cluster.Start();
         return node;
     }
