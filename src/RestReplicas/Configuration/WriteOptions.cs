@@ -35,4 +35,7 @@ public sealed record WriteOptions
 
     [Range(1, 10_000)]
     public int RelayConnections { get; set; } = 256;
+
+    /// <summary>How long a forwarding follower tries to connect to the leader. It is no setting; only tests change it.</summary>
+    internal TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
 }

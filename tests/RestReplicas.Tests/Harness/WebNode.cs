@@ -130,6 +130,7 @@ internal sealed class WebNode : IAsyncDisposable
         if (isAlone || settings.Contains(KeepsLeading))
         {
             replication.QuorumTimeout = Eventually.Limit;
+            OptionsOf<WriteOptions>().ConnectTimeout = Eventually.Limit;
         }
 
         OptionsOf<ReadOptions>().TimeForPart = Eventually.Limit; // or a busy machine would cut pages short

@@ -43,7 +43,7 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
         ForwardedHeadersDefaults.XOriginalPrefixHeaderName, ForwardedHeadersDefaults.XOriginalProtoHeaderName,
     };
 
-    private readonly HttpClient _client = CreateClient(credentials, options.RelayConnections);
+    private readonly HttpClient _client = CreateClient(credentials, options);
 
     /// <summary>
     /// The maximum time between two parts of a response. It is limited because a frozen leader does not close its connections.
@@ -135,7 +135,7 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
     /// <summary>Probes a leader on a new connection, so that the probe waits behind no forwarded request.</summary>
     public async Task<bool> AnswersAsLeader(NodeAddress leader)
     {
-        using var client = CreateClient(credentials, connections: 1);
+        using var client = CreateClient(credentials, options with { RelayConnections = 1 });
         client.Timeout = MaxSilence;
         try
         {
@@ -150,15 +150,15 @@ public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentia
 
     public void Dispose() => _client.Dispose();
 
-    private static HttpClient CreateClient(NodeCredentials credentials, int connections) => new(new ConnectErrorHandler(new()
+    private static HttpClient CreateClient(NodeCredentials credentials, WriteOptions options) => new(new ConnectErrorHandler(new()
     {
         AllowAutoRedirect = false,
         UseCookies = false,
         UseProxy = false,
         ActivityHeadersPropagator = null, // the request already has its trace headers (LeaderRouter)
-        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ConnectTimeout = options.ConnectTimeout,
         ConnectCallback = HostNames.Connect,
-        MaxConnectionsPerServer = connections,
+        MaxConnectionsPerServer = options.RelayConnections,
         SslOptions = new() { RemoteCertificateValidationCallback = credentials.AcceptsPublic },
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30), // shorter than Kestrel's, or a write could use a connection that is closing
         RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8, // as Kestrel has read them

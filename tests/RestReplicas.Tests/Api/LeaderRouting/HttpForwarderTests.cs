@@ -8,9 +8,10 @@ namespace RestReplicas.Tests.Api.LeaderRouting;
 public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly WriteOptions Options = new() { ConnectTimeout = Patience };
 
     private readonly TcpListener _leader = new(IPAddress.Loopback, 0);
-    private readonly HttpForwarder _forwarder = new(fixture.Node.Node, new WriteOptions(), new(new(), new()));
+    private readonly HttpForwarder _forwarder = new(fixture.Node.Node, Options, new(new(), new())) { MaxSilence = Patience };
 
     public void Dispose()
     {
@@ -102,7 +103,7 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     public async Task The_client_connection_is_aborted_if_the_leader_stalls_during_a_large_response()
     {
         _leader.Start();
-        using var forwarder = new HttpForwarder(fixture.Node.Node, new WriteOptions(), new(new(), new())) { MaxSilence = TimeSpan.FromMilliseconds(50) };
+        using var forwarder = new HttpForwarder(fixture.Node.Node, Options, new(new(), new())) { MaxSilence = TimeSpan.FromMilliseconds(50) };
         var context = Request("GET");
         var connectionToClient = new Connection();
         context.Features.Set<IHttpRequestLifetimeFeature>(connectionToClient);
