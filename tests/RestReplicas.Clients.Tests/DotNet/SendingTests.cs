@@ -28,7 +28,7 @@ public sealed class SendingTests
                 && await counters.GetAsync("a", cancellationToken: Cancelled) is not null && nodes.Received[^1].Node == "n9");
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("servers.json")]
     [InlineData("swagger.json")] // where nodes of earlier releases list them
     public Task The_client_fails_over_to_discovered_nodes_when_its_only_configured_node_dies(string lists) =>

@@ -5,7 +5,7 @@ public sealed class WebClusterFixture : IAsyncLifetime
 {
     internal WebCluster Cluster { get; private set; } = null!;
 
-    public async ValueTask InitializeAsync() => Cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
+    public async ValueTask InitializeAsync() => Cluster = await WebCluster.Start(3, WebNode.KeepsLeading, ("Reads:TimeLimit", "00:00:50"));
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

@@ -7,7 +7,7 @@ public class SchedulerTests
     private const int Clients = 1000;
 
     /// <summary>As it waits, the thread pool would keep many turns before it.</summary>
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task A_thousand_busy_clients_delay_other_thread_pool_work_by_only_a_few_work_items()
     {
         using var end = new CancellationTokenSource();

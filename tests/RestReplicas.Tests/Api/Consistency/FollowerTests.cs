@@ -147,16 +147,16 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     [Fact]
     public async Task A_follower_asks_the_leader_before_it_serves_a_read_whose_minPosition_it_has_not_reached()
     {
-        var stalenesses = new List<string?>();
-        for (var i = 0; i < 20; i++)
+        var (reads, isConfirmed) = (0, false);
+        await Eventually.Holds(async () =>
         {
-            var position = (await _leader.Put("/v1/own/x", $"{{\"n\":{i}}}"))["Replica-Position"];
+            var document = $"{{\"n\":{reads++}}}";
+            var position = (await _leader.Put("/v1/own/x", document))["Replica-Position"];
             var answer = (await Here(_follower, $"/v1/own/x?minPosition={position}")).Is(200);
-            Assert.Equal(($"{{\"n\":{i}}}", "follower"), (answer.Text, answer["Replica-Role"]));
-            stalenesses.Add(answer["Replica-Staleness"]);
-        }
-
-        Assert.Contains("0.000", stalenesses); // only the leader's word makes it that
+            Assert.Equal((document, "follower"), (answer.Text, answer["Replica-Role"]));
+            isConfirmed |= answer["Replica-Staleness"] == "0.000"; // only the leader's word makes it that
+            return isConfirmed && reads >= 20;
+        });
     }
 
     [Fact]

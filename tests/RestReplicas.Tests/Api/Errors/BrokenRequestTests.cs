@@ -35,7 +35,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         (await Node.Get("/v1/bad/body")).Is(404);
     }
 
-    [Theory]
+    [Theory, Tier(Tier.Full)]
     [InlineData("only")]
     [InlineData("first", "second")]
     public async Task A_client_that_half_closes_its_connection_gets_exactly_one_response_per_request(params string[] ids)

@@ -138,7 +138,7 @@ public sealed partial class IndexTests
         Assert.Equal("d0177", IdsOf(Page(World, "", "name[like]=muller 177")));
     }
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public async Task The_time_limit_ends_a_filtered_page_with_a_cursor_and_refuses_an_unindexed_sort()
     {
         var text = new string('x', 100_000);
