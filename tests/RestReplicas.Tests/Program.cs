@@ -12,7 +12,7 @@ if (args is [FailingCallCampaign.Command, var folder])
     return await FailingCallCampaign.Run(folder);
 }
 
-(string, string)[] quickVariables = [("SEEDS", "2"), ("STEPS", "40"), ("WEEKS", "2")];
+(string, string)[] quickVariables = [("SEEDS", "1"), ("STEPS", "40"), ("WEEKS", "2")];
 return DotNetTest.HasStarted(args)
     ? await DotNetTest.Run(TestSelection.Apply(args, quickVariables), TestSelection.SharingOfTimedTests, RunOnTestPlatform)
     : await ConsoleRunner.Run(args);

@@ -15,7 +15,7 @@ public sealed partial class LinkTests
 
     private static IEnumerable<ManualPage> Chapters => ManualPage.All.Where(page => page.Name is not ("README.md" or Contents));
 
-    [Fact]
+    [Fact, Tier(Tier.Full)]
     public void Every_relative_link_in_the_docs_points_to_an_existing_file_and_anchor()
     {
         var pages = ManualPage.All.Concat(Specification.Select(name => new ManualPage(name)));
