@@ -31,7 +31,7 @@ public static class TestHost
                 return new(true);
             },
             TestFrameworkOptions.ForDiscovery(Configuration));
-        tests.RemoveAll(test => test.Traits.GetValueOrDefault("Tier", []).Contains("Extended"));
+        tests.RemoveAll(test => test.TestMethodName == "The_simulator_finds_every_deliberately_injected_bug"); // it compiles its own code
         while (Console.In.ReadLine()?.Split(' ') is { } words)
         {
             if (words is ["run", var mutant, var ids])
