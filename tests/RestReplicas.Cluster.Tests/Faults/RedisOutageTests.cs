@@ -48,7 +48,7 @@ public sealed class RedisOutageTests : ClusterTest
     [Fact]
     public async Task Writes_resume_while_Redis_is_still_down_after_Redis_and_the_leader_are_killed_together()
     {
-        var cluster = await StartCluster();
+        var cluster = await StartCluster(new() { ReplacesSlowLeader = !TestSelection.IsQuickRun });
         await using var load = await Workload.Start(cluster);
         await load.WaitForProgress();
         var leader = await cluster.Leader();
