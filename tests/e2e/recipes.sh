@@ -107,7 +107,7 @@ page docs/build/recipes.md 'A counter, and a stock that never goes below zero' 3
 curl -sf "http://127.0.0.1:$port/v1/stock/lamp?consistency=linearizable" | grep '"left":10'
 
 # shows ADDRESS ID: whether a browser shows a new booking of that id there. The page tells its text to the console.
-told='<script>setInterval(() => console.log(document.querySelector("ul").textContent), 200)</script>'
+logging_script='<script>setInterval(() => console.log(document.querySelector("ul").textContent), 200)</script>'
 shows() {
     until_true 60 curl -sfo /dev/null "$1" # a browser asks once
     # Not by the command of that name: it is a shell, and the browser would outlive it.
@@ -120,11 +120,11 @@ shows() {
 }
 step "A page shows bookings as they come in, from the nodes"
 program 'A page that shows bookings as they come in' 1
-(here && echo "$told") <program.mjs >page.html
+(here && echo "$logging_script") <program.mjs >page.html
 node -e 'require("http").createServer((_, answer) => answer.end(require("fs").readFileSync("page.html"))).listen(5000, "127.0.0.1")' &
 shows http://127.0.0.1:5000/ one
 
 step "And from a web server"
-program 'A page that shows bookings as they come in' 2 "s|</script>|&$told|"
+program 'A page that shows bookings as they come in' 2 "s|</script>|&$logging_script|"
 command dotnet run --no-build program.cs --urls http://127.0.0.1:5001 &
 shows http://127.0.0.1:5001/ two

@@ -5,7 +5,7 @@ using RestReplicas.Local.Import;
 
 namespace RestReplicas.Cluster.Tests.Balancing;
 
-/// <summary>The script of compose/ that moves a collection. It takes half a minute, so <c>tests/release moving</c> runs it.</summary>
+/// <summary>The script of compose/ that moves a collection. <c>tests/release moving</c> runs it with more documents.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class MoveCollectionTests(RoutedClusters clusters) : IClassFixture<RoutedClusters>
 {
