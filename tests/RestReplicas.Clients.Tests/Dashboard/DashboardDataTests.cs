@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The pages of the dashboard that show and change documents.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>Filters select what their words say, in lists, totals and deletions.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardFilterTests(ServedCluster served) : DashboardShopTest(served)
 {
     [Fact]
@@ -99,7 +99,7 @@ public sealed class DashboardFilterTests(ServedCluster served) : DashboardShopTe
         await Expect(Ids).ToHaveTextAsync(["1"]);
     }
 
-    [Theory, Tier(Tier.Extended)]
+    [Theory]
     [InlineData("Europe/Berlin", "2026-12-27", "2026-12-26T23:00:00Z", 24)]
     [InlineData("America/New_York", "2026-11-01", "2026-11-01T04:00:00Z", 25)]
     [InlineData("America/Santiago", "2026-09-06", "2026-09-06T04:00:00Z", 23)] // this day has no midnight

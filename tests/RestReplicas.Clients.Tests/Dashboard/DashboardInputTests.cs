@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The form stores the numbers, times and lines that the user means.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardInputTests(ServedCluster served) : DashboardShopTest(served)
 {
     private ILocator Question => Page.Locator(".question p");

@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The editor keeps what others have written meanwhile.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardMergeTests(ServedCluster served) : DashboardShopTest(served)
 {
     private ILocator Conflicts => Page.Locator(".conflict legend");

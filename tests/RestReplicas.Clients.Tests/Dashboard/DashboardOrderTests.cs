@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The list of orders, and the schema that is proposed for them.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardOrderTests(ServedCluster served) : DashboardShopTest(served)
 {
     [Theory]

@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The dashboard proposes and changes schemas, and makes forms from them.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardSchemaTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -5,7 +5,7 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 
 /// <summary>The daily tasks of a hotel's reception, by clicks and plain words alone.</summary>
 [Collection(OutsideClients.Name)]
-[Tier(Tier.Full)]
+[Tier(Tier.Extended)]
 public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(served)
 {
     [Fact]

@@ -8,7 +8,7 @@ public sealed class CurrentReadTests : BalancedTest
     [Fact]
     public Task Another_client_reads_each_write_through_both_balancers() => WriteAndRead(times: 500);
 
-    [Fact, Tier(Tier.Release)]
+    [Fact, Tier(Tier.Extended)]
     public Task Another_client_reads_each_of_ten_thousand_writes() => WriteAndRead(times: 10_000);
 
     [Fact]

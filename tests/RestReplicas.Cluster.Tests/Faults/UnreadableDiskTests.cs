@@ -5,7 +5,7 @@ namespace RestReplicas.Cluster.Tests.Faults;
 public sealed class UnreadableDiskTests : ClusterTest
 {
     /// <summary>Wherever in the start the disk begins to fail: at each of its reads, until there is a start that needs no more of them.</summary>
-    [Theory, Tier(Tier.Release)]
+    [Theory, Tier(Tier.Extended)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_start_with_disk_read_errors_exits_with_code_1_and_loses_no_data(bool stopped)

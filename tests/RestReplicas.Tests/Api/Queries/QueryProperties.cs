@@ -138,7 +138,7 @@ public class QueryProperties
     }
 
     /// <summary>An upgrade moves them in indexes in the background, and lists and writes go on meanwhile.</summary>
-    [Theory, Tier(Tier.Full)]
+    [Theory, Tier(Tier.Extended)]
     [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
     [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
     [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
