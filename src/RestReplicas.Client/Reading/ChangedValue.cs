@@ -15,7 +15,7 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
     private const string AsView = "Write a view of a private list with [JsonInclude] and =>, and name the list after it.";
     private const string OwnContext = "With your own JSON context or resolver, it needs [JsonInclude] and an internal or public setter.";
 
-    /// <summary>Why the value could not be read; null if nothing has failed.</summary>
+    /// <summary>Why the serializer cannot create the value; null if it can.</summary>
     public Exception? Failure { get; init; }
 
     /// <param name="preserves">Whether <see cref="ReplicaStoreOptions.PreserveStoredValues"/> is set.</param>
@@ -29,8 +29,7 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
         var unread = $"The serializer does not read {name}.";
         return Property switch
         {
-            _ when Failure is NotSupportedException or InvalidOperationException => $"Reading {name} fails: {Failure.Message} {Creatable}",
-            _ when Failure is not null => $"Reading {name} fails: {Failure.Message} Correct the stored value, or the property.",
+            _ when Failure is not null => $"Reading {name} fails: {Failure.Message} {Creatable}",
             { Member.Property.IsExtensionData: true } => $"{unread} Give it a public setter.",
             _ when Stacks.HasStacks(Property.Member.Type) => $"The serializer reverses the stack in {name}. Store it as a list.",
             { IsRead: true } =>

@@ -6,78 +6,88 @@ namespace RestReplicas.Client.Reading;
 /// <summary>Removes fields from a stored document before it is read. Unlike a converter, that works with any JSON context.</summary>
 internal static class FieldRemover
 {
-    /// <summary>Returns the fields of an object that stay.</summary>
-    private delegate List<Field> Choice(List<Field> fields, ReadType type);
+    /// <param name="json">The field's value, without the fields that were removed inside it.</param>
+    private delegate bool Removes(ReadProperty property, string json);
 
     /// <param name="properties">Their names in C#.</param>
     public static byte[] Without(ISet<string> properties, ReadOnlySpan<byte> json, ReadType type) =>
-        Rewrite(json, type, (fields, _) => fields.FindAll(field => field.Property?.IsIn(properties) != true));
+        Rewrite(json, type, (property, _) => property.IsIn(properties));
 
-    /// <summary>Removes the innermost values that have no public setter, and whose reading fails.</summary>
+    /// <summary>
+    /// Removes the innermost values without a public setter that no data could make readable, and the discarded ones whose reading fails.
+    /// Other data that does not fit stays, and makes the document unreadable.
+    /// </summary>
     /// <param name="failures">Receives their properties, each with the reason.</param>
-    public static byte[] WithoutFailing(ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures) =>
-        Rewrite(json, type, (fields, owner) => ChooseReadable(fields, owner, failures));
+    public static byte[] WithoutFailing(
+        ISet<string> discarded, ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures)
+    {
+        return Rewrite(json, type, (property, value) =>
+        {
+            if (property is { HasPublicSetter: false, IsSet: true } && FindFailure(property, value) is { } failure)
+            {
+                failures[property] = failure;
+                return true;
+            }
 
-    private static byte[] Rewrite(ReadOnlySpan<byte> json, ReadType type, Choice choose) =>
-        Encoding.UTF8.GetBytes(Rewrite(JsonText.Parse(json), type, choose));
+            return false;
+        });
 
-    private static string Rewrite(JsonElement json, ReadType? type, Choice choose)
+        Exception? FindFailure(ReadProperty property, string value) => property.IsIn(discarded)
+            ? TryToRead(property, value)
+            : FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), TypeOf(property));
+    }
+
+    private static byte[] Rewrite(ReadOnlySpan<byte> json, ReadType type, Removes removes) =>
+        Encoding.UTF8.GetBytes(Rewrite(JsonText.Parse(json), type, removes));
+
+    private static string Rewrite(JsonElement json, ReadType? type, Removes removes)
     {
         switch (json.ValueKind, type?.Contract.Kind)
         {
             case (JsonValueKind.Array, JsonTypeInfoKind.Enumerable):
-                return $"[{string.Join(',', json.EnumerateArray().Select(element => Rewrite(element, type!.Items, choose)))}]";
+                return $"[{string.Join(',', json.EnumerateArray().Select(element => Rewrite(element, type!.Items, removes)))}]";
             case (JsonValueKind.Object, JsonTypeInfoKind.Dictionary):
-                return Write(json.EnumerateObject().Select(entry => new Field(entry.Name, Rewrite(entry.Value, type!.Items, choose))));
+                return Write(json.EnumerateObject().Select(entry => (entry.Name, Rewrite(entry.Value, type!.Items, removes))));
             case (JsonValueKind.Object, JsonTypeInfoKind.Object):
                 var actual = type!.TypeOfStored(json);
-                var fields =
+                return Write(
                     from field in json.EnumerateObject()
                     let property = actual.PropertyOf(field.Name)
-                    let inner = property is { IsRead: true } ? ReadType.Of(property.Member) : null
-                    select new Field(field.Name, Rewrite(field.Value, inner, choose), property);
-                return Write(choose([.. fields], type));
+                    let value = Rewrite(field.Value, TypeOf(property), removes)
+                    where property is null || !removes(property, value)
+                    select (field.Name, value));
             default:
                 return json.GetRawText();
         }
     }
 
-    /// <summary>Tries the fields in turn, because only the serializer knows which constructors, converters and setters it calls.</summary>
-    private static List<Field> ChooseReadable(List<Field> fields, ReadType type, Dictionary<ReadProperty, Exception> failures)
+    /// <summary>Returns null unless the serializer reads the property with its type's contract.</summary>
+    private static ReadType? TypeOf(ReadProperty? property) => property is { IsRead: true } ? ReadType.Of(property.Member) : null;
+
+    /// <summary>Returns why the value, or one inside it, has a type that the serializer can never create; null if none has.</summary>
+    private static Exception? FindUncreatable(JsonElement json, ReadType? declared)
     {
-        var optional = fields.FindAll(field => field.Property is { HasPublicSetter: false, IsSet: true });
-        var removed = optional.ToHashSet();
-        if (optional is [] || FindFailure(fields.Except(removed), type) is not null)
+        if (declared is null || json.ValueKind == JsonValueKind.Null)
         {
-            return fields;
+            return null;
         }
 
-        foreach (var field in optional)
+        var type = json.ValueKind == JsonValueKind.Object ? declared.TypeOfStored(json) : declared;
+        IEnumerable<Exception?> inside = json.ValueKind switch
         {
-            removed.Remove(field);
-            if (FindFailure(fields.Except(removed), type) is not { } failure)
-            {
-                continue;
-            }
-
-            // With [JsonInclude], the program has asked for the value, so data that does not fit makes the document unreadable.
-            if (field.Property!.IsIncluded && failure is not (NotSupportedException or InvalidOperationException))
-            {
-                return fields;
-            }
-
-            removed.Add(field);
-            failures[field.Property] = failure;
-        }
-
-        return [.. fields.Except(removed)];
+            JsonValueKind.Array => json.EnumerateArray().Select(element => FindUncreatable(element, type.Items)),
+            JsonValueKind.Object =>
+                json.EnumerateObject().Select(field => FindUncreatable(field.Value, type.Items ?? TypeOf(type.PropertyOf(field.Name)))),
+            _ => [],
+        };
+        return type.CreationFailure ?? inside.FirstOrDefault(failure => failure is not null);
     }
 
-    private static Exception? FindFailure(IEnumerable<Field> fields, ReadType type)
+    private static Exception? TryToRead(ReadProperty property, string json)
     {
         try
         {
-            WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(Write(fields)), type.Contract);
+            property.Member.Read(json);
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
@@ -86,8 +96,6 @@ internal static class FieldRemover
         }
     }
 
-    private static string Write(IEnumerable<Field> fields) =>
+    private static string Write(IEnumerable<(string Name, string Json)> fields) =>
         $"{{{string.Join(',', fields.Select(field => $"{JsonText.Quote(field.Name)}:{field.Json}"))}}}";
-
-    private sealed record Field(string Name, string Json, ReadProperty? Property = null);
 }

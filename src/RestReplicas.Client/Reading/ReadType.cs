@@ -12,6 +12,7 @@ internal sealed class ReadType
     private readonly Dictionary<string, ReadProperty> _properties;
     private readonly HashSet<string> _fieldNames;
     private readonly Lazy<bool> _mayChangeValues;
+    private readonly Lazy<Exception?> _creationFailure;
 
     private ReadType(JsonTypeInfo contract)
     {
@@ -24,6 +25,7 @@ internal sealed class ReadType
         var unread = contract.Properties.FirstOrDefault(property => property is { IsExtensionData: true, Set: null });
         UnreadExtensionData = unread is null ? null : new ReadProperty(contract, unread);
         _mayChangeValues = new(() => Reachable.Any(type => !type.IsPlain));
+        _creationFailure = new(FindCreationFailure);
     }
 
     public JsonTypeInfo Contract { get; }
@@ -33,6 +35,9 @@ internal sealed class ReadType
 
     /// <summary>False for most types: their values are simply assigned, so that their documents need no comparison.</summary>
     public bool MayChangeValues => _mayChangeValues.Value;
+
+    /// <summary>Why the serializer can never create the type, whatever is stored; null if it can.</summary>
+    public Exception? CreationFailure => _creationFailure.Value;
 
     /// <summary>The type of a list's elements, or of a dictionary's values; null if it is not known.</summary>
     public ReadType? Items => field ??= FindItems();
@@ -90,6 +95,29 @@ internal sealed class ReadType
         && StoredMember.ContractOf(type, Contract.Options) is { } contract
             ? Of(contract)
             : null;
+
+    /// <summary>The serializer checks that it can create a type before it reads on. So JSON that ends there runs no constructor.</summary>
+    private Exception? FindCreationFailure()
+    {
+        if (Contract is { Kind: JsonTypeInfoKind.None } or { CreateObject: not null })
+        {
+            return null;
+        }
+
+        try
+        {
+            JsonSerializer.Deserialize(Contract.Kind == JsonTypeInfoKind.Enumerable ? "[" : "{", Contract);
+            return null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+        catch (Exception error) when (error is NotSupportedException or InvalidOperationException)
+        {
+            return error;
+        }
+    }
 
     private HashSet<ReadType> AddReachable(HashSet<ReadType> found)
     {

@@ -24,7 +24,7 @@ internal static class TypedRead
         catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
         {
             failures = [];
-            json = FieldRemover.WithoutFailing(json, ReadType.Of(contract), failures);
+            json = FieldRemover.WithoutFailing(discarded, json, ReadType.Of(contract), failures);
             if (failures.Count == 0)
             {
                 throw;

@@ -7,7 +7,13 @@ namespace RestReplicas.Clients.Tests.DotNet.Reading;
 /// <summary>A type with the property <c>Visits</c>, and a method <c>Create</c> that gives all other properties a value.</summary>
 /// <param name="IsReadable">Whether the manual promises that <c>PreserveStoredValues</c> reads it.</param>
 /// <param name="Size">The number of its values, with those of the types in it.</param>
-internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size);
+/// <param name="Misfits">For each value in it whose type can be created.</param>
+internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size, IReadOnlyList<Misfit> Misfits);
+
+/// <summary>A stored value that does not fit its property.</summary>
+/// <param name="Path">The names and indexes that lead to it.</param>
+/// <param name="IsReadByDefault">Whether each property on the path is read without <c>PreserveStoredValues</c>.</param>
+internal sealed record Misfit(string[] Path, string Json, bool IsReadByDefault = true);
 
 /// <summary>Writes classes in the shapes that programs use, and compiles them.</summary>
 internal sealed class ClassGenerator(Random random)
@@ -30,16 +36,16 @@ internal sealed class ClassGenerator(Random random)
 
     private static readonly Value[] Values =
     [
-        new("int", "7", "1"),
+        new("int", "7", "1") { Misfits = [new([], "3000000000"), new([], "1.5"), new([], "null")] },
         new("bool", "false", "true"),
         new("decimal?", "null", "2.5m"),
-        new("string", "\"JPY\"", "\"EUR\""),
+        new("string", "\"JPY\"", "\"EUR\"") { Misfits = [new([], "7")] },
         new("Guid", "Guid.NewGuid()", "Guid.NewGuid()"),
         new("DateTime", "DateTime.UnixEpoch", "DateTime.UtcNow"),
         new("DayOfWeek", "DayOfWeek.Friday", "DayOfWeek.Monday"),
-        new("Money", "new(1.50m, \"JPY\")", "new(0, \"EUR\")"),
+        new("Money", "new(1.50m, \"JPY\")", "new(0, \"EUR\")") { Misfits = [new(["amount"], "\"much\"")] },
         new("int[]", "[3, 1]", "[]"),
-        new("List<int>", "[3, 1, 3]", "[9]"),
+        new("List<int>", "[3, 1, 3]", "[9]") { Misfits = [new(["1"], "\"one\"")] },
         new("List<int>", "[]", "[9]"),
         new("IReadOnlyList<string>", "[\"b\", \"a\"]", "[]"),
         new("ImmutableList<int>", "[3, 1]", "[]"),
@@ -50,9 +56,9 @@ internal sealed class ClassGenerator(Random random)
         new("ConcurrentDictionary<int, int>", "new() { [75] = 1, [1] = 2, [38] = 3 }", "new()"),
         new("Stack<int>", "new(new[] { 1, 2, 3 })", "new()"),
         new("List<Stack<int>>", "[new(new[] { 1, 2 })]", "[]", IsReadable: false),
-        new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false),
-        new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false),
-        new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false),
+        new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false) { Misfits = [] },
+        new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false) { Misfits = [] },
+        new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false) { Misfits = [] },
     ];
 
     private static readonly Shape[] Shapes =
@@ -62,12 +68,12 @@ internal sealed class ClassGenerator(Random random)
         new("public TYPE NAME { get; private set; } = INITIAL;"),
         new("public TYPE NAME { get; protected init; } = INITIAL;"),
         new("[JsonInclude] public TYPE NAME { get; internal set; } = INITIAL;"),
-        new("public TYPE NAME { get; } = INITIAL;"),
+        new("public TYPE NAME { get; } = INITIAL;", IsReadByDefault: false),
         new("[JsonInclude] public TYPE NAME { get; } = INITIAL;"),
         new("readonly TYPE _NAME = INITIAL; [JsonInclude] public TYPE NAME => _NAME;"),
         new("TYPE _NAME = INITIAL; public TYPE NAME { get => _NAME; private set => _NAME = value; }", ReadsStacks: false),
-        new("readonly TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false),
-        new("TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false),
+        new("readonly TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false, IsReadByDefault: false),
+        new("TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false, IsReadByDefault: false),
         new("public TYPE NAME { get; }", ReadsStacks: false, IsParameter: true),
         new("public TYPE NAME { get; private set; }", ReadsStacks: false, IsParameter: true),
     ];
@@ -115,7 +121,9 @@ internal sealed class ClassGenerator(Random random)
             }
 
             """;
-        _classes.Add(new(name, source, properties.TrueForAll(each => each.IsReadable), properties.Sum(each => each.Value.Size)));
+        var isReadable = properties.TrueForAll(each => each.IsReadable);
+        var size = properties.Sum(each => each.Value.Size);
+        _classes.Add(new(name, source, isReadable, size, [.. properties.SelectMany(each => each.Misfits)]));
     }
 
     public Assembly Compile()
@@ -142,23 +150,32 @@ internal sealed class ClassGenerator(Random random)
         var sample = $"{inner.Name}.Create()";
         Value[] values =
         [
-            new(inner.Name, sample, sample),
-            new($"List<{inner.Name}>", $"[{sample}, {sample}]", "[]"),
-            new($"Dictionary<string, {inner.Name}>", $$"""new() { ["a"] = {{sample}} }""", "[]"),
+            new(inner.Name, sample, sample) { Misfits = inner.Misfits },
+            new($"List<{inner.Name}>", $"[{sample}, {sample}]", "[]") { Misfits = Below("1") },
+            new($"Dictionary<string, {inner.Name}>", $$"""new() { ["a"] = {{sample}} }""", "[]") { Misfits = Below("a") },
         ];
         return Choose(values) with { IsReadable = inner.IsReadable, Size = inner.Size * 2 };
+
+        List<Misfit> Below(string name) => [.. inner.Misfits.Select(misfit => misfit with { Path = [name, .. misfit.Path] })];
     }
 
     private T Choose<T>(IReadOnlyList<T> all) => all[random.Next(all.Count)];
 
-    private sealed record Value(string Type, string Sample, string Initial, bool IsReadable = true, int Size = 1);
+    private sealed record Value(string Type, string Sample, string Initial, bool IsReadable = true, int Size = 1)
+    {
+        public IReadOnlyList<Misfit> Misfits { get; init; } = [new([], "\"Refunded\"")];
+    }
 
-    private sealed record Shape(string Source, bool IsReadable = true, bool ReadsStacks = true, bool IsParameter = false);
+    private sealed record Shape(
+        string Source, bool IsReadable = true, bool ReadsStacks = true, bool IsParameter = false, bool IsReadByDefault = true);
 
     private sealed record Property(string Name, Shape Shape, Value Value)
     {
         public bool IsReadable =>
             Shape.IsReadable && Value.IsReadable && (Shape.ReadsStacks || !Value.Type.Contains("Stack", StringComparison.Ordinal));
+
+        public IEnumerable<Misfit> Misfits => Value.Misfits.Select(misfit => new Misfit(
+            [JsonNamingPolicy.CamelCase.ConvertName(Name), .. misfit.Path], misfit.Json, misfit.IsReadByDefault && Shape.IsReadByDefault));
 
         public string Declaration =>
             new StringBuilder(Shape.Source).Replace("TYPE", Value.Type).Replace("NAME", Name).Replace("INITIAL", Value.Initial).ToString();

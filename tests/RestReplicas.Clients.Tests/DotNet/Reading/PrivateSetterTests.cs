@@ -1,3 +1,4 @@
+using RestReplicas.Client;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
 namespace RestReplicas.Clients.Tests.DotNet.Reading;
@@ -21,8 +22,8 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
     [InlineData("""{"title":"Tea","included":{"value":"other"}}""", "'included'.*JsonConstructor")]
     [InlineData("""{"title":"Tea","frame":{"width":1,"content":{}}}""", "'frame'.*JsonDerivedType")]
     [InlineData("""{"title":"Tea","author":{"value":"ann"}}""", "'author'.*JsonConstructor")]
-    [InlineData("""{"title":"Tea","related":[{"title":"Pot","views":"many"}]}""", "'related.0.views'.*Correct the stored value")]
-    public async Task A_value_whose_reading_fails_is_left_out_and_counts_as_dropped(string json, string advice)
+    [InlineData("""{"title":"Tea","related":[{"title":"Pot","slug":{"value":"x"}}]}""", "'related.0.slug'.*JsonConstructor")]
+    public async Task A_value_whose_type_can_never_be_created_is_left_out_and_counts_as_dropped(string json, string advice)
     {
         var posts = await Given<Post>(json);
 
@@ -31,6 +32,33 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         Assert.Matches(advice, Assert.Single(Warnings));
         await Assert.ThrowsAsync<InvalidOperationException>(() => posts.UpdateAsync("0", same => same, Cancelled));
         Assert.Equal([json], await Stored());
+    }
+
+    [Theory]
+    [InlineData("""{"title":"Tea","views":"many"}""")]
+    [InlineData("""{"title":"Tea","views":3000000000}""")]
+    [InlineData("""{"title":"Tea","day":"Someday"}""")]
+    [InlineData("""{"title":"Tea","related":[{"title":"Pot","views":"many"}]}""")]
+    [InlineData("""{"title":"Tea","slug":{"value":"other"},"views":"many"}""")]
+    [InlineData("""{"title":"Tea","frame":{"width":"wide"}}""")]
+    [InlineData("""{"title":"Tea","rating":{"stars":6}}""")]
+    public async Task Data_that_does_not_fit_makes_the_document_unreadable_whatever_is_thrown(string json)
+    {
+        var posts = await Given<Post>(json);
+
+        await Assert.ThrowsAsync<UnreadableDocumentException>(() => posts.GetAsync("0", default, Cancelled));
+    }
+
+    [Fact]
+    public async Task A_discarded_value_is_left_out_only_if_it_does_not_fit()
+    {
+        await Put("0", """{"title":"Tea","views":"many","day":"Friday"}""");
+        using var store = new ReplicaStore(
+            new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit, DiscardedProperties = { "Views", "Day" } });
+
+        var post = (await store.Collection<Post>(Name).GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
+
+        Assert.Equal((0, DayOfWeek.Friday), (post.Views, post.Day));
     }
 
     [Fact]
@@ -88,6 +116,11 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
 
     internal sealed record Frame(int Width, ICloneable? Content);
 
+    internal sealed class Rating(int stars)
+    {
+        public int Stars { get; } = stars <= 5 ? stars : throw new InvalidOperationException("There are only five stars.");
+    }
+
     internal sealed class Post(string title)
     {
         public string Title { get; private set; } = title;
@@ -102,6 +135,13 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         public Email? Author { get; private set; }
 
         public int Views { get; private set; }
+
+        [JsonConverter(typeof(JsonStringEnumConverter<DayOfWeek>))]
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public DayOfWeek Day { get; private set; }
+
+        [JsonInclude]
+        public Rating? Rating { get; private set; }
 
         public Stack<int>? Drafts { get; private set; }
 

@@ -21,22 +21,18 @@ public sealed class ReadingProperties(ServedCluster cluster)
     [Fact]
     public async Task No_stored_value_changes_with_the_option_and_none_changes_in_silence_without_it()
     {
-        var generator = new ClassGenerator(new Random(Setting("SEED")));
-        while (generator.Classes.Count < 80 * Setting("ROUNDS"))
-        {
-            generator.Add();
-        }
-
-        var assembly = generator.Compile();
-        var check = typeof(ReadingProperties).GetMethod(nameof(Check), BindingFlags.Instance | BindingFlags.NonPublic)!;
-        foreach (var generated in generator.Classes)
-        {
-            var ofType = check.MakeGenericMethod(assembly.GetType(generated.Name)!).CreateDelegate<Func<GeneratedClass, bool, Task>>(this);
-            await ofType(generated, true);
-            await ofType(generated, false);
-        }
+        await CheckClasses(nameof(CheckWrites));
 
         Assert.Equal(5, _seen.Count); // all but a change with the option
+    }
+
+    /// <summary>A property that the default does not read cannot fail. Its value is reported as dropped, or changed.</summary>
+    [Fact]
+    public async Task A_stored_value_that_does_not_fit_makes_the_document_unreadable_with_and_without_the_option()
+    {
+        await CheckClasses(nameof(CheckMisfits));
+
+        Assert.Equal([(false, Outcome.Refused), (false, Outcome.ChangedWithWarning), (true, Outcome.Refused)], _seen.Order());
     }
 
     private static int Setting(string name) => int.Parse(Environment.GetEnvironmentVariable(name) ?? "1", CultureInfo.InvariantCulture);
@@ -52,7 +48,74 @@ public sealed class ReadingProperties(ServedCluster cluster)
         _ => [path],
     };
 
-    private async Task Check<T>(GeneratedClass generated, bool preserves)
+    private static bool IsReported(string[] path, RecordingLogs logs) =>
+        path.Any(name => logs.Text.Contains($".{name}\"", StringComparison.OrdinalIgnoreCase));
+
+    private static T Create<T>() => (T)typeof(T).GetMethod("Create")!.Invoke(null, null)!;
+
+    private static void Replace(JsonNode owner, string[] path, JsonNode? value)
+    {
+        switch (owner, path)
+        {
+            case (JsonArray array, [var index]):
+                array[int.Parse(index, CultureInfo.InvariantCulture)] = value;
+                break;
+            case (_, [var name]):
+                owner[name] = value;
+                break;
+            default:
+                Replace(owner is JsonArray ? owner[int.Parse(path[0], CultureInfo.InvariantCulture)]! : owner[path[0]]!, path[1..], value);
+                break;
+        }
+    }
+
+    /// <param name="method">A generic method of this class.</param>
+    private async Task CheckClasses(string method)
+    {
+        var generator = new ClassGenerator(new Random(Setting("SEED")));
+        while (generator.Classes.Count < 80 * Setting("ROUNDS"))
+        {
+            generator.Add();
+        }
+
+        var assembly = generator.Compile();
+        var check = typeof(ReadingProperties).GetMethod(method, BindingFlags.Instance | BindingFlags.NonPublic)!;
+        foreach (var generated in generator.Classes)
+        {
+            var ofType = check.MakeGenericMethod(assembly.GetType(generated.Name)!).CreateDelegate<Func<GeneratedClass, bool, Task>>(this);
+            await ofType(generated, true);
+            await ofType(generated, false);
+        }
+    }
+
+    /// <summary>Reads from scripted nodes, because there are hundreds of documents.</summary>
+    private async Task CheckMisfits<T>(GeneratedClass generated, bool preserves)
+        where T : notnull
+    {
+        var stored = "";
+        using var logs = new RecordingLogs();
+        using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
+        var nodes = new ScriptedNodes(_ => ScriptedNodes.Answer(HttpStatusCode.OK, stored));
+        nodes.Options.Nodes = "http://n1";
+        nodes.Options.PreserveStoredValues = preserves;
+        using var http = new HttpClient(nodes);
+        using var store = new ReplicaStore(nodes.Options, http, loggers.CreateLogger<ReplicaStore>());
+        foreach (var misfit in generated.Misfits)
+        {
+            var document = JsonSerializer.SerializeToNode(Create<T>(), nodes.Options.SerializerOptions)!;
+            Replace(document, misfit.Path, JsonNode.Parse(misfit.Json));
+            stored = document.ToJsonString();
+
+            var error = await Record.ExceptionAsync(() => store.Collection<T>("misfits").GetAsync("1", default, Cancelled));
+
+            var details = $"preserves: {preserves}, at {string.Join('.', misfit.Path)}\n{generated.Source}{stored}\n{error}{logs.Text}";
+            var mayBeUnread = !preserves && !misfit.IsReadByDefault;
+            Assert.True(error is UnreadableDocumentException || (error is null && mayBeUnread && IsReported(misfit.Path, logs)), details);
+            _seen.Add((preserves, error is null ? Outcome.ChangedWithWarning : Outcome.Refused));
+        }
+    }
+
+    private async Task CheckWrites<T>(GeneratedClass generated, bool preserves)
         where T : notnull
     {
         using var logs = new RecordingLogs();
@@ -63,7 +126,7 @@ public sealed class ReadingProperties(ServedCluster cluster)
         var typed = store.Collection<T>("generated-classes");
         foreach (var write in new[] { GetAndPut, Update })
         {
-            await typed.PutAsync("1", (T)typeof(T).GetMethod("Create")!.Invoke(null, null)!, cancellationToken: Cancelled);
+            await typed.PutAsync("1", Create<T>(), cancellationToken: Cancelled);
             var expected = await Stored();
 
             var error = await Record.ExceptionAsync(write);
@@ -74,12 +137,11 @@ public sealed class ReadingProperties(ServedCluster cluster)
             var details = $"preserves: {preserves}\n{generated.Source}{expected.ToJsonString()}\n{after.ToJsonString()}\n{error}";
             Assert.True(error is null or UnreadableDocumentException or InvalidOperationException, details);
             Assert.True(error is null || !(preserves && generated.IsReadable), details);
-            Assert.True(changes is [] || (error is null && !preserves && changes.TrueForAll(IsReported)), details + logs.Text);
+            var areReported = changes.TrueForAll(path => IsReported(path, logs));
+            Assert.True(changes is [] || (error is null && !preserves && areReported), details + logs.Text);
             var ofSuccess = changes is [] ? Outcome.Kept : Outcome.ChangedWithWarning;
             _seen.Add((preserves, error is null ? ofSuccess : Outcome.Refused));
         }
-
-        bool IsReported(string[] path) => path.Any(name => logs.Text.Contains($".{name}\"", StringComparison.OrdinalIgnoreCase));
 
         async Task<JsonObject> Stored() => (await store.Collection<JsonObject>(typed.Name).GetAsync("1", default, Cancelled))!.Value;
 
