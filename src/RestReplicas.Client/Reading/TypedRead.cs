@@ -40,7 +40,7 @@ internal static class TypedRead
         }
 
         var copy = WholeNumbers.Deserialize(json, contract)!;
-        var isUnchanged = preserves && IsWrittenAs(stored, copy, contract);
+        var isUnchanged = IsWrittenAs(stored, copy, contract);
         return (value, isUnchanged ? [] : new ReadComparison(discarded, failures ?? []).Run(JsonText.Parse(stored), copy, contract));
     }
 

@@ -1,4 +1,5 @@
 using RestReplicas.Client;
+using RestReplicas.Client.Json;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
 namespace RestReplicas.Clients.Tests.DotNet.Reading;
@@ -74,6 +75,25 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
     }
 
     [Fact]
+    public void Reading_a_class_with_a_constructor_allocates_no_more_than_with_the_option()
+    {
+        Assert.InRange(BytesOfRead(preserves: false), 1, BytesOfRead(preserves: true));
+
+        static long BytesOfRead(bool preserves)
+        {
+            var options = new ReplicaStoreOptions { PreserveStoredValues = preserves };
+            var format = DocumentFormat<Visitor>.Of(options.SerializerOptions);
+            var json = format.Write(new Visitor("Ann", "Oslo"));
+            return Enumerable.Range(0, 20).Min(_ =>
+            {
+                var before = GC.GetAllocatedBytesForCurrentThread();
+                format.Read(json.Span, options);
+                return GC.GetAllocatedBytesForCurrentThread() - before;
+            });
+        }
+    }
+
+    [Fact]
     public async Task Unknown_fields_stay_if_extension_data_has_no_setter()
     {
         const string Json = """{"visits":1,"phone":"555-0100"}""";
@@ -98,6 +118,13 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
             Prices.Add(price);
             return this;
         }
+    }
+
+    internal sealed class Visitor(string name, string city)
+    {
+        public string Name { get; private set; } = name;
+
+        public string City { get; private set; } = city;
     }
 
     internal sealed class Slug(string text)
