@@ -12,6 +12,9 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
         "Each type in it needs a constructor with [JsonConstructor] whose parameters are named after its properties, or a public one "
         + "without parameters. An interface or an abstract class needs [JsonDerivedType], and a list a type such as IReadOnlyList.";
 
+    private const string Include =
+        "Add [JsonInclude] to read it into the field with its name, unless it is a cached result or a list of events.";
+
     private const string AsView = "Write a view of a private list with [JsonInclude] and =>, and name the list after it.";
     private const string OwnContext = "With your own JSON context or resolver, it needs [JsonInclude] and an internal or public setter.";
 
@@ -41,7 +44,8 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
                 $"{unread} It needs a field with its name and its type, or a private setter. {Creatable}",
             { IsIncluded: true } or { Declaration: PropertyInfo { CanWrite: true } } => $"{unread} {Creatable}",
             { IsAutomatic: true } when preserves => $"{unread} {Creatable}",
-            _ => $"{unread} Add [JsonInclude] to read it into the field with its name, unless it is a cached result or a list of events.",
+            { IsAutomatic: true } => $"{unread} {Include} If it is computed from other properties, write it with => instead.",
+            _ => $"{unread} {Include}",
         };
     }
 }

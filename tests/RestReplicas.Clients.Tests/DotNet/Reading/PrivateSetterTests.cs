@@ -94,6 +94,16 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
     }
 
     [Fact]
+    public async Task The_warning_for_a_total_with_an_initializer_names_the_arrow()
+    {
+        var items = await Given<Item>("""{"count":3,"price":2,"total":2}""");
+
+        await items.GetAsync("0", default, Cancelled);
+
+        Assert.Matches("Item.Total.*computed from other properties, write it with =>", Assert.Single(Warnings));
+    }
+
+    [Fact]
     public async Task Unknown_fields_stay_if_extension_data_has_no_setter()
     {
         const string Json = """{"visits":1,"phone":"555-0100"}""";
@@ -125,6 +135,11 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         public string Name { get; private set; } = name;
 
         public string City { get; private set; } = city;
+    }
+
+    internal sealed record Item(int Count, decimal Price)
+    {
+        public decimal Total { get; } = Count * Price;
     }
 
     internal sealed class Slug(string text)
