@@ -36,8 +36,8 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
             { Member.Property.IsExtensionData: true } => $"{unread} Give it a public setter.",
             _ when Stacks.HasStacks(Property.Member.Type) => $"The serializer reverses the stack in {name}. Store it as a list.",
             { IsRead: true } =>
-                $"A constructor, a setter, an initializer or a callback changes {name}. Let it keep the stored value, or correct that "
-                + $"value with a patch. {AsView}",
+                $"A constructor, a setter or an initializer changes {name}. Let it keep the stored value. To change old values on purpose, "
+                + $"implement IJsonOnDeserialized. {AsView}",
             { HasOwnResolver: true } => $"{unread} {OwnContext}",
             { Declaration: PropertyInfo declared } when PrivateState.IsView(declared) => $"{unread} {AsView}",
             { IsIncluded: true, IsAutomatic: false } =>

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Members;
+using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Reading;
 
@@ -11,6 +12,7 @@ namespace RestReplicas.Client.Reading;
 internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProperty, Exception> failures)
 {
     private readonly List<ChangedValue> _changes = [];
+    private readonly List<string> _unchecked = [];
     private readonly List<string> _path = [];
 
     /// <summary>Whether a property on the path has no public setter.</summary>
@@ -22,6 +24,10 @@ internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProp
         Compare(stored, copy, document with { NumberHandling = contract.Options.NumberHandling });
         return _changes;
     }
+
+    /// <summary>After <see cref="Run"/>, whether the whole value at a path is known to be the stored one.</summary>
+    public bool HasKept(string path) => !_changes.Select(change => change.Path).Concat(_unchecked).Any(other =>
+        FieldPath.IsWithin(path, other, StringComparison.Ordinal) || FieldPath.IsWithin(other, path, StringComparison.Ordinal));
 
     /// <summary>Records the changes of the properties inside a value. Returns false if it differs apart from those.</summary>
     private bool Compare(JsonElement stored, object? value, StoredMember member)
@@ -85,6 +91,7 @@ internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProp
     private void CompareProperty(JsonElement stored, object owner, ReadProperty property)
     {
         var member = property.Member;
+        var depth = _path.Count;
         try
         {
             if (member.Property!.IsExtensionData)
@@ -107,6 +114,7 @@ internal sealed class ReadComparison(ISet<string> discarded, Dictionary<ReadProp
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // The type's getter or converter throws. It also does so in a write, so nothing can be lost.
+            _unchecked.Add(string.Join('.', _path.Take(depth)));
         }
     }
 

@@ -36,6 +36,9 @@ internal sealed class ReadType
     /// <summary>False for most types: their values are simply assigned, so that their documents need no comparison.</summary>
     public bool MayChangeValues => _mayChangeValues.Value;
 
+    /// <summary>Whether the type, or one inside it, has an <see cref="IJsonOnDeserialized"/> callback.</summary>
+    public bool HasCallbacks => Reachable.Any(type => type.Contract.OnDeserialized is not null);
+
     /// <summary>Why the serializer can never create the type, whatever is stored; null if it can.</summary>
     public Exception? CreationFailure => _creationFailure.Value;
 
@@ -53,7 +56,6 @@ internal sealed class ReadType
     private bool IsPlain =>
         _properties.Values.All(property => property.IsPlain || property.IsComputed)
         && UnreadExtensionData is null
-        && Contract.OnDeserialized is null
         && !Stacks.IsStack(Contract.Type);
 
     public static ReadType Of(JsonTypeInfo contract) => Known.GetValue(contract, static known => new ReadType(known));

@@ -40,8 +40,38 @@ internal static class TypedRead
         }
 
         var copy = WholeNumbers.Deserialize(json, contract)!;
-        var isUnchanged = IsWrittenAs(stored, copy, contract);
-        return (value, isUnchanged ? [] : new ReadComparison(discarded, failures ?? []).Run(JsonText.Parse(stored), copy, contract));
+        if (IsWrittenAs(stored, copy, contract))
+        {
+            return (value, []);
+        }
+
+        var document = JsonText.Parse(stored);
+        var changes = new ReadComparison(discarded, failures ?? []).Run(document, copy, contract);
+        var mayBeDeliberate = changes is not [] && ReadType.Of(contract).HasCallbacks;
+        if (mayBeDeliberate && CompareBeforeCallbacks(document, json, contract, discarded) is { } before)
+        {
+            changes.RemoveAll(change => before.HasKept(change.Path));
+        }
+
+        return (value, changes);
+    }
+
+    /// <summary>Returns null if the object cannot be read without its callbacks.</summary>
+    /// <param name="json">The stored document, without the values that are left out.</param>
+    private static ReadComparison? CompareBeforeCallbacks(
+        JsonElement stored, ReadOnlySpan<byte> json, JsonTypeInfo contract, ISet<string> discarded)
+    {
+        try
+        {
+            var bare = Callbacks.RemoveFrom(contract);
+            var comparison = new ReadComparison(discarded, failures: []);
+            comparison.Run(stored, WholeNumbers.Deserialize(json, bare)!, bare);
+            return comparison;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // a constructor may need what an inner callback has done
+        {
+            return null;
+        }
     }
 
     /// <summary>The usual case, which is quicker to see than by comparing each value.</summary>

@@ -110,6 +110,42 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
         Assert.Contains("with [JsonInclude] and =>", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_callback_may_upgrade_old_documents_at_any_depth()
+    {
+        const string Upgraded = """
+            {"version":2,"phone":"+47555","code":"a","others":[{"version":2,"phone":"+47777","code":"","others":[]}]}
+            """;
+        using var store = Open(new() { PreserveStoredValues = true });
+        foreach (var contacts in new[] { store.Collection<Contact>(Name), store.Collection(Name, WalletJson.Default.Contact) })
+        {
+            await Put("0", """{"version":1,"phone":"555","code":"a","others":[{"version":1,"phone":"777"}]}""");
+
+            await contacts.UpdateAsync("0", same => same, Cancelled);
+
+            var stored = await Raw.GetAsync("0", ReadConsistency.Linearizable, Cancelled);
+            Assert.True(JsonElement.DeepEquals(JsonElement.Parse(Upgraded), stored!.Value), $"{stored.Value}");
+        }
+    }
+
+    [Fact]
+    public async Task A_value_that_differs_before_and_after_the_callback_is_not_kept()
+    {
+        await Put("0", """{"version":1,"phone":"555","code":" a "}""");
+        using var store = Open(new() { PreserveStoredValues = true });
+
+        Assert.Matches("Contact.Code.*IJsonOnDeserialized", await Refusal(store.Collection<Contact>(Name)));
+    }
+
+    [Fact]
+    public async Task A_change_in_a_callback_causes_no_warning_without_the_option()
+    {
+        var contacts = await Given<Contact>("""{"version":1,"phone":"555"}""");
+
+        Assert.Equal("+47555", (await Get(contacts)).Phone);
+        Assert.Empty(Warnings);
+    }
+
     private static async Task<T> Get<T>(ReplicaCollection<T> collection)
         where T : notnull => (await collection.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
 
@@ -128,6 +164,23 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
         public Guid Id { get; } = Guid.NewGuid();
 
         public string Currency { get; } = "EUR";
+    }
+
+    internal sealed class Contact : IJsonOnDeserialized
+    {
+        public int Version { get; set; } = 2;
+
+        public string Phone { get; set; } = "";
+
+        public string Code { get; set => field = value.Trim(); } = "";
+
+        public List<Contact> Others { get; set; } = [];
+
+        public void OnDeserialized()
+        {
+            Phone = Version == 1 ? $"+47{Phone}" : Phone;
+            Version = 2;
+        }
     }
 
     internal sealed class Bill
@@ -177,5 +230,6 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
 
     [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
     [JsonSerializable(typeof(Wallet))]
+    [JsonSerializable(typeof(Contact))]
     private sealed partial class WalletJson : JsonSerializerContext;
 }
