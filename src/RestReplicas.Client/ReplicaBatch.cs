@@ -48,7 +48,7 @@ public sealed partial class ReplicaBatch
     /// <param name="document">A JSON object.</param>
     /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, string? ifVersion = null)
-        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion);
+        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifVersion);
 
     /// <summary>Stores a document that expires after <paramref name="lifetime"/>, or replaces the existing one with it.</summary>
     /// <param name="collection">The document's collection.</param>
@@ -57,7 +57,7 @@ public sealed partial class ReplicaBatch
     /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
     /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime, string? ifVersion = null)
-        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion, lifetime: lifetime);
+        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifVersion, lifetime: lifetime);
 
     /// <summary>
     /// Stores a new document. If the id is taken, the whole batch fails with <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.
@@ -66,7 +66,7 @@ public sealed partial class ReplicaBatch
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
     public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document)
-        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true);
+        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifAbsent: true);
 
     /// <summary>
     /// Stores a new document that expires. If the id is taken, the whole batch fails with
@@ -77,7 +77,7 @@ public sealed partial class ReplicaBatch
     /// <param name="document">A JSON object.</param>
     /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
     public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime)
-        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true, lifetime: lifetime);
+        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifAbsent: true, lifetime: lifetime);
 
     /// <summary>Changes parts of a document.</summary>
     /// <param name="collection">The document's collection.</param>

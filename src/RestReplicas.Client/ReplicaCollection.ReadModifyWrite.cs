@@ -13,7 +13,10 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="id">The id of an existing document.</param>
     /// <param name="change">Returns the new content for the current one. May be called several times.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="InvalidOperationException">The write would erase a stored value that the serializer does not read.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The write would erase a stored value that the serializer does not read. Or, with
+    /// <see cref="ReplicaStoreOptions.PreserveStoredValues"/>, the changed document could not be read.
+    /// </exception>
     public Task<Document<T>> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
@@ -37,9 +40,11 @@ public sealed partial class ReplicaCollection<T>
         while (true)
         {
             T changed;
+            ReadOnlyMemory<byte> json;
             try
             {
                 changed = change(document.Value);
+                json = WriteUpdate(id, changed, unknown);
             }
             catch (Exception) when (!isConfirmed && !cancelled.IsCancellationRequested && !deadline.IsOver)
             {
@@ -58,7 +63,7 @@ public sealed partial class ReplicaCollection<T>
             try
             {
                 var expires = document.ExpiresAt is { } end ? WireFormat.Write(end) : null;
-                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, unknown);
+                var put = Put(id, changed, document.Version, ifAbsent: false, idempotencyKey: null, expires, deadline, cancelled, json);
                 return await put.ConfigureAwait(false);
             }
             catch (ReplicaStoreException refusal) when (IsVersionConflict(refusal) && !deadline.IsOver)

@@ -4,9 +4,31 @@ using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
 
-// Converts stored documents to objects, and reports the values that did not come back.
+// Converts between stored documents and objects, and reports the values that do not come back.
 public sealed partial class ReplicaCollection<T>
 {
+    /// <summary>Only warns if the store could not read the JSON, because programs also write types that they never read.</summary>
+    internal ReadOnlyMemory<byte> Write(string id, T document)
+    {
+        var json = Format.Write(document);
+        if (!_store.TypeLog.HasWarnedOfWrite(typeof(T)) && Format.FindReadFailure(json.Span, _store.Options) is { } failure)
+        {
+            _store.TypeLog.WarnOfWrite(typeof(T), Name, id, failure);
+        }
+
+        return json;
+    }
+
+    /// <param name="unknown">The stored members that the type does not have.</param>
+    private ReadOnlyMemory<byte> WriteUpdate(string id, T document, List<JsonProperty> unknown)
+    {
+        var json = Format.Write(document, unknown);
+        return Format.FindReadFailure(json.Span, _store.Options) is { } failure
+            ? throw new InvalidOperationException(
+                $"The update would make the document '{id}' in '{Name}' unreadable. Nothing was changed. {failure.Message}", failure)
+            : json;
+    }
+
     private Document<T> Read(ListItem item, Response answer, List<JsonProperty>? unknown = null)
     {
         var json = item.Document.Of(answer.Body);
@@ -55,8 +77,7 @@ public sealed partial class ReplicaCollection<T>
         var preserves = _store.Options.PreserveStoredValues;
         if (preserves || (change.IsDropped && _store.Options.ThrowOnDroppedValues))
         {
-            var verb = change.IsDropped ? "drops" : "changes";
-            throw new InvalidOperationException($"Reading {verb} '{change.Path}'. {change.Advise(preserves)}", change.Failure);
+            throw change.ToException(preserves);
         }
 
         _store.TypeLog.WarnOfChanged(Name, id, change);

@@ -126,6 +126,7 @@ public sealed partial class ReplicaCollection<T>
 
     private static string ExpiryOf(TimeSpan lifetime) => WireFormat.Write(lifetime);
 
+    /// <param name="json">The document as it is stored; null if it is not written yet.</param>
     private async Task<Document<T>> Put(
         string id,
         T document,
@@ -135,7 +136,7 @@ public sealed partial class ReplicaCollection<T>
         string? expires,
         Deadline deadline,
         CancellationToken cancelled,
-        List<JsonProperty>? unknown = null)
+        ReadOnlyMemory<byte>? json = null)
     {
         var request = new Request(HttpMethod.Put, PathOf(id))
         {
@@ -143,7 +144,7 @@ public sealed partial class ReplicaCollection<T>
             IdempotencyKey = idempotencyKey ?? Names.Create(),
             IfVersion = ifVersion,
             IfAbsent = ifAbsent,
-            Body = Format.Write(document, unknown),
+            Body = json ?? Write(id, document),
         };
         var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
         return new(id, document, answer.ReadVersion());

@@ -67,6 +67,24 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         return all.WrittenMemory;
     }
 
+    /// <summary>With <see cref="ReplicaStoreOptions.PreserveStoredValues"/>, returns why a read would throw; otherwise null.</summary>
+    public Exception? FindReadFailure(ReadOnlySpan<byte> json, ReplicaStoreOptions rules)
+    {
+        if (type is null || !TypedRead.Preserves(type, rules))
+        {
+            return null;
+        }
+
+        try
+        {
+            return Read(json, rules).Changes is [var change, ..] ? change.ToException(preserves: true) : null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        {
+            return error;
+        }
+    }
+
     /// <returns>The document, and the stored values that it lacks.</returns>
     public (T Value, IReadOnlyList<ChangedValue> Changes) Read(ReadOnlySpan<byte> json, ReplicaStoreOptions rules)
     {

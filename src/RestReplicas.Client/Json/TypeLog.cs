@@ -10,7 +10,9 @@ internal sealed partial class TypeLog(ILogger log)
 
     private readonly ConcurrentDictionary<object, bool> _logged = [];
 
-    /// <summary>Data may be lost, so the warning goes to standard error if the program has no logger.</summary>
+    /// <summary>The log for warnings that data may be lost. It is standard error if the program has no logger.</summary>
+    private ILogger OfDataLoss => log.IsEnabled(LogLevel.Warning) || log.IsEnabled(LogLevel.Critical) ? log : new StandardErrorLog();
+
     public void WarnOfChanged(string collection, string id, ChangedValue change)
     {
         if (!_logged.TryAdd((object?)change.Property.Declaration ?? change.Property, true))
@@ -18,15 +20,24 @@ internal sealed partial class TypeLog(ILogger log)
             return;
         }
 
-        var target = log.IsEnabled(LogLevel.Warning) || log.IsEnabled(LogLevel.Critical) ? log : new StandardErrorLog();
         var advice = $"{change.Advise(preserves: false)} {Option}";
         if (change.IsDropped)
         {
-            LogDropped(target, change.Path, id, collection, advice);
+            LogDropped(OfDataLoss, change.Path, id, collection, advice);
         }
         else
         {
-            LogChanged(target, change.Path, id, collection, advice);
+            LogChanged(OfDataLoss, change.Path, id, collection, advice);
+        }
+    }
+
+    public bool HasWarnedOfWrite(Type type) => _logged.ContainsKey(type);
+
+    public void WarnOfWrite(Type type, string collection, string id, Exception failure)
+    {
+        if (_logged.TryAdd(type, true))
+        {
+            LogUnreadableWrite(OfDataLoss, id, collection, type.Name, failure.Message);
         }
     }
 
@@ -50,6 +61,12 @@ internal sealed partial class TypeLog(ILogger log)
 
     [LoggerMessage(112, LogLevel.Warning, "Reading has changed '{Path}' of '{Id}' in '{Collection}', and a put would store that. {Advice}")]
     private static partial void LogChanged(ILogger log, string path, string id, string collection, string advice);
+
+    [LoggerMessage(
+        113,
+        LogLevel.Warning,
+        "The document '{Id}' in '{Collection}' is written, but cannot be read as {Type}, so lists with it would throw. {Reason}")]
+    private static partial void LogUnreadableWrite(ILogger log, string id, string collection, string type, string reason);
 
     private sealed class StandardErrorLog : ILogger
     {

@@ -26,6 +26,10 @@ internal sealed record ChangedValue(string Path, ReadProperty Property, bool IsD
         $"{Explain(preserves)} If the value need not be kept, add [JsonIgnore], or put \"{Property.FullName}\" into the option "
         + "DiscardedProperties.";
 
+    /// <inheritdoc cref="Advise"/>
+    public InvalidOperationException ToException(bool preserves) =>
+        new($"Reading {(IsDropped ? "drops" : "changes")} '{Path}'. {Advise(preserves)}", Failure);
+
     private string Explain(bool preserves)
     {
         var name = Property.FullName;

@@ -6,12 +6,15 @@ namespace RestReplicas.Client.Reading;
 /// <summary>Reads a document as an object, and finds the stored values that did not come back.</summary>
 internal static class TypedRead
 {
+    /// <summary>The option is about the program's types, and not about the client's own documents.</summary>
+    public static bool Preserves(JsonTypeInfo contract, ReplicaStoreOptions options) =>
+        options.PreserveStoredValues && contract.Type.Assembly != typeof(TypedRead).Assembly;
+
     /// <returns>The object, which only the serializer has touched: a second object is read for the comparison.</returns>
     public static (object Value, IReadOnlyList<ChangedValue> Changes) Run(
         ReadOnlySpan<byte> stored, JsonTypeInfo contract, ReplicaStoreOptions options)
     {
-        // The options are about the program's types, and not about the client's own documents.
-        var preserves = options.PreserveStoredValues && contract.Type.Assembly != typeof(TypedRead).Assembly;
+        var preserves = Preserves(contract, options);
         var discarded = options.DiscardedProperties;
         var discards = preserves && discarded.Count > 0 && ReadType.Of(contract).Reaches(discarded);
         var json = discards ? FieldRemover.Without(discarded, stored, ReadType.Of(contract)) : stored;

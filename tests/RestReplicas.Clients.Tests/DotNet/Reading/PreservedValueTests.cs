@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using RestReplicas.Client;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
@@ -146,6 +147,48 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
         Assert.Empty(Warnings);
     }
 
+    [Fact]
+    public async Task An_update_that_could_not_be_read_is_refused_unless_its_property_is_discarded()
+    {
+        const string Waiting = """{"isShipped":false,"events":[]}""";
+        await Put("0", Waiting);
+        using var store = Open(new() { PreserveStoredValues = true });
+        using var discarding = Open(new() { PreserveStoredValues = true, DiscardedProperties = { "Events" } });
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Ship(store));
+
+        Assert.Matches("Nothing was changed.*Parcel.Events.*DiscardedProperties", refusal.Message);
+        Assert.Equal(Waiting, (await Raw.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value.GetRawText());
+        Assert.True((await Ship(discarding)).Value.IsShipped);
+
+        Task<Document<Parcel>> Ship(ReplicaStore of) => of.Collection<Parcel>(Name).UpdateAsync("0", parcel => parcel.Ship(), Cancelled);
+    }
+
+    [Theory]
+    [InlineData(true, false, 1)]
+    [InlineData(true, true, 1)]
+    [InlineData(false, false, 0)]
+    public async Task Other_writes_that_could_not_be_read_succeed_and_warn_once_with_the_option(bool preserves, bool inBatch, int warnings)
+    {
+        using var logs = new RecordingLogs();
+        using var loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
+        var options = new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit, PreserveStoredValues = preserves };
+        using var store = new ReplicaStore(options, logger: loggers.CreateLogger<ReplicaStore>());
+        var parcels = store.Collection<Parcel>(Name);
+
+        foreach (var (id, parcel) in new[] { ("0", new Parcel()), ("1", new Parcel().Ship()), ("2", new Parcel().Ship()) })
+        {
+            Task write = inBatch
+                ? store.CreateBatch().Add(parcels, id, parcel).ExecuteAsync(cancellationToken: Cancelled)
+                : parcels.AddAsync(id, parcel, cancellationToken: Cancelled);
+            await write;
+        }
+
+        Assert.Equal(3, await parcels.Query().CountAsync(Cancelled));
+        Assert.Equal(warnings, Regex.Count(logs.Text, "cannot be read as Parcel"));
+        Assert.Equal(warnings, Regex.Count(logs.Text, "'1'.*Parcel.Events"));
+    }
+
     private static async Task<T> Get<T>(ReplicaCollection<T> collection)
         where T : notnull => (await collection.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
 
@@ -180,6 +223,22 @@ public sealed partial class PreservedValueTests(ServedCluster cluster) : OlderDo
         {
             Phone = Version == 1 ? $"+47{Phone}" : Phone;
             Version = 2;
+        }
+    }
+
+    internal sealed class Parcel
+    {
+        private readonly List<string> _events = [];
+
+        public bool IsShipped { get; private set; }
+
+        public IReadOnlyCollection<string> Events => _events.AsReadOnly();
+
+        public Parcel Ship()
+        {
+            IsShipped = true;
+            _events.Add("shipped");
+            return this;
         }
     }
 
