@@ -67,7 +67,7 @@ public sealed partial class ReplicaCollection<T>
     ];
 
     private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled) =>
-        List(RestoreRequest(query, [.. scope, QueryParameter.Of("preview", "true")]) with { IsPlain = true }, id: null, cancelled);
+        List(RestoreRequest(query, [.. scope, QueryParameter.Of(ReservedParameters.Preview, "true")]) with { IsPlain = true }, id: null, cancelled);
 
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
     {
@@ -86,8 +86,11 @@ public sealed partial class ReplicaCollection<T>
 
     private Request RestoreRequest(ListQuery query, QueryParameter?[] parameters)
     {
-        // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
+        // The route's other parameters work in a query, but a preview would restore nothing.
         var filters = Parse(query);
+        ReservedParameters.Refuse(filters.Parameters, [ReservedParameters.Preview], nameof(query));
+
+        // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
         var skipsGuard = filters is { NeedsBody: true, HasFilterForMissing: false };
         var whole = filters.Prepend([.. parameters, skipsGuard ? QueryParameter.All : null]);
         return new(HttpMethod.Post, $"{_path}/_restore") { Query = whole };

@@ -6,16 +6,6 @@ namespace RestReplicas.Client.Queries;
 /// <summary>Writes a query as a body if a URL cannot have it. So each call takes both strings and translated lambdas.</summary>
 internal static class QueryBody
 {
-    private static readonly string[] InUrl = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
-
-    /// <summary>The parameters that nodes of 1.0.1785 and earlier refuse.</summary>
-    private static readonly string[] Newer = [".offset", ".omit", ".sort", ".limit"];
-
-    private static readonly string[] Fields =
-        ["sort", "fields", "cursor", "limit", "all", "preview", ".at", ".until", ".request", .. Newer];
-
-    private static readonly string[] SummaryFields = [.. Fields, "group", "sum", "min", "max", ".avg", ".zone"];
-
     public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || request.Query.NeedsBody;
 
     /// <summary>A node of an earlier release lacks the route, or ignores the body of a restore and misses its time.</summary>
@@ -26,7 +16,7 @@ internal static class QueryBody
     /// <summary>A node of an earlier release takes a newer parameter for a path in a URL, and for an unknown field in a body.</summary>
     public static bool HasUnknownParameter(Request request, ReplicaStoreException refusal) =>
         refusal.StatusCode == HttpStatusCode.BadRequest
-        && Newer.Where(request.Has).Any(name =>
+        && ReservedParameters.Newer.Where(request.Has).Any(name =>
             refusal.Details?.Path == $"/{name[1..]}" || refusal.Message.Contains("begins with a dot", StringComparison.Ordinal));
 
     /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
@@ -40,7 +30,7 @@ internal static class QueryBody
         };
         var time = request.Consistency.IsHistorical ? request.Consistency.ToParameter(minPosition: null) : null;
         var parameters = request.Query.Append(time).Parameters;
-        var inUrl = parameters.Where(parameter => InUrl.Contains(parameter.Name)).ToList();
+        var inUrl = parameters.Where(parameter => ReservedParameters.OfRequest.Contains(parameter.Name)).ToList();
         var inBody = parameters.Except(inUrl).DistinctBy(parameter => parameter.Text).ToList();
         return request with
         {
@@ -54,7 +44,7 @@ internal static class QueryBody
 
     private static void Write(Utf8JsonWriter json, Request request, List<QueryParameter> parameters)
     {
-        var names = request.Path.EndsWith("/_summary", StringComparison.Ordinal) ? SummaryFields : Fields;
+        var names = ReservedParameters.Of(request);
         var fields = parameters.FindAll(parameter => names.Contains(parameter.Name));
         json.WriteStartObject();
         json.WritePropertyName("where");

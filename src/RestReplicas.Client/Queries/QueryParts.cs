@@ -11,11 +11,8 @@ internal sealed record QueryParts(StoredMember Document)
 {
     private const int MaxSortKeys = 4;
 
-    /// <summary>Names that the cluster does not take for filters, so that a query with one would select more documents.</summary>
-    private static readonly string[] Parameters =
-    [
-        "sort", "fields", "limit", "cursor", "group", "all", "keep", "acks", "timeout", "consistency", "maxStaleness", "minPosition",
-    ];
+    /// <summary>Names that are refused as filters at once. The other names of an aggregation are filters in a list.</summary>
+    private static readonly string[] Reserved = [.. ReservedParameters.OfChange, "group"];
 
     public ReadConsistency Consistency { get; init; }
 
@@ -64,19 +61,11 @@ internal sealed record QueryParts(StoredMember Document)
     public QueryParts Where(QueryWriter filters)
     {
         var parsed = filters.ToQuery();
-        foreach (var filter in parsed.Parameters)
+        ReservedParameters.Refuse(parsed.Parameters, Reserved, nameof(filters));
+        if (parsed.Parameters.FirstOrDefault(filter => filter.MeansEither && Given.Any(other => other.Name == filter.Name)) is { } again)
         {
-            var name = filter.Name;
-            if (Parameters.Contains(name))
-            {
-                throw new ArgumentException($"'{name}' is not a filter. For a field of that name, write {name}[eq]=.", nameof(filters));
-            }
-
-            if (filter.MeansEither && Given.Any(earlier => earlier.Name == name))
-            {
-                throw new ArgumentException(
-                    $"The query has a filter '{name}' already, and the cluster would match either of the two.", nameof(filters));
-            }
+            throw new ArgumentException(
+                $"The query has a filter '{again.Name}' already, and the cluster would match either of the two.", nameof(filters));
         }
 
         var added = parsed.Parameters.DistinctBy(filter => filter.Text);
