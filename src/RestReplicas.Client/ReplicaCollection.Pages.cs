@@ -60,7 +60,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<Response> SendQuery(Request request, CancellationToken cancelled)
     {
         request = request with { IsQuery = !request.IsPlain };
-        var needsBody = QueryBody.IsNeeded(request);
+        var needsBody = QueryBody.IsNeeded(request) || !UrlLimits.Allow(request);
         try
         {
             return await _store.Send(needsBody ? QueryBody.Convert(request) : request, cancelled).ConfigureAwait(false);

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace RestReplicas.Client.Json;
 
 /// <summary>Writes single values as JSON, when their type is known only at run time.</summary>
-internal static class JsonText
+internal static partial class JsonText
 {
     private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly JsonReaderOptions Deep = new() { MaxDepth = 1024 };
@@ -40,10 +40,16 @@ internal static class JsonText
     /// <summary>Returns a text as a JSON string.</summary>
     public static string Quote(string text) => Write(writer => writer.WriteStringValue(text));
 
+    /// <summary>Whether a text is a number, <c>true</c>, <c>false</c> or <c>null</c>.</summary>
+    public static bool IsLiteral(string text) => Literal().IsMatch(text);
+
     /// <summary>Returns the text of a JSON string, and other JSON unchanged.</summary>
     public static string Unquote(string json)
     {
         var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json));
         return reader.Read() && reader.TokenType == JsonTokenType.String ? reader.GetString()! : json;
     }
+
+    [GeneratedRegex(@"\A(null|true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Literal();
 }

@@ -6,6 +6,7 @@ namespace RestReplicas.Client.Queries;
 /// <summary>Writes a query as a body if a URL cannot have it. So each call takes both strings and translated lambdas.</summary>
 internal static class QueryBody
 {
+    /// <summary>Whether no URL can express the request, however short it is.</summary>
     public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || request.Query.NeedsBody;
 
     /// <summary>A node of an earlier release lacks the route, or ignores the body of a restore and misses its time.</summary>
@@ -22,6 +23,8 @@ internal static class QueryBody
     /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
     public static Request Convert(Request request)
     {
+        var reserved = ReservedIn(request);
+        request = request with { Query = ValueLists.MoveToConditions(request.Query, reserved) };
         var route = request.Method.Method switch
         {
             "DELETE" => "/_delete",
@@ -38,17 +41,27 @@ internal static class QueryBody
             Path = request.Path + route,
             Query = new RequestQuery(inUrl),
             Consistency = time is null ? request.Consistency : ReadConsistency.Local,
-            Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, inBody))),
+            Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, inBody, reserved))),
         };
     }
 
-    private static void Write(Utf8JsonWriter json, Request request, List<QueryParameter> parameters)
+    /// <summary>Beside filters that do not match missing fields, a URL takes <c>all</c> for one more filter.</summary>
+    private static string[] ReservedIn(Request request) => IsNeeded(request) || request.Query.HasFilterForMissing
+        ? ReservedParameters.Of(request)
+        : [.. ReservedParameters.Of(request).Except([QueryParameter.All.Name])];
+
+    private static void Write(Utf8JsonWriter json, Request request, List<QueryParameter> parameters, string[] reserved)
     {
-        var names = ReservedParameters.Of(request);
-        var fields = parameters.FindAll(parameter => names.Contains(parameter.Name));
+        var fields = parameters.FindAll(parameter => reserved.Contains(parameter.Name));
         json.WriteStartObject();
-        json.WritePropertyName("where");
-        json.WriteRawValue(request.Query.WriteWhere(), skipInputValidation: true);
+
+        // Without a "where", the cursors are those of the URL, which may have become too long only for this page.
+        if (IsNeeded(request))
+        {
+            json.WritePropertyName("where");
+            json.WriteRawValue(request.Query.WriteWhere(), skipInputValidation: true);
+        }
+
         if (QueryParameter.Join(parameters.Except(fields)) is not "" and var filters)
         {
             json.WriteString("filters", filters);

@@ -4,7 +4,7 @@ using RestReplicas.Client.Json;
 namespace RestReplicas.Client.Queries;
 
 /// <summary>Writes the text of an interpolated query.</summary>
-internal sealed partial class QueryWriter(ValueFormat values)
+internal sealed class QueryWriter(ValueFormat values)
 {
     /// <summary>The parameters so far, of which the last may be incomplete.</summary>
     private readonly List<string> _parameters = [""];
@@ -73,9 +73,6 @@ internal sealed partial class QueryWriter(ValueFormat values)
         _ => parameter,
     };
 
-    [GeneratedRegex(@"\A(null|true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex JsonLiteral();
-
     /// <summary>A single value is not quoted, because programs join and quote strings themselves. So the cluster parses it.</summary>
     private string? FindAmbiguity(string filter, object? value, string text)
     {
@@ -105,7 +102,7 @@ internal sealed partial class QueryWriter(ValueFormat values)
         var takesLiterals = beginsValue
             && !filter.StartsWith('.')
             && @operator is not (FilterOperator.Prefix or FilterOperator.Like or FilterOperator.Exists);
-        return takesLiterals && JsonLiteral().IsMatch(text) && values.WriteQuoted(value, filter).StartsWith('"')
+        return takesLiterals && JsonText.IsLiteral(text) && values.WriteQuoted(value, filter).StartsWith('"')
             ? $"the string \"{text}\" would also be read as the JSON value {text}"
             : null;
     }

@@ -4,7 +4,7 @@ using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.UrlForms;
 
-// Translates a filter of a unique index back to JSON.
+// Translates a filter back to JSON.
 internal sealed partial record UrlFilter
 {
     /// <summary>Returns a condition in JSON that holds for every document that this filter selects.</summary>

@@ -11,7 +11,6 @@ namespace RestReplicas.Client.UrlForms;
 /// </summary>
 internal static class UrlQuery
 {
-    private const int MaxFilters = 16;
     private const int MaxPaths = 16;
 
     /// <summary>A request line has at most 8 KiB, and the rest is for the path, the sort and the cursor.</summary>
@@ -80,7 +79,7 @@ internal static class UrlQuery
         filter.MeansEither && earlier.Exists(other => other.Name == filter.Name || other.Name == QueryParameter.MoreFilters);
 
     private static bool Fits(List<QueryParameter> parameters) =>
-        parameters.Count <= MaxFilters && parameters.Sum(parameter => parameter.Text.Length + 1) <= MaxLength;
+        parameters.Count <= UrlLimits.MaxFilters && parameters.Sum(parameter => parameter.Text.Length + 1) <= MaxLength;
 
     /// <summary>C# needs the first half of <c>a != null &amp;&amp; a.StartsWith(x)</c>, but the cluster does not.</summary>
     private static bool IsNeedlessNullCheck(Condition condition, List<UrlFilter> others) =>
