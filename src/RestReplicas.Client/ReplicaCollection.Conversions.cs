@@ -22,7 +22,7 @@ public sealed partial class ReplicaCollection<T>
         var convertible = update.Forms.Convertible;
         if (matches.Where(match => match.MayMeet(convertible)).Select(match => match.Id).ToList() is [_, ..] ids)
         {
-            await ConvertAll(update.Query.WithPredicate(SingleUpdate.HasId(ids)), update.Forms.Steps, cancelled).ConfigureAwait(false);
+            await ConvertAll(update.Query.WithPredicate(FieldTest.HasId(ids)), update.Forms.Steps, cancelled).ConfigureAwait(false);
         }
 
         return matches.Count > 0;
@@ -56,7 +56,7 @@ public sealed partial class ReplicaCollection<T>
             update.Forms.Convertible, "has an earlier form that could not be converted. Write it again with UpdateAsync(id, d => d).");
         foreach (var obstacle in update.Forms.Obstacles.Append(unconverted).Where(obstacle => match.MayMeet(obstacle.Documents)))
         {
-            var unfit = update.Query.Where(Condition.And(SingleUpdate.HasId(match.Id), obstacle.Documents));
+            var unfit = update.Query.Where(Condition.And(FieldTest.HasId(match.Id), obstacle.Documents));
             if (await FindId(unfit, cancelled).ConfigureAwait(false) is not null)
             {
                 return obstacle.Reason;

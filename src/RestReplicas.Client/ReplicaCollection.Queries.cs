@@ -22,6 +22,10 @@ public sealed partial class ReplicaCollection<T>
     /// <inheritdoc cref="ReplicaQuery{T}.Where(ListQuery)"/>
     public ReplicaQuery<T> Where(ListQuery filters) => Query().Where(filters);
 
+    /// <summary>Returns a query for the documents that have one of these ids.</summary>
+    /// <inheritdoc cref="ReplicaQuery{T}.WhereIdIn"/>
+    public ReplicaQuery<T> WhereIdIn(IEnumerable<string> ids) => Query().WhereIdIn(ids);
+
     /// <inheritdoc cref="ReplicaQuery{T}.OrderBy"/>
     public ReplicaQuery<T> OrderBy<TKey>(Expression<Func<T, TKey>> key) => Query().OrderBy(key);
 
@@ -40,7 +44,7 @@ public sealed partial class ReplicaCollection<T>
         var documents = new List<Document<T>>();
         foreach (var some in ids.Where(DocumentIds.IsPossible).Distinct().Chunk(PageReader.MaxPageSize))
         {
-            var query = all.Where(FieldTest.In(".id", some.Select(JsonText.Quote)));
+            var query = all.Where(FieldTest.HasId(some));
             var page = await GetPage(query, some.Length, cursor: null, cancellationToken).ConfigureAwait(false);
             documents.AddRange(some.Join(page.Items, id => id, document => document.Id, (_, document) => document));
         }

@@ -40,6 +40,11 @@ public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
     /// <param name="filters">As in a URL: <c>$"name[like]={text}&amp;.updatedAt[gte]={time}"</c>.</param>
     public ReplicaQuery<T> Where(ListQuery filters) => new(_collection, _parts.Where(filters.Write(_collection.Format.Values)));
 
+    /// <summary>Returns a query for the documents that also have one of these ids.</summary>
+    /// <param name="ids">Up to 10,000. A text that cannot be an id selects nothing, and so does an empty list.</param>
+    /// <exception cref="ArgumentException">The query would have more than 10,000 values.</exception>
+    public ReplicaQuery<T> WhereIdIn(IEnumerable<string> ids) => new(_collection, _parts.WhereIdIn(ids));
+
     /// <summary>Returns a query that is sorted by a property: missing fields and null first, and strings by code points.</summary>
     /// <param name="key">The property: <c>p =&gt; p.Price</c>.</param>
     /// <exception cref="NotSupportedException">The key is not a property, or its stored values have another order than in C#.</exception>

@@ -1,3 +1,4 @@
+using RestReplicas.Client.Json;
 using RestReplicas.Client.Members;
 using RestReplicas.Client.Queries;
 
@@ -79,6 +80,8 @@ internal sealed record FieldTest(string Path, FilterOperator Operator, string Op
     public static FieldTest Exists(string path) => new(path, FilterOperator.Exists, "true");
 
     public static FieldTest HasType(string path, string type) => new(path, FilterOperator.Type, $"\"{type}\"");
+
+    public static Condition HasId(params IEnumerable<string> ids) => In(".id", ids.Select(JsonText.Quote));
 
     /// <param name="values">As JSON, without null.</param>
     public static Condition In(string path, IEnumerable<string> values) => values.Distinct().ToList() switch

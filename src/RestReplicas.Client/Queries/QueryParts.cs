@@ -54,6 +54,15 @@ internal sealed record QueryParts(StoredMember Document)
         return WhereJson.FindExcess(query.Filter) is { } excess ? throw Unsupported.InPredicate(predicate.Body, excess) : query;
     }
 
+    public QueryParts WhereIdIn(IEnumerable<string> ids)
+    {
+        ArgumentNullException.ThrowIfNull(ids);
+        var query = Where(FieldTest.HasId(ids.Where(DocumentIds.IsPossible)));
+        return WhereJson.FindExcess(query.Filter) is { } excess
+            ? throw new ArgumentException($"{excess} To read more documents by id, call GetManyAsync.", nameof(ids))
+            : query;
+    }
+
     public QueryParts Where(Condition condition) => WithPredicate(Condition.And(Predicate, condition));
 
     public QueryParts WithPredicate(Condition predicate) => this with { Predicate = predicate, Filter = Matches.Certain(predicate) };

@@ -1,5 +1,4 @@
 using RestReplicas.Client.Filters;
-using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Updates;
@@ -42,7 +41,7 @@ internal sealed record SingleUpdate
             throw new ArgumentException("A version requires that the document exists. Leave out ifVersion or upsert.", nameof(ifVersion));
         }
 
-        return new(all.Where(HasId(id)), changes, isUpsert) { Id = id, IfVersion = ifVersion };
+        return new(all.Where(FieldTest.HasId(id)), changes, isUpsert) { Id = id, IfVersion = ifVersion };
     }
 
     public static SingleUpdate OfFirst(QueryParts query, TypedUpdate changes, bool isUpsert)
@@ -57,6 +56,4 @@ internal sealed record SingleUpdate
         new ComputedConditions(query.Predicate).RefuseForPatch();
         return new(query, changes, isUpsert);
     }
-
-    public static Condition HasId(params IEnumerable<string> ids) => FieldTest.In(".id", ids.Select(JsonText.Quote));
 }
