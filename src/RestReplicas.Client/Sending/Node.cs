@@ -8,6 +8,8 @@ internal sealed class Node(string address)
 
     public string Address => address;
 
+    public Uri Uri => field ??= new(address);
+
     /// <summary>How long the node is still avoided after a failure; zero if it is not avoided.</summary>
     public TimeSpan Backoff => TimeSpan.FromMilliseconds(Math.Max(0, Volatile.Read(ref _backAt) - Environment.TickCount64));
 

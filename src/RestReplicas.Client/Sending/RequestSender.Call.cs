@@ -3,7 +3,7 @@ namespace RestReplicas.Client.Sending;
 internal sealed partial class RequestSender
 {
     /// <summary>The attempts of one request.</summary>
-    private sealed class Call(RequestSender sender, Request request, Deadline deadline, Activity? activity, CancellationToken cancelled)
+    private sealed class Call(RequestSender sender, Request request, Deadline deadline, Telemetry? telemetry, CancellationToken cancelled)
     {
         private const int MaxRedirects = 5;
         private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(30);
@@ -26,6 +26,7 @@ internal sealed partial class RequestSender
                 // Send the position only if the node may be behind, because the check costs the node as much as the read.
                 var minPosition = Position.IsBefore(_node.Position, _needed) ? _needed!.Text : null;
                 var attempt = await Ask(minPosition).ConfigureAwait(false);
+                telemetry?.RecordAttempt(_node, attempt.Response?.Status);
                 if (attempt.Response is { IsTemporary: false } answer)
                 {
                     if (TryAccept(answer, hasSentPosition: minPosition is not null))
@@ -90,7 +91,7 @@ internal sealed partial class RequestSender
             session.Add(position, request.IsWrite);
             if (!isFound)
             {
-                throw Telemetry.Record(activity, Failures.Refusal(answer));
+                throw Failures.Refusal(answer);
             }
 
             sender.RecordSuccess(_node, request);
@@ -129,18 +130,19 @@ internal sealed partial class RequestSender
         {
             ThrowIfOver();
             _node.BackOff(Failures.Backoff);
-            sender.Log.Repeats(request.Method, request.Path, Failures.Reason);
+            LogRetry(sender.Log, request.Method, request.Path, Failures.Reason);
             _node = sender.Choose(request);
             _redirects = 0;
             await Failures.Pause(_node, deadline, cancelled).ConfigureAwait(false);
             ThrowIfOver(); // an attempt without any time could only make the outcome of a write unknown
+            telemetry?.RecordRetry();
         }
 
         private void ThrowIfOver()
         {
             if (deadline.IsOver || cancelled.IsCancellationRequested || Failures.AreFinal)
             {
-                throw Telemetry.Record(activity, Failures.GiveUp(cancelled));
+                throw Failures.GiveUp(cancelled);
             }
         }
     }

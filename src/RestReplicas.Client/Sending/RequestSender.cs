@@ -29,10 +29,21 @@ internal sealed partial class RequestSender(HttpClient http, NodeList nodes, Rep
     /// <exception cref="OperationCanceledException">The inner exception says whether a write happened.</exception>
     public async Task<Response> Send(Request request, Deadline deadline, CancellationToken cancelled)
     {
-        using var activity = Telemetry.Start(request);
         cancelled.ThrowIfCancellationRequested();
-        return await new Call(this, request, deadline, activity, cancelled).Run().ConfigureAwait(false);
+        using var telemetry = Telemetry.Start(request);
+        try
+        {
+            return await new Call(this, request, deadline, telemetry, cancelled).Run().ConfigureAwait(false);
+        }
+        catch (Exception error) when (telemetry is not null)
+        {
+            telemetry.RecordFailure(error);
+            throw;
+        }
     }
+
+    [LoggerMessage(1, LogLevel.Information, "{Method} {Path} is sent again: {Reason}", EventName = "Repeats")]
+    private static partial void LogRetry(ILogger log, HttpMethod method, string path, string reason);
 
     /// <param name="cluster">Null unless a load balancer has named the cluster.</param>
     private Session SessionOf(string? cluster)

@@ -70,7 +70,8 @@ public sealed class SendingTests
         var error = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Store(timeout: TimeSpan.MaxValue).Collection<Counter>("activities").GetAsync("a", cancellationToken: Cancelled));
 
         var activity = Assert.Single(activities, activity => activity.DisplayName == "GET /v1/activities");
-        Assert.Equal(["GET", "/v1/activities/a", "RestReplicas.Client.ReplicaStoreException"], activity.Tags.Select(tag => tag.Value));
+        string[] tags = ["http.request.method", "url.path", "error.type"];
+        Assert.Equal(["GET", "/v1/activities/a", "RestReplicas.Client.ReplicaStoreException"], tags.Select(activity.GetTagItem));
         Assert.Equal((ActivityStatusCode.Error, error.Message), (activity.Status, activity.StatusDescription));
         Assert.Equal((3, "GET /v1/activities/a failed: http://n1 answers 500 internal-error: No."), (nodes.Received.Count, error.Message));
     }
