@@ -6,7 +6,7 @@ validate_package() {
     local release=/tmp/release-$1 package
     step "The client has all that programs were compiled against in the release $1"
     mkdir "$release"
-    git archive "$1" Directory.* global.json docs src/RestReplicas.Client src/RestReplicas/Configuration | tar -xC "$release"
+    git archive "$1" Directory.* global.json docs src | tar -xC "$release"
     dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
     package=$(echo "$release"/artifacts/packages/*.nupkg)
     rm -f src/RestReplicas.Client/obj/Release/*.semaphore # or a package that exists already is not validated

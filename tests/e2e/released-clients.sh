@@ -29,6 +29,11 @@ leave_out() {
 
 validate_package "$released"
 
+step "The package's README has only links that work outside the repository"
+unzip -p artifacts/packages/RestReplicas.Client.*.nupkg README.md >/tmp/readme
+grep -F 'docs/clients/client-behavior.md' /tmp/readme
+if grep -P '\]\((?!#|https://)' /tmp/readme; then exit 1; fi
+
 step "The tests of $released pass with today's clients and nodes"
 git restore --source "$released" --worktree $project ":!$project/Program.cs" # which only chooses the tiers
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
