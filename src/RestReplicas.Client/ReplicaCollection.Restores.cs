@@ -66,8 +66,11 @@ public sealed partial class ReplicaCollection<T>
         until is { } end ? QueryParameter.OfTime(".until", WireFormat.Write(end)) : null,
     ];
 
-    private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled) =>
-        List(RestoreRequest(query, [.. scope, QueryParameter.Of(ReservedParameters.Preview, "true")]) with { IsPlain = true }, id: null, cancelled);
+    private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled)
+    {
+        var request = RestoreRequest(query, [.. scope, QueryParameter.Of(ReservedParameters.Preview, "true")]);
+        return List(request with { IsPlain = true }, id: null, cancelled);
+    }
 
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
     {

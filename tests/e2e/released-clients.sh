@@ -30,9 +30,9 @@ leave_out() {
 validate_package "$released"
 
 step "The package's README has only links that work outside the repository"
-unzip -p artifacts/packages/RestReplicas.Client.*.nupkg README.md >/tmp/readme
-grep -F 'docs/clients/client-behavior.md' /tmp/readme
-if grep -P '\]\((?!#|https://)' /tmp/readme; then exit 1; fi
+readme=src/RestReplicas.Client/obj/readme/README.md
+grep -F 'docs/clients/client-behavior.md' $readme
+if grep -P '\]\((?!#|https://)' $readme; then exit 1; fi
 
 step "The tests of $released pass with today's clients and nodes"
 git restore --source "$released" --worktree $project ":!$project/Program.cs" # which only chooses the tiers
