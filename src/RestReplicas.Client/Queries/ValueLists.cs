@@ -36,7 +36,10 @@ internal static partial class ValueLists
         _ => null,
     };
 
-    /// <summary>Returns null unless the filters list several values of one path.</summary>
+    /// <summary>
+    /// Returns null unless the filters list several values of one path. An exclusion also leaves out the documents that have a value inside
+    /// an array, which the cluster's guard would refuse to change.
+    /// </summary>
     /// <param name="same">Filters with one name. A document must have one of their values, or none if they exclude.</param>
     private static Condition? Translate(List<QueryParameter> same)
     {
@@ -46,25 +49,50 @@ internal static partial class ValueLists
             return null;
         }
 
+        var isField = !path.StartsWith('.');
         var values = lists.SelectMany(list => list!);
         if (first.Operator is FilterOperator.In or FilterOperator.Nin)
         {
-            values = values.SelectMany(WithoutSpaces);
+            values = values.SelectMany(item => WithoutSpaces(item, isField));
         }
 
-        var isMetadata = path.StartsWith('.');
-        var json = values.Select(value => value is ['"', ..] || (!isMetadata && JsonText.IsLiteral(value)) ? value : JsonText.Quote(value));
-        var hasValue = UrlFilter.OneOf(path.Replace("[]", "", StringComparison.Ordinal), [.. json]).ToCondition();
-        return first.Operator is FilterOperator.Ne or FilterOperator.Nin ? Condition.Not(hasValue) : hasValue;
+        var filter = UrlFilter.OneOf(path.Replace("[]", "", StringComparison.Ordinal), [.. values.Select(value => ToJson(value, isField))]);
+        if (first.Operator is FilterOperator.Ne or FilterOperator.Nin)
+        {
+            return Condition.Not(filter.ToCondition());
+        }
+
+        return isField && filter.Path == path ? Condition.And(filter.ToCondition(), MeetsNoArray(filter)) : filter.ToCondition();
     }
 
-    /// <summary>A space beside a comma may belong to the value, so a node matches it with and without the space.</summary>
-    private static string[] WithoutSpaces(string item) => item.Trim(' ') switch
+    /// <summary>A space beside a comma may belong to a field's value, so a node matches that with and without the space.</summary>
+    private static string[] WithoutSpaces(string item, bool isField) => item.Trim(' ') switch
     {
-        ['"', ..] and var quoted => [quoted],
         "" => [item],
-        var bare => [bare, item],
+        var bare when isField && !bare.StartsWith('"') => [bare, item],
+        var bare => [bare],
     };
+
+    private static string ToJson(string value, bool isField)
+    {
+        var text = SpaceForPlus().Replace(value, "+");
+        return text.StartsWith('"') || (isField && JsonText.IsLiteral(text)) ? text : JsonText.Quote(text);
+    }
+
+    /// <summary>
+    /// Unlike a URL, JSON looks into arrays, and would select more documents. Null is excluded too if it is not listed, because the
+    /// cluster's guard takes the exclusion of one type alone for a mistake.
+    /// </summary>
+    private static Condition MeetsNoArray(UrlFilter filter)
+    {
+        var meetsArray = Condition.Or(FieldTest.HasType(filter.Path, "array"), filter.CrossesArray());
+        var types = filter.Values.Contains("null") ? "\"array\"" : """["array","null"]""";
+        return Condition.Not(meetsArray.Replace(test => (FieldTest)test with { Operand = types }));
+    }
+
+    /// <summary>The <c>+</c> of a time's offset needs no encoding in a URL.</summary>
+    [GeneratedRegex(@"(?<=\A""?\d{4}-\d\d-\d\d.\d\d:\d\d[\d:.]*) (?=\d\d[\d:]*""?\z)")]
+    private static partial Regex SpaceForPlus();
 
     [GeneratedRegex(
         $@"\A((?<item> *{Quoted} *|(?! *"")[^,]+)(,(?!\z)|\z))+\z", RegexOptions.ExplicitCapture | RegexOptions.Singleline)]

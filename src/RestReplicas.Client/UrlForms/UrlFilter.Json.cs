@@ -29,7 +29,7 @@ internal sealed partial record UrlFilter
     }
 
     /// <summary>Returns the condition that the path meets an array where it expects an object.</summary>
-    private Condition CrossesArray()
+    public Condition CrossesArray()
     {
         var innerNames = NameInPath().Matches(Path).Skip(1).Where(name => !name.Value.All(char.IsAsciiDigit));
         return Or(innerNames.Select(name => FieldTest.HasType(Path[..(name.Index - 1)], "array")));

@@ -20,11 +20,14 @@ internal static class UrlQuery
     public static RequestQuery Write(Condition predicate, IEnumerable<QueryParameter> given)
     {
         var parameters = given.ToList();
+        var inBody = UrlLimits.Allow(parameters) ? 0 : parameters.Count; // long lists must not change the form of the other conditions
         var inUrl = new List<UrlFilter>();
         var inJson = new List<Condition>();
         foreach (var condition in predicate.Conjuncts())
         {
-            if (FilterOf(condition) is { } filter && ParametersOf(filter, parameters) is { } added && Fits([.. parameters, .. added]))
+            if (FilterOf(condition) is { } filter
+                && ParametersOf(filter, parameters) is { } added
+                && Fits([.. parameters.Skip(inBody), .. added]))
             {
                 parameters.AddRange(added);
                 inUrl.Add(filter);

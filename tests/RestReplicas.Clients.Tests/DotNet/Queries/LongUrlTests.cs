@@ -31,15 +31,16 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     [InlineData("in", "\"10\", a")]
     [InlineData("in", "null,true")]
     [InlineData("in", "\"a,b\",\"\"")]
+    [InlineData("in", "2026-12-22T01:00:00+01:00")]
     [InlineData("nin", "10,a")]
-    [InlineData("nin", "null")]
+    [InlineData("nin", "null,2026-12-22T01:00:00+01:00")]
     [InlineData("eq", "a,b")]
     [InlineData("eq", "10")]
     [InlineData("ne", "true")]
     public async Task A_long_list_selects_what_its_values_select_in_a_URL(string relation, string values)
     {
-        string[] stored = ["10", "\"10\"", "\"a\"", "\" a\"", "\"a,b\"", "\"\"", "null", "\"null\"", "true", "\"true\"", "10.0", "11"];
-        var all = await Given<JsonElement>([.. stored.Select(value => $$"""{"v":{{value}}}"""), "{}"]);
+        var stored = JsonElement.Parse("""[10,"10","a"," a","a,b","",null,"null",true,"true",10.0,11,"2026-12-22T00:00:00Z"]""");
+        var all = await Given<JsonElement>([.. stored.EnumerateArray().Select(value => $$"""{"v":{{value.GetRawText()}}}"""), "{}"]);
         var filter = $"v[{relation}]={values}";
         var separator = relation is "in" or "nin" ? "," : $"&v[{relation}]=";
         var padded = string.Join(separator, Others(150).Prepend(filter));
@@ -48,6 +49,31 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
 
         Assert.NotEmpty(expected);
         Assert.Equal(expected, await Ids(all.ListAsync(padded, default, Cancelled)));
+    }
+
+    [Theory]
+    [InlineData("tags[in]", "0")]
+    [InlineData("tags[][in]", "0 1")]
+    [InlineData("lines.sku[in]", "2")]
+    public async Task A_deletion_by_a_long_list_looks_into_arrays_only_where_a_URL_does(string filter, string deleted)
+    {
+        var all = await Given<JsonElement>(
+            """{"tags":"a"}""", """{"tags":["a"]}""", """{"lines":{"sku":"a"}}""", """{"lines":[{"sku":"a"}]}""");
+        var query = all.Where(filter + "=" + string.Join(',', Others(2000).Prepend("a")));
+
+        Assert.Equal([deleted, deleted], [await Ids(all.Where(filter + "=a,b")), await Ids(query)]);
+        Assert.Equal(deleted.Split(' ').Length, await Delete(query));
+    }
+
+    [Fact]
+    public async Task A_long_exclusion_keeps_a_document_that_has_the_value_in_an_array()
+    {
+        var all = await Given<JsonElement>("""{"tags":["vip"]}""", """{"tags":["new"]}""");
+        string[] keep = ["vip", .. Others(2000)];
+
+        await Delete(all.Where($"tags[nin]={keep}"));
+
+        Assert.Equal("0", await Ids(all.Query()));
     }
 
     [Fact]
@@ -67,10 +93,13 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     [Fact]
     public async Task The_cluster_guards_the_other_filters_beside_a_long_list()
     {
-        var accounts = await Given<Account>("""{"plan":"a","email":"ann"}""");
+        var accounts = await Given<Account>("""{"plan":"a","email":"ann","logins":1}""");
         string[] plans = ["a", .. Others(2000)];
+        var afterTime = accounts.Where($"plan[in]={plans}&email[gt]=2026-01-01T00:00:00Z");
 
-        Assert.Equal("invalid-request", await ProblemOf(Delete(accounts.Where($"plan[in]={plans}&email[gt]=2026-01-01T00:00:00Z"))));
+        Assert.Equal("invalid-request", await ProblemOf(Delete(afterTime)));
+        Assert.Equal("invalid-request", await ProblemOf(Delete(afterTime.Where(a => a.Logins == 1))));
+        Assert.Equal(1, await Delete(accounts.Where($"plan[in]={plans}").Where(a => a.Logins == 1)));
     }
 
     [Fact]
