@@ -61,9 +61,9 @@ public sealed partial class ReplicaCollection<T>
 
     private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, QueryParameter[] parameters, CancellationToken cancelled)
     {
-        ReservedParameters.Refuse(query.Given, ReservedParameters.OfSummary, argument: null);
         var mayMatch = await MayMatch(query, cancelled).ConfigureAwait(false);
-        var whole = WithType(query.Filters.Append(parameters));
+        var given = query.Given.Select(filter => ReservedParameters.WithOperator(filter, ReservedParameters.OfSummary));
+        var whole = WithType((query with { Given = [.. given] }).Filters.Append(parameters));
         return mayMatch ? await ReadGroups(whole, query.Consistency, cancelled).ConfigureAwait(false) : [];
     }
 

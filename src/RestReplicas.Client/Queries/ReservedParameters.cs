@@ -26,13 +26,21 @@ internal static class ReservedParameters
         _ => request.Method == HttpMethod.Get ? OfList : OfChange,
     };
 
-    /// <summary>Refuses a filter that a route would take for its parameter. A name that begins with a dot is no field's.</summary>
-    /// <param name="argument">The name of the call's argument that has the filters; null if there is none.</param>
-    public static void Refuse(IEnumerable<QueryParameter> filters, string[] reserved, string? argument)
+    /// <summary>Returns a filter that no route takes for its parameter.</summary>
+    public static QueryParameter WithOperator(QueryParameter filter, string[] reserved) => MayBeField(filter.Name, reserved)
+        ? QueryParameter.Parse($"{filter.Name}[eq]={Uri.EscapeDataString(filter.Value)}")
+        : filter;
+
+    /// <summary>Refuses a filter that a route would take for its parameter.</summary>
+    /// <param name="argument">The name of the call's argument that has the filters.</param>
+    public static void Refuse(IEnumerable<QueryParameter> filters, string[] reserved, string argument)
     {
-        if (filters.Select(filter => filter.Name).FirstOrDefault(name => !name.StartsWith('.') && reserved.Contains(name)) is { } name)
+        if (filters.Select(filter => filter.Name).FirstOrDefault(name => MayBeField(name, reserved)) is { } name)
         {
             throw new ArgumentException($"'{name}' is not a filter. For a field of that name, write {name}[eq]=.", argument);
         }
     }
+
+    /// <summary>Whether the name is reserved, but may be a field's. One that begins with a dot cannot be.</summary>
+    private static bool MayBeField(string name, string[] reserved) => !name.StartsWith('.') && reserved.Contains(name);
 }

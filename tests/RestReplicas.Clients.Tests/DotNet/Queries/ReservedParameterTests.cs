@@ -34,14 +34,11 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
     }
 
     [Fact]
-    public async Task A_count_refuses_a_filter_that_an_aggregation_would_ignore()
+    public async Task A_count_applies_a_filter_that_is_named_like_a_parameter_of_aggregations()
     {
         var drafts = await Given<Draft>("""{"min":5}""", """{"min":6}""");
 
-        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => drafts.Where("min=5").CountAsync(Cancelled));
-
-        Assert.Contains("min[eq]", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(1, await drafts.Where("min[eq]=5").CountAsync(Cancelled));
+        Assert.Equal(1, await drafts.Where("min=5").CountAsync(Cancelled));
     }
 
     private sealed record Draft(bool Preview, int Min);
