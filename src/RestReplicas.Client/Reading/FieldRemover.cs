@@ -14,27 +14,26 @@ internal static class FieldRemover
         Rewrite(json, type, (property, _) => property.IsIn(properties));
 
     /// <summary>
-    /// Removes the innermost values without a public setter that no data could make readable, and the discarded ones whose reading fails.
-    /// Other data that does not fit stays, and makes the document unreadable.
+    /// Removes the innermost values without a public setter that are discarded, or that no data could make readable. Other data that does
+    /// not fit stays, and makes the document unreadable.
     /// </summary>
-    /// <param name="failures">Receives their properties, each with the reason.</param>
+    /// <param name="failures">Receives the properties whose types can never be created, each with the reason.</param>
     public static byte[] WithoutFailing(
         ISet<string> discarded, ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures)
     {
         return Rewrite(json, type, (property, value) =>
+            property is { HasPublicSetter: false, IsSet: true } && (property.IsIn(discarded) || RecordUncreatable(property, value)));
+
+        bool RecordUncreatable(ReadProperty property, string value)
         {
-            if (property is { HasPublicSetter: false, IsSet: true } && FindFailure(property, value) is { } failure)
+            if (FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), TypeOf(property)) is not { } failure)
             {
-                failures[property] = failure;
-                return true;
+                return false;
             }
 
-            return false;
-        });
-
-        Exception? FindFailure(ReadProperty property, string value) => property.IsIn(discarded)
-            ? TryToRead(property, value)
-            : FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), TypeOf(property));
+            failures[property] = failure;
+            return true;
+        }
     }
 
     private static byte[] Rewrite(ReadOnlySpan<byte> json, ReadType type, Removes removes) =>
@@ -81,19 +80,6 @@ internal static class FieldRemover
             _ => [],
         };
         return type.CreationFailure ?? inside.FirstOrDefault(failure => failure is not null);
-    }
-
-    private static Exception? TryToRead(ReadProperty property, string json)
-    {
-        try
-        {
-            property.Member.Read(json);
-            return null;
-        }
-        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
-        {
-            return error;
-        }
     }
 
     private static string Write(IEnumerable<(string Name, string Json)> fields) =>

@@ -106,9 +106,16 @@ internal sealed class ReadType
             return null;
         }
 
+        // A first name ends the search for "$id". A base type gets none, because a missing discriminator is a fault of the data.
+        var beginning = Contract switch
+        {
+            { Kind: JsonTypeInfoKind.Enumerable } => "[",
+            { PolymorphismOptions: null } => "{\"\":",
+            _ => "{",
+        };
         try
         {
-            JsonSerializer.Deserialize(Contract.Kind == JsonTypeInfoKind.Enumerable ? "[" : "{", Contract);
+            JsonSerializer.Deserialize(beginning, Contract);
             return null;
         }
         catch (JsonException)

@@ -28,12 +28,7 @@ internal static class TypedRead
         {
             failures = [];
             json = FieldRemover.WithoutFailing(discarded, json, ReadType.Of(contract), failures);
-            if (failures.Count == 0)
-            {
-                throw;
-            }
-
-            value = WholeNumbers.Deserialize(json, contract)!;
+            value = WholeNumbers.Deserialize(json, contract)!; // throws again if data does not fit
         }
 
         var needsComparison = preserves || failures is not null || ReadType.Of(contract).MayChangeValues;
@@ -53,7 +48,7 @@ internal static class TypedRead
         var mayBeDeliberate = changes is not [] && ReadType.Of(contract).HasCallbacks;
         if (mayBeDeliberate && CompareBeforeCallbacks(document, json, contract, discarded) is { } before)
         {
-            changes.RemoveAll(change => before.HasKept(change.Path));
+            changes.RemoveAll(change => change.Failure is null && before.HasKept(change.Path));
         }
 
         return (value, changes);

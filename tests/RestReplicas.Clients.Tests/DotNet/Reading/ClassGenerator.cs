@@ -8,7 +8,11 @@ namespace RestReplicas.Clients.Tests.DotNet.Reading;
 /// <param name="IsReadable">Whether the manual promises that <c>PreserveStoredValues</c> reads it.</param>
 /// <param name="Size">The number of its values, with those of the types in it.</param>
 /// <param name="Misfits">For each value in it whose type can be created.</param>
-internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size, IReadOnlyList<Misfit> Misfits);
+internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size, IReadOnlyList<Misfit> Misfits)
+{
+    /// <summary>Whether the serializer can create all types in it.</summary>
+    public bool IsCreatable { get; init; }
+}
 
 /// <summary>A stored value that does not fit its property.</summary>
 /// <param name="Path">The names and indexes that lead to it.</param>
@@ -56,9 +60,9 @@ internal sealed class ClassGenerator(Random random)
         new("ConcurrentDictionary<int, int>", "new() { [75] = 1, [1] = 2, [38] = 3 }", "new()"),
         new("Stack<int>", "new(new[] { 1, 2, 3 })", "new()"),
         new("List<Stack<int>>", "[new(new[] { 1, 2 })]", "[]", IsReadable: false),
-        new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false) { Misfits = [] },
-        new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false) { Misfits = [] },
-        new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false) { Misfits = [] },
+        new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false) { IsCreatable = false },
+        new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false) { IsCreatable = false },
+        new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false) { IsCreatable = false },
     ];
 
     private static readonly Shape[] Shapes =
@@ -123,7 +127,8 @@ internal sealed class ClassGenerator(Random random)
             """;
         var isReadable = properties.TrueForAll(each => each.IsReadable);
         var size = properties.Sum(each => each.Value.Size);
-        _classes.Add(new(name, source, isReadable, size, [.. properties.SelectMany(each => each.Misfits)]));
+        var isCreatable = properties.TrueForAll(each => each.Value.IsCreatable);
+        _classes.Add(new(name, source, isReadable, size, [.. properties.SelectMany(each => each.Misfits)]) { IsCreatable = isCreatable });
     }
 
     public Assembly Compile()
@@ -150,20 +155,27 @@ internal sealed class ClassGenerator(Random random)
         var sample = $"{inner.Name}.Create()";
         Value[] values =
         [
-            new(inner.Name, sample, sample) { Misfits = inner.Misfits },
+            new(inner.Name, sample, sample) { Misfits = Below() },
             new($"List<{inner.Name}>", $"[{sample}, {sample}]", "[]") { Misfits = Below("1") },
             new($"Dictionary<string, {inner.Name}>", $$"""new() { ["a"] = {{sample}} }""", "[]") { Misfits = Below("a") },
         ];
-        return Choose(values) with { IsReadable = inner.IsReadable, Size = inner.Size * 2 };
+        return Choose(values) with { IsReadable = inner.IsReadable, IsCreatable = inner.IsCreatable, Size = inner.Size * 2 };
 
-        List<Misfit> Below(string name) => [.. inner.Misfits.Select(misfit => misfit with { Path = [name, .. misfit.Path] })];
+        // A value with a type that can never be created may be left out as a whole.
+        List<Misfit> Below(params string[] names) =>
+        [
+            .. inner.Misfits.Select(misfit =>
+                new Misfit([.. names, .. misfit.Path], misfit.Json, misfit.IsReadByDefault && inner.IsCreatable)),
+        ];
     }
 
     private T Choose<T>(IReadOnlyList<T> all) => all[random.Next(all.Count)];
 
     private sealed record Value(string Type, string Sample, string Initial, bool IsReadable = true, int Size = 1)
     {
-        public IReadOnlyList<Misfit> Misfits { get; init; } = [new([], "\"Refunded\"")];
+        public bool IsCreatable { get; init; } = true;
+
+        public IReadOnlyList<Misfit> Misfits { get => field ?? (IsCreatable ? [new([], "\"Refunded\"")] : []); init; }
     }
 
     private sealed record Shape(

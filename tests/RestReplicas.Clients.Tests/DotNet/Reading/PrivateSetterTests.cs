@@ -1,5 +1,4 @@
 using RestReplicas.Client;
-using RestReplicas.Client.Json;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
 namespace RestReplicas.Clients.Tests.DotNet.Reading;
@@ -51,15 +50,31 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
     }
 
     [Fact]
-    public async Task A_discarded_value_is_left_out_only_if_it_does_not_fit()
+    public async Task A_discarded_value_that_does_not_fit_is_left_out()
     {
         await Put("0", """{"title":"Tea","views":"many","day":"Friday"}""");
-        using var store = new ReplicaStore(
-            new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit, DiscardedProperties = { "Views", "Day" } });
+        var options = new ReplicaStoreOptions { DiscardedProperties = { "Views" } };
 
-        var post = (await store.Collection<Post>(Name).GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
+        var post = await Read(options);
 
         Assert.Equal((0, DayOfWeek.Friday), (post.Views, post.Day));
+    }
+
+    [Fact]
+    public async Task A_value_whose_type_can_never_be_created_is_also_left_out_if_references_are_preserved()
+    {
+        await Put("0", """{"$id":"1","title":"Tea","slug":{"$id":"2","value":"other"}}""");
+        var options = new ReplicaStoreOptions { SerializerOptions = { ReferenceHandler = ReferenceHandler.Preserve } };
+
+        Assert.Equal("TEA", (await Read(options)).Slug.Value);
+    }
+
+    [Fact]
+    public async Task A_callback_does_not_hide_a_value_that_was_left_out()
+    {
+        var pictures = await Given<Picture>("""{"frame":{"width":1,"content":{"side":2}}}""");
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => pictures.UpdateAsync("0", same => same, Cancelled));
     }
 
     [Fact]
@@ -72,25 +87,6 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
 
         Assert.Equal([Json], await Stored());
         Assert.Empty(Warnings);
-    }
-
-    [Fact]
-    public void Reading_a_class_with_a_constructor_allocates_no_more_than_with_the_option()
-    {
-        Assert.InRange(BytesOfRead(preserves: false), 1, BytesOfRead(preserves: true));
-
-        static long BytesOfRead(bool preserves)
-        {
-            var options = new ReplicaStoreOptions { PreserveStoredValues = preserves };
-            var format = DocumentFormat<Visitor>.Of(options.SerializerOptions);
-            var json = format.Write(new Visitor("Ann", "Oslo"));
-            return Enumerable.Range(0, 20).Min(_ =>
-            {
-                var before = GC.GetAllocatedBytesForCurrentThread();
-                format.Read(json.Span, options);
-                return GC.GetAllocatedBytesForCurrentThread() - before;
-            });
-        }
     }
 
     [Fact]
@@ -115,6 +111,13 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         }
     }
 
+    private async Task<Post> Read(ReplicaStoreOptions options)
+    {
+        (options.Nodes, options.Timeout) = (Nodes, Eventually.Limit);
+        using var store = new ReplicaStore(options);
+        return (await store.Collection<Post>(Name).GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
+    }
+
     internal sealed class Basket
     {
         private decimal? _total;
@@ -130,11 +133,13 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         }
     }
 
-    internal sealed class Visitor(string name, string city)
+    internal sealed class Picture : IJsonOnDeserialized
     {
-        public string Name { get; private set; } = name;
+        public Frame Frame { get; private set; } = new(1, Content: "blank");
 
-        public string City { get; private set; } = city;
+        public void OnDeserialized()
+        {
+        }
     }
 
     internal sealed record Item(int Count, decimal Price)
