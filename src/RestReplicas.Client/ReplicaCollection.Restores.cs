@@ -91,7 +91,8 @@ public sealed partial class ReplicaCollection<T>
     {
         // The route's other parameters work in a query, but a preview would restore nothing.
         var filters = Parse(query);
-        ReservedParameters.Refuse(filters.Parameters, [ReservedParameters.Preview], nameof(query));
+        ReservedParameters.Refuse(
+            filters.Parameters, [ReservedParameters.Preview], nameof(query), "To preview, call PreviewUndoAsync or PreviewRestoreAsync. ");
 
         // Skip the cluster's guard for lambdas. The guard is for misspelled strings, and would refuse tests for missing fields.
         var skipsGuard = filters is { NeedsBody: true, HasFilterForMissing: false };

@@ -33,11 +33,12 @@ internal static class ReservedParameters
 
     /// <summary>Refuses a filter that a route would take for its parameter.</summary>
     /// <param name="argument">The name of the call's argument that has the filters.</param>
-    public static void Refuse(IEnumerable<QueryParameter> filters, string[] reserved, string argument)
+    /// <param name="advice">What to do if the parameter was meant.</param>
+    public static void Refuse(IEnumerable<QueryParameter> filters, string[] reserved, string argument, string advice = "")
     {
         if (filters.Select(filter => filter.Name).FirstOrDefault(name => MayBeField(name, reserved)) is { } name)
         {
-            throw new ArgumentException($"'{name}' is not a filter. For a field of that name, write {name}[eq]=.", argument);
+            throw new ArgumentException($"'{name}' is not a filter. {advice}For a field of that name, write {name}[eq]=.", argument);
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
 
         foreach (var call in calls)
         {
-            Assert.Contains("preview[eq]", (await Assert.ThrowsAsync<ArgumentException>(call)).Message, StringComparison.Ordinal);
+            Assert.Matches(@"PreviewUndoAsync.*preview\[eq]", (await Assert.ThrowsAsync<ArgumentException>(call)).Message);
         }
 
         Assert.Equal(1, (await drafts.UndoAsync(request, "preview[eq]=true", cancellationToken: Cancelled)).Restored);
