@@ -44,7 +44,10 @@ internal static partial class ValueLists
     private static Condition? Translate(List<QueryParameter> same)
     {
         var lists = same.ConvertAll(ValuesOf);
-        if (same[0] is not { HasListOfPaths: false, Paths: [var path] } first || lists.Contains(null) || lists is [[_]])
+        if (same[0] is not { HasListOfPaths: false, Paths: [var path] } first
+            || lists.Contains(null)
+            || lists is [[_]]
+            || InnerArray().IsMatch(path))
         {
             return null;
         }
@@ -62,7 +65,10 @@ internal static partial class ValueLists
             return Condition.Not(filter.ToCondition());
         }
 
-        return isField && filter.Path == path ? Condition.And(filter.ToCondition(), MeetsNoArray(filter)) : filter.ToCondition();
+        // Unlike a URL, JSON looks into each array on the path, and would select more documents.
+        var crossesNone = Condition.Not(filter.CrossesArray().Replace(test => HasType(((FieldTest)test).Path, "array", "null")));
+        var isSingle = isField && filter.Path == path ? IsNoArray(filter) : Condition.True;
+        return Condition.And(filter.ToCondition(), isField ? crossesNone : Condition.True, isSingle);
     }
 
     /// <summary>A space beside a comma may belong to a field's value, so a node matches that with and without the space.</summary>
@@ -79,16 +85,20 @@ internal static partial class ValueLists
         return text.StartsWith('"') || (isField && JsonText.IsLiteral(text)) ? text : JsonText.Quote(text);
     }
 
-    /// <summary>
-    /// Unlike a URL, JSON looks into arrays, and would select more documents. Null is excluded too if it is not listed, because the
-    /// cluster's guard takes the exclusion of one type alone for a mistake.
-    /// </summary>
-    private static Condition MeetsNoArray(UrlFilter filter)
+    /// <summary>Excludes several types at once, because the cluster's guard takes the exclusion of arrays alone for a mistake.</summary>
+    private static Condition IsNoArray(UrlFilter filter)
     {
-        var meetsArray = Condition.Or(FieldTest.HasType(filter.Path, "array"), filter.CrossesArray());
-        var types = filter.Values.Contains("null") ? "\"array\"" : """["array","null"]""";
-        return Condition.Not(meetsArray.Replace(test => (FieldTest)test with { Operand = types }));
+        var isValue = Condition.Not(HasType(filter.Path, "array", "null"));
+        var isNull = Condition.Not(HasType(filter.Path, "array", "number", "string", "bool"));
+        return filter.Values.Contains("null") ? Condition.Or(isValue, isNull) : isValue;
     }
+
+    private static FieldTest HasType(string path, params string[] types) =>
+        new(path, FilterOperator.Type, $"[{string.Join(',', types.Select(JsonText.Quote))}]");
+
+    /// <summary>Matches the paths whose arrays JSON enters by other rules: <c>lines[].sku</c>, <c>rows.0[]</c>.</summary>
+    [GeneratedRegex(@"\[].|\.\d+\[]")]
+    private static partial Regex InnerArray();
 
     /// <summary>The <c>+</c> of a time's offset needs no encoding in a URL.</summary>
     [GeneratedRegex(@"(?<=\A""?\d{4}-\d\d-\d\d.\d\d:\d\d[\d:.]*) (?=\d\d[\d:]*""?\z)")]

@@ -55,6 +55,7 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     [InlineData("tags[in]", "0")]
     [InlineData("tags[][in]", "0 1")]
     [InlineData("lines.sku[in]", "2")]
+    [InlineData("lines.sku[][in]", "2")]
     public async Task A_deletion_by_a_long_list_looks_into_arrays_only_where_a_URL_does(string filter, string deleted)
     {
         var all = await Given<JsonElement>(
@@ -63,6 +64,23 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
 
         Assert.Equal([deleted, deleted], [await Ids(all.Where(filter + "=a,b")), await Ids(query)]);
         Assert.Equal(deleted.Split(' ').Length, await Delete(query));
+    }
+
+    [Fact]
+    public async Task A_long_list_with_null_deletes_where_no_document_has_an_array()
+    {
+        var all = await Given<JsonElement>("""{"o":{"n":1}}""", """{"o":{"n":null}}""", """{"o":{"n":2}}""", "{}");
+
+        Assert.Equal(2, await Delete(all.Where("o.n[in]=1,null," + string.Join(',', Others(2000)))));
+    }
+
+    [Fact]
+    public async Task A_long_list_for_a_field_inside_an_array_is_refused_because_JSON_would_select_more()
+    {
+        var all = await Given<JsonElement>("""{"lines":[{"sku":["a"]}]}""");
+        string[] skus = ["a", .. Others(2000)];
+
+        Assert.Equal("invalid-request", await ProblemOf(Delete(all.Where($"lines[].sku[in]={skus}"))));
     }
 
     [Fact]
