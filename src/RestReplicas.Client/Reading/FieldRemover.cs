@@ -13,28 +13,25 @@ internal static class FieldRemover
     public static byte[] Without(ISet<string> properties, ReadOnlySpan<byte> json, ReadType type) =>
         Rewrite(json, type, (property, _) => property.IsIn(properties));
 
-    /// <summary>
-    /// Removes the innermost values without a public setter that are discarded, or that no data could make readable. Other data that does
-    /// not fit stays, and makes the document unreadable.
-    /// </summary>
-    /// <param name="failures">Receives the properties whose types can never be created, each with the reason.</param>
-    public static byte[] WithoutFailing(
-        ISet<string> discarded, ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures)
-    {
-        return Rewrite(json, type, (property, value) =>
-            property is { HasPublicSetter: false, IsSet: true } && (property.IsIn(discarded) || RecordUncreatable(property, value)));
+    /// <summary>Like <see cref="Without"/>, but only for properties without a public setter.</summary>
+    public static byte[] WithoutPrivate(ISet<string> properties, ReadOnlySpan<byte> json, ReadType type) =>
+        Rewrite(json, type, (property, _) => MayBeLeftOut(property) && property.IsIn(properties));
 
-        bool RecordUncreatable(ReadProperty property, string value)
+    /// <summary>Removes the innermost values without a public setter that no data could make readable.</summary>
+    /// <param name="failures">Receives their properties, each with the reason.</param>
+    public static byte[] WithoutUncreatable(ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures) =>
+        Rewrite(json, type, (property, value) =>
         {
-            if (FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), TypeOf(property)) is not { } failure)
+            if (!MayBeLeftOut(property) || FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), property) is not { } failure)
             {
                 return false;
             }
 
             failures[property] = failure;
             return true;
-        }
-    }
+        });
+
+    private static bool MayBeLeftOut(ReadProperty property) => property is { HasPublicSetter: false, IsSet: true };
 
     private static byte[] Rewrite(ReadOnlySpan<byte> json, ReadType type, Removes removes) =>
         Encoding.UTF8.GetBytes(Rewrite(JsonText.Parse(json), type, removes));
@@ -63,8 +60,12 @@ internal static class FieldRemover
     /// <summary>Returns null unless the serializer reads the property with its type's contract.</summary>
     private static ReadType? TypeOf(ReadProperty? property) => property is { IsRead: true } ? ReadType.Of(property.Member) : null;
 
+    private static Exception? FindUncreatable(JsonElement json, ReadProperty? property) =>
+        FindUncreatable(json, TypeOf(property), exists: property?.IsPopulated == true);
+
     /// <summary>Returns why the value, or one inside it, has a type that the serializer can never create; null if none has.</summary>
-    private static Exception? FindUncreatable(JsonElement json, ReadType? declared)
+    /// <param name="exists">Whether the serializer fills an existing value.</param>
+    private static Exception? FindUncreatable(JsonElement json, ReadType? declared, bool exists)
     {
         if (declared is null || json.ValueKind == JsonValueKind.Null)
         {
@@ -72,14 +73,18 @@ internal static class FieldRemover
         }
 
         var type = json.ValueKind == JsonValueKind.Object ? declared.TypeOfStored(json) : declared;
-        IEnumerable<Exception?> inside = json.ValueKind switch
+        IEnumerable<Exception?> inside = (json.ValueKind, type.Contract.Kind) switch
         {
-            JsonValueKind.Array => json.EnumerateArray().Select(element => FindUncreatable(element, type.Items)),
-            JsonValueKind.Object =>
-                json.EnumerateObject().Select(field => FindUncreatable(field.Value, type.Items ?? TypeOf(type.PropertyOf(field.Name)))),
+            (JsonValueKind.Array, _) => json.EnumerateArray().Select(OfItem),
+            (JsonValueKind.Object, JsonTypeInfoKind.Enumerable) when json.TryGetProperty("$values", out var elements) =>
+                [FindUncreatable(elements, type, exists)],
+            (JsonValueKind.Object, JsonTypeInfoKind.Dictionary) => json.EnumerateObject().Select(entry => OfItem(entry.Value)),
+            (JsonValueKind.Object, _) => json.EnumerateObject().Select(field => FindUncreatable(field.Value, type.PropertyOf(field.Name))),
             _ => [],
         };
-        return type.CreationFailure ?? inside.FirstOrDefault(failure => failure is not null);
+        return (exists ? null : type.CreationFailure) ?? inside.FirstOrDefault(failure => failure is not null);
+
+        Exception? OfItem(JsonElement item) => FindUncreatable(item, type.Items, exists: false);
     }
 
     private static string Write(IEnumerable<(string Name, string Json)> fields) =>

@@ -24,7 +24,8 @@ internal sealed class ReadProperty
         var isParameter = Declaration is not null && Properties.IsParameter(owner, Declaration);
         IsSet = property is { Set: not null, IsRequired: false } && !isParameter;
         var isPositional = HasPublicSetter && PrivateState.IsRecord(owner.Type);
-        IsPlain = IsAutomatic && IsRead && (!isParameter || isPositional) && !Properties.IsPopulated(owner, property);
+        IsPopulated = Properties.IsPopulated(owner, property);
+        IsPlain = IsAutomatic && IsRead && (!isParameter || isPositional) && !IsPopulated;
     }
 
     public StoredMember Member { get; }
@@ -54,6 +55,9 @@ internal sealed class ReadProperty
 
     /// <summary>Whether it is set after the object's creation, so that the object can exist without the stored value.</summary>
     public bool IsSet { get; }
+
+    /// <summary>Whether the serializer fills the property's initial value, so that it need not create one.</summary>
+    public bool IsPopulated { get; }
 
     public bool IsAutomatic { get; }
 

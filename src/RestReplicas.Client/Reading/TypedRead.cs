@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Json;
 
@@ -19,16 +20,15 @@ internal static class TypedRead
         var discards = preserves && discarded.Count > 0 && ReadType.Of(contract).Reaches(discarded);
         var json = discards ? FieldRemover.Without(discarded, stored, ReadType.Of(contract)) : stored;
         Dictionary<ReadProperty, Exception>? failures = null;
-        object value;
-        try
-        {
-            value = WholeNumbers.Deserialize(json, contract)!;
-        }
-        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        if (!TryRead(json, contract, out var value))
         {
             failures = [];
-            json = FieldRemover.WithoutFailing(discarded, json, ReadType.Of(contract), failures);
-            value = WholeNumbers.Deserialize(json, contract)!; // throws again if data does not fit
+            json = FieldRemover.WithoutUncreatable(json, ReadType.Of(contract), failures);
+            if (!TryRead(json, contract, out value))
+            {
+                json = FieldRemover.WithoutPrivate(discarded, json, ReadType.Of(contract));
+                value = WholeNumbers.Deserialize(json, contract)!; // throws if other data does not fit
+            }
         }
 
         var needsComparison = preserves || failures is not null || ReadType.Of(contract).MayChangeValues;
@@ -52,6 +52,20 @@ internal static class TypedRead
         }
 
         return (value, changes);
+    }
+
+    private static bool TryRead(ReadOnlySpan<byte> json, JsonTypeInfo contract, [NotNullWhen(true)] out object? value)
+    {
+        try
+        {
+            value = WholeNumbers.Deserialize(json, contract)!;
+            return true;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        {
+            value = null;
+            return false;
+        }
     }
 
     /// <summary>Returns null if the object cannot be read without its callbacks.</summary>

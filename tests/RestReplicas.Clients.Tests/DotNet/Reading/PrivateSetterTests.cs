@@ -61,9 +61,26 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
     }
 
     [Fact]
+    public async Task A_discarded_value_that_fits_is_read_beside_one_that_is_left_out()
+    {
+        await Put("0", """{"title":"Tea","views":5,"slug":{"value":"other"}}""");
+
+        Assert.Equal(5, (await Read(new() { DiscardedProperties = { "Views" } })).Views);
+    }
+
+    [Fact]
+    public async Task A_populated_value_needs_no_constructor_so_it_is_read_or_unreadable()
+    {
+        var gauges = await Given<Gauge>("""{"dial":{"level":7},"slug":{"value":"x"}}""", """{"dial":{"level":"high"}}""");
+
+        Assert.Equal(7, (await gauges.GetAsync("0", default, Cancelled))!.Value.Dial.Level);
+        await Assert.ThrowsAsync<UnreadableDocumentException>(() => gauges.GetAsync("1", default, Cancelled));
+    }
+
+    [Fact]
     public async Task A_value_whose_type_can_never_be_created_is_also_left_out_if_references_are_preserved()
     {
-        await Put("0", """{"$id":"1","title":"Tea","slug":{"$id":"2","value":"other"}}""");
+        await Put("0", """{"$id":"1","title":"Tea","slug":{"$id":"2","value":"other"},"slugs":{"$id":"3","$values":[{}]}}""");
         var options = new ReplicaStoreOptions { SerializerOptions = { ReferenceHandler = ReferenceHandler.Preserve } };
 
         Assert.Equal("TEA", (await Read(options)).Slug.Value);
@@ -133,6 +150,26 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
         }
     }
 
+    internal sealed class Dial
+    {
+        private Dial()
+        {
+        }
+
+        public int Level { get; set; }
+
+        public static Dial Create() => new();
+    }
+
+    internal sealed class Gauge
+    {
+        [JsonInclude]
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public Dial Dial { get; private set; } = Dial.Create();
+
+        public Slug? Slug { get; private set; }
+    }
+
     internal sealed class Picture : IJsonOnDeserialized
     {
         public Frame Frame { get; private set; } = new(1, Content: "blank");
@@ -189,6 +226,8 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
 
         [JsonInclude]
         public Rating? Rating { get; private set; }
+
+        public List<Slug>? Slugs { get; private set; }
 
         public Stack<int>? Drafts { get; private set; }
 
