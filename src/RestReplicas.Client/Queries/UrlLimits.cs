@@ -14,6 +14,9 @@ internal static class UrlLimits
     /// <summary>The cursor of a bulk change has an id and a position.</summary>
     private const int MaxCursorOfChange = 256;
 
+    /// <summary>A character has up to three bytes, and each is escaped as three characters.</summary>
+    private const int MaxEscapedLength = 9;
+
     /// <summary>The steps of a bulk change must all have one form, because they share an idempotency key.</summary>
     public static bool Allow(Request request)
     {
@@ -27,12 +30,15 @@ internal static class UrlLimits
         filters.Count <= MaxFilters && !filters.Exists(HasTooManyValues) && Fit(filters, MaxLength);
 
     private static bool HasTooManyValues(QueryParameter filter) =>
-        filter.Operator is FilterOperator.In or FilterOperator.Nin && ValueLists.ValuesOf(filter)?.Count > QueryParameter.MaxValues;
+        filter.Operator is FilterOperator.In or FilterOperator.Nin
+        && filter.Value.AsSpan().Count(',') >= QueryParameter.MaxValues
+        && ValueLists.ValuesOf(filter)?.Count > QueryParameter.MaxValues;
 
     /// <summary><see cref="Uri"/> escapes what a program has not, such as spaces and quotes.</summary>
     private static bool Fit(List<QueryParameter> parameters, int room)
     {
         var query = QueryParameter.Join(parameters);
-        return query.Length < room && new Uri($"http://node/?{query}").Query.Length <= room;
+        var isShort = query.Length < room / MaxEscapedLength;
+        return isShort || (query.Length < room && new Uri($"http://node/?{query}").Query.Length <= room);
     }
 }
