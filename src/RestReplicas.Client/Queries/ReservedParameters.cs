@@ -33,7 +33,7 @@ internal static class ReservedParameters
 
     /// <summary>Refuses a filter that a route would take for its parameter.</summary>
     /// <param name="argument">The name of the call's argument that has the filters.</param>
-    /// <param name="advice">What to do if the parameter was meant.</param>
+    /// <param name="advice">The advice for a program that means the parameter.</param>
     public static void Refuse(IEnumerable<QueryParameter> filters, string[] reserved, string argument, string advice = "")
     {
         if (filters.Select(filter => filter.Name).FirstOrDefault(name => MayBeField(name, reserved)) is { } name)

@@ -3,7 +3,7 @@ using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Queries;
 
-/// <summary>What a node accepts in a URL. The field <c>filters</c> of a body has the same limits.</summary>
+/// <summary>A node's limits for a URL. The field <c>filters</c> of a body has the same limits.</summary>
 internal static class UrlLimits
 {
     public const int MaxFilters = 16;

@@ -1,6 +1,6 @@
 namespace RestReplicas.Client.Sending;
 
-/// <summary>What a request does, for spans and metrics. It has no id, and is the same for a query in a URL and in a body.</summary>
+/// <summary>A request's name in spans and metrics. It has no id, and is the same for a query in a URL and in a body.</summary>
 /// <param name="Collection">Null if the route has none, as that of batches.</param>
 internal readonly record struct Operation(string Name, string? Collection)
 {

@@ -130,7 +130,8 @@ public sealed partial class PrivateSetterTests(ServedCluster cluster) : OlderDoc
 
     private async Task<Post> Read(ReplicaStoreOptions options)
     {
-        (options.Nodes, options.Timeout) = (Nodes, Eventually.Limit);
+        options.Nodes = Nodes;
+        options.Timeout = Eventually.Limit;
         using var store = new ReplicaStore(options);
         return (await store.Collection<Post>(Name).GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value;
     }

@@ -147,7 +147,8 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
     [Fact]
     public async Task A_follower_asks_the_leader_before_it_serves_a_read_whose_minPosition_it_has_not_reached()
     {
-        var (reads, isConfirmed) = (0, false);
+        var reads = 0;
+        var isConfirmed = false;
         await Eventually.Holds(async () =>
         {
             var document = $"{{\"n\":{reads++}}}";

@@ -103,7 +103,10 @@ public sealed class HttpForwarderTests(WebNodeFixture fixture) : IClassFixture<W
     public async Task The_client_connection_is_aborted_if_the_leader_stalls_during_a_large_response()
     {
         _leader.Start();
-        using var forwarder = new HttpForwarder(fixture.Node.Node, Options, new(new(), new())) { MaxSilence = TimeSpan.FromMilliseconds(50) };
+        using var forwarder = new HttpForwarder(fixture.Node.Node, Options, new(new(), new()))
+        {
+            MaxSilence = TimeSpan.FromMilliseconds(50),
+        };
         var context = Request("GET");
         var connectionToClient = new Connection();
         context.Features.Set<IHttpRequestLifetimeFeature>(connectionToClient);
