@@ -33,7 +33,9 @@ public sealed class MacOSTests : ClusterTest
         await CompactWhenLogIsTrimmed(cluster, away: first);
         await ScheduleBackups(first);
         first.Start();
-        await cluster.WaitForDocumentOnAllNodes($"/v1/scans/{Scans - 1}");
+
+        // After a snapshot, a node serves local reads immediately, but redirects linearizable ones until it hears the leader again.
+        await cluster.WaitForDocumentOnAllNodes($"/v1/scans/{Scans - 1}?consistency=linearizable");
         Assert.True(Directory.Exists(Path.Combine(DataOf(first), "gen-2")), "the first leader has installed a snapshot");
         await AssertHasDocuments(first);
 
