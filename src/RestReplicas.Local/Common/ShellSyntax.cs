@@ -1,3 +1,5 @@
+using RestReplicas.Configuration;
+
 namespace RestReplicas.Local.Common;
 
 /// <summary>Writes commands that users paste into their shell.</summary>
@@ -17,9 +19,6 @@ internal abstract class ShellSyntax
     /// <summary>The command that runs curl.</summary>
     public abstract string Curl { get; }
 
-    /// <summary>Returns the text as one argument, in which the shell expands nothing.</summary>
-    public abstract string Quote(string text);
-
     /// <summary>Returns a command that stores a document, and follows a redirect to the leader.</summary>
     public abstract string Put(string url, string json);
 
@@ -32,9 +31,8 @@ internal abstract class ShellSyntax
 
         public override string Curl => "curl";
 
-        public override string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-
-        public override string Put(string url, string json) => $"curl -L -X PUT {url} -H 'Content-Type: application/json' -d {Quote(json)}";
+        public override string Put(string url, string json) =>
+            $"curl -L -X PUT {url} -H 'Content-Type: application/json' -d {ShellWord.Quoted(json, ShellKind.Posix)}";
 
         public override string Kill(int processId) => $"kill -9 {processId}";
     }
@@ -46,12 +44,9 @@ internal abstract class ShellSyntax
         /// <summary>In 5.1, <c>curl</c> is an alias of Invoke-WebRequest, which has other options.</summary>
         public override string Curl => "curl.exe";
 
-        /// <summary>Doubles single quotes. PowerShell treats the typographic ones as quotes, too.</summary>
-        public override string Quote(string text) => $"'{Regex.Replace(text, @"['\u2018-\u201B]", "$0$0")}'";
-
         /// <summary>Not with curl: before 7.3, a program gets an argument without the double quotes in it.</summary>
         public override string Put(string url, string json) =>
-            $"Invoke-RestMethod -Method Put {url} -ContentType application/json -Body {Quote(json)}";
+            $"Invoke-RestMethod -Method Put {url} -ContentType application/json -Body {ShellWord.Quoted(json, ShellKind.PowerShell)}";
 
         public override string Kill(int processId) => $"Stop-Process -Id {processId}";
     }

@@ -35,7 +35,7 @@ internal sealed class SshConnection : IMachineConnection
     {
         _node = node;
         string[] command = ["sh", "-c", AsRoot, "-", "sh", "-c", ReadScript(), "-", $"{program.Content.Length}", program.Hash];
-        _ssh = Start([.. Options, "--", destination, string.Join(' ', command.Select(ShellWord.Of))]);
+        _ssh = Start([.. Options, "--", destination, string.Join(' ', command.Select(word => ShellWord.Of(word, ShellKind.Posix)))]);
         _errors = ShowErrors();
     }
 

@@ -1,8 +1,8 @@
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.Import.Json;
-using RestReplicas.Local.Import.Tables;
 
 namespace RestReplicas.Local.Import;
 
@@ -97,7 +97,7 @@ internal sealed partial class IdSuggestion
         }
 
         var name = Printable.Of(member);
-        var suggestion = $"\n{name} is different in each record. With --id {ColumnPlanner.Quoted(name)} --keep-ids, "
+        var suggestion = $"\n{name} is different in each record. With --id {ShellWord.Of(name)} --keep-ids, "
             + "a corrected file can be imported later with --replace, and replaces records instead of adding them.";
         return toDelete is null
             ? suggestion

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.LocalCluster;
@@ -23,7 +24,7 @@ internal static class StartCommand
     {
         var data = Path.GetDirectoryName(replica.Directory)!;
         var command = $"{ProgramPaths.Command} start {replica.Name}";
-        return data == Path.GetFullPath(StartOptions.DefaultData) ? command : $"{command} --data {ShellSyntax.Current.Quote(data)}";
+        return data == Path.GetFullPath(StartOptions.DefaultData) ? command : $"{command} --data {ShellWord.Quoted(data)}";
     }
 
     /// <summary>Starts a replica again if the command has created a file for it, and deletes the file.</summary>

@@ -49,7 +49,7 @@ internal sealed class LostFileWatch(Node node, DataDirectory directory) : Pollin
 
         return status.IsSoleVoter
             ? "Do not stop it yet, because it may have the only copy. First save its data with "
-                + $"'restreplicas export --from {status.Address.PublicUrl} --output saved.ndjson'."
+                + $"'restreplicas export --from {ShellWord.Of(status.Address.PublicUrl)} --output saved.ndjson'."
             : "If another node leads, restart this one, and it gets the data again. If none does, do not stop it yet.";
     }
 }

@@ -154,7 +154,7 @@ public sealed partial class Node
         StartReplica(store, saveFailed: false);
         if (_directory.IsOpenToOthers)
         {
-            _log.DirectoryOpenToOthers(_directory.Root);
+            _log.DirectoryOpenToOthers(_directory.Root, ShellWord.Quoted(_directory.Root));
         }
 
         if (_directory.QuarantineNote is { } note)

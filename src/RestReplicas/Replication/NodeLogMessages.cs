@@ -101,6 +101,6 @@ internal static partial class NodeLogMessages
         36,
         LogLevel.Warning,
         "'{Directory}' contains all documents, and its permissions let other users of this machine read them. "
-        + "To change that: chmod 700 '{Directory}'")]
-    public static partial void DirectoryOpenToOthers(this ILogger log, string directory);
+        + "To change that: chmod 700 {QuotedDirectory}")]
+    public static partial void DirectoryOpenToOthers(this ILogger log, string directory, string quotedDirectory);
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
@@ -32,5 +33,5 @@ public sealed class WindowsTests
     [InlineData(@"C:\Users\O'Brien", @"'C:\Users\O''Brien'")]
     [InlineData(@"C:\Users\O’Brien", @"'C:\Users\O’’Brien'")]
     public void A_folder_is_quoted_as_one_PowerShell_argument(string folder, string quoted) =>
-        Assert.Equal(quoted, ShellSyntax.PowerShell.Quote(folder));
+        Assert.Equal(quoted, ShellWord.Quoted(folder, ShellKind.PowerShell));
 }

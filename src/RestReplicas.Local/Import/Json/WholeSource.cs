@@ -1,4 +1,5 @@
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Input;
 
@@ -197,7 +198,7 @@ internal sealed class WholeSource : IRecordSource
         }
 
         throw new UserErrorException($"it is one JSON object with {members.Count} fields. Which of them has the records?"
-            + string.Concat(possible.Take(5).Select(m => $"\n  --records {Printable.Of(m.Key)}  has {m.Value.Count}")));
+            + string.Concat(possible.Take(5).Select(m => $"\n  --records {ShellWord.Of(Printable.Of(m.Key))}  has {m.Value.Count}")));
     }
 
     /// <summary>Where the records are in the text, how many there are, and how that is described to the user.</summary>

@@ -1,5 +1,6 @@
 using System.Xml;
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Input;
 
@@ -85,7 +86,7 @@ internal static class Workbook
             [var only] => only.Part,
             [] => throw new UserErrorException("none of its sheets has a table."),
             _ => throw new UserErrorException(
-                "it has several sheets:" + string.Concat(filled.Select(s => $"\n  --sheet '{Printable.Of(s.Name)}'"))),
+                "it has several sheets:" + string.Concat(filled.Select(s => $"\n  --sheet {ShellWord.Quoted(Printable.Of(s.Name))}"))),
         };
     }
 }

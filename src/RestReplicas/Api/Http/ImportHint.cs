@@ -25,7 +25,7 @@ public static class ImportHint
             return "";
         }
 
-        var url = $"{request.Scheme}://{request.Host}{request.PathBase}";
+        var url = ShellWord.Of($"{request.Scheme}://{request.Host}{request.PathBase}");
         return " POST /v1/_batch stores several documents in one request."
             + $" A file of many records (CSV, NDJSON, a JSON array) is imported with: restreplicas import FILE --to {url}"
             + $" --collection {request.RouteValues["collection"] ?? "NAME"}.";

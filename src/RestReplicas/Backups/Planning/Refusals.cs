@@ -103,7 +103,7 @@ internal static class Refusals
 
         string Options(DateTime at) =>
             RestorePath.Plan(catalog, cluster, request with { Target = RestoreTarget.Before(at) }) is ArchivePlan plan
-                ? $"--from {request.From}/{plan.Backup.Name} --line {cluster.Id} --at {Times.Argument(at)}"
+                ? $"--from {ShellWord.Of($"{request.From}/{plan.Backup.Name}")} --line {cluster.Id} --at {Times.Argument(at)}"
                 : "there is no backup before that time";
     }
 

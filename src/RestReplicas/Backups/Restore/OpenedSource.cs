@@ -54,7 +54,7 @@ internal sealed class OpenedSource(RestoreArguments arguments, Func<string> crea
         var configured = isForReading || arguments.IsCopy ? null : arguments.Backups.To;
         if (arguments is { IsCopy: true, Of: null })
         {
-            request = request with { Command = $"{request.Command} --of {arguments.SourceName}" };
+            request = request with { Command = $"{request.Command} --of {ShellWord.Of(arguments.SourceName)}" };
         }
 
         if (named is null && (IsBucket(from) || Directory.Exists(from)))

@@ -80,7 +80,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
                 ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
                     + $"{Succession.InactiveBackups + 1} periods."
                 : "This cluster began empty: if its nodes have lost their disks, stop them, move their data directories aside, and "
-                    + $"restore the other one with 'recover --from {options.To} --line {rival.Id}'.";
+                    + $"restore the other one with 'recover --from {ShellWord.Of(options.To!)} --line {rival.Id}'.";
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
                 + $"--line {own.Id}. {advice}";
         }

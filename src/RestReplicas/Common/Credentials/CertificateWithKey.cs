@@ -45,7 +45,7 @@ internal sealed class CertificateWithKey
             || key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
         {
             throw new StartupException(
-                $"The private key in '{keyFile}' is encrypted. Decrypt it: openssl pkey -in '{keyFile}' -out key.pem");
+                $"The private key in '{keyFile}' is encrypted. Decrypt it: openssl pkey -in {ShellWord.Quoted(keyFile)} -out key.pem");
         }
 
         foreach (var certificate in chain)

@@ -163,7 +163,7 @@ public sealed class NodeCredentials
         var secrets = isInContainer ? [] : SecretFiles();
         foreach (var file in secrets.OfType<string>().Distinct().Where(FilePermissions.AreOpenToOthers))
         {
-            yield return $"'{file}' contains a secret that other users of this machine can read: chmod o= '{file}'";
+            yield return $"'{file}' contains a secret that other users of this machine can read: chmod o= {ShellWord.Quoted(file)}";
         }
 
         (string?, CertificateWithKey?)[] certificates = [(_tls.Certificate, _forClients?.Value), (_tls.PeerCertificate, _forPeers?.Value)];
