@@ -8,9 +8,8 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
 {
     private readonly ContentIds _contentIds = new();
     private readonly EscapedIds _escaped = new();
+    private readonly RepeatedIds _repeated = new(options);
     private long _expired;
-
-    public RepeatedIds Repeated { get; } = new(options);
 
     public IdSuggestion Suggestion { get; } = new();
 
@@ -19,7 +18,7 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
     {
         // Step 7 of "The life of an import" (docs/contribute/client-and-tool-internals.md):
         // every document has an id, the same one when the import is repeated.
-        var document = new Outgoing(file, read.Line, collection, id ?? _contentIds.Next(read.Body), read.Body, read.ExpiresAt);
+        var document = new Outgoing(file, read.Line, collection, id ?? _contentIds.Next(read.ContentForId), read.Body, read.ExpiresAt);
         _expired += read.ExpiresAt <= DateTimeOffset.UtcNow ? 1 : 0;
         if (id is null)
         {
@@ -29,14 +28,14 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
 
         Suggestion.Add(id);
         _escaped.Add(read, id);
-        return document with { GivenId = read.GivenId, RepeatsId = !Repeated.TryAdd(document) };
+        return document with { GivenId = read.GivenId, OtherId = read.OtherId, RepeatsId = !_repeated.TryAdd(document) };
     }
 
     public IEnumerable<string> Summarize()
     {
         string[] expired = _expired > 0 ? [$"{_expired:N0} of the documents expired before this import: they disappear immediately."] : [];
-        return [.. expired, .. _escaped.Summarize(options.DryRun), .. Repeated.Summarize()];
+        return [.. expired, .. _escaped.Summarize(options.DryRun), .. _repeated.Summarize()];
     }
 
-    public void Dispose() => Repeated.Dispose();
+    public void Dispose() => _repeated.Dispose();
 }

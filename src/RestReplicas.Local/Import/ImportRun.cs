@@ -1,5 +1,6 @@
 using RestReplicas.Client;
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Definitions;
 using RestReplicas.Local.Import.Input;
@@ -101,10 +102,12 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         using var terminate = StopOn(PosixSignal.SIGTERM);
         using var report = new ImportReport();
         var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
-        var spellings = new OtherSpellings(store, options.Read, preparer.Repeated, stop.Token);
+        using var inputIds = new InputIds(ReadIds);
+        var spellings = new OtherSpellings(store, options.Read, inputIds, stop.Token);
+        var ids = new TargetIds(store, options.Read.KeepIds, inputIds, stop.Token);
         try
         {
-            var sending = Task.Run(() => Send(store, definitions, spellings, report, stop.Token));
+            var sending = Task.Run(() => Send(store, definitions, ids, spellings, report, stop.Token));
             await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
             await definitions.SendRest();
         }
@@ -141,16 +144,21 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
     }
 
     private string DeletionOf(string path) =>
-        $"{ShellSyntax.Current.Curl} -L -X DELETE '{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}'";
+        $"{ShellSyntax.Current.Curl} -L -X DELETE {ShellWord.Quoted($"{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}")}";
 
     private async Task Send(
-        ReplicaStore store, DefinitionSender definitions, OtherSpellings spellings, ImportReport report, CancellationToken stop)
+        ReplicaStore store,
+        DefinitionSender definitions,
+        TargetIds ids,
+        OtherSpellings spellings,
+        ImportReport report,
+        CancellationToken stop)
     {
         await RefuseSecondCopies(store, stop);
         var postponed = new PostponedDocuments(report);
         var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
-        var batches = Batches(definitions, new TargetIds(store, options.Read.KeepIds, stop), report)
+        var batches = Batches(definitions, ids, report)
             .Select(async (List<Outgoing> read, CancellationToken _) => (Read: read, ToSend: await spellings.Resolve(read)));
         await Parallel.ForEachAsync(batches, parallel, async (batch, _) =>
         {
@@ -192,7 +200,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
 
         var ids = new ContentIds();
         var documents = Entries().Select(e => e.Entry).OfType<InputEntry.Document>();
-        var earlier = documents.Take(StoredDocuments.MaxIds).Select(d => ids.Next(d.Body)).ToList();
+        var earlier = documents.Take(StoredDocuments.MaxIds).Select(d => ids.Next(d.ContentForId)).ToList();
         if (await StoredDocuments.Find(store, name, earlier, stop).AnyAsync(stop))
         {
             throw new UserErrorException(
@@ -259,6 +267,23 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         }
 
         return preparer.Prepare(file.Name, read, collection, await ids.Choose(collection, read.Id));
+    }
+
+    /// <exception cref="OperationCanceledException">The user has interrupted the import.</exception>
+    private IEnumerable<(string Collection, string Id)> ReadIds()
+    {
+        foreach (var (_, entry) in Entries())
+        {
+            if (_isInterrupted)
+            {
+                throw new OperationCanceledException();
+            }
+
+            if (entry is InputEntry.Document { Id: { } id })
+            {
+                yield return (CollectionOf(entry), id);
+            }
+        }
     }
 
     private IEnumerable<(ImportInput Input, InputEntry Entry)> Entries() =>

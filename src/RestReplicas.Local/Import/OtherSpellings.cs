@@ -6,24 +6,32 @@ using RestReplicas.Local.Import.Sending;
 
 namespace RestReplicas.Local.Import;
 
-/// <summary>Finds the records that the target has only under the other spelling of their id: escaped, or as it is given.</summary>
-/// <param name="inputIds">The ids of the input so far. A document with such an id is another record.</param>
-internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, RepeatedIds inputIds, CancellationToken stop)
+/// <summary>
+/// Finds the records that the target has only under the other spelling of their id: escaped or converted, or as it is given.
+/// </summary>
+/// <param name="inputIds">A document with one of these ids is another record.</param>
+internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, InputIds inputIds, CancellationToken stop)
 {
-    private readonly NoteCounter _notes = new();
+    private readonly NoteCounter _changed = new();
+    private readonly NoteCounter _doubles = new();
     private bool _canRead = true;
 
-    public IEnumerable<string> Notes => _notes.Summarize("ids were stored in another spelling before");
+    public IEnumerable<string> Notes =>
+        [.. _changed.Summarize("ids were stored in another spelling before"), .. _doubles.Summarize("ids now exist in two spellings")];
 
     /// <summary>Returns the documents to send.</summary>
     /// <exception cref="UserErrorException">The user has added <c>--keep-ids</c> to an earlier command.</exception>
     public async ValueTask<List<Outgoing>> Resolve(List<Outgoing> batch)
     {
         var found = await FindStored(batch.Where(document => OtherId(document) is not null), document => OtherId(document)!);
-        found.RemoveWhere(document => inputIds.Contains(document.Collection, OtherId(document)!));
         found.ExceptWith(await FindStored(found, document => document.Id));
+        found.RemoveWhere(IsOtherRecord);
         return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
     }
+
+    /// <summary>Whether the other spelling belongs to another record of the input. The given id is the record's own.</summary>
+    private bool IsOtherRecord(Outgoing document) =>
+        OtherId(document) is { } other && other != document.GivenId && inputIds.Contains(document.Collection, other);
 
     private Outgoing Resolve(Outgoing document)
     {
@@ -33,23 +41,33 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, R
         {
             throw new UserErrorException(
                 $"{example}, from an import without --keep-ids. The record of line {document.Line} would be there twice, so it was not "
-                + "written. Leave --keep-ids out, or first delete the documents with escaped ids.");
+                + "written. Leave --keep-ids out, or first delete the documents of that import.");
         }
 
         // Earlier releases escaped the extended ids of an export, too, and a repeated command must reach the same documents.
-        if (!options.KeepIds && document.Id == document.GivenId)
+        if (!options.KeepIds && ExtendedIds.Include(document.Id))
         {
-            _notes.Add(example, "They keep that spelling. If they are other documents, pass --keep-ids.");
+            _changed.Add(example, "They keep that spelling. If they are other documents, pass --keep-ids.");
             return document with { Id = other };
         }
 
-        _notes.Add(example, "Both documents exist now. Pass --keep-ids either to all imports of these records, or to none.");
+        if (!document.Body.IsEmpty)
+        {
+            const string Advice = "If they are the same record, pass --keep-ids either to all imports of it, or to none.";
+            _doubles.Add($"{document.Collection} has both {document.Id} and {other}", Advice);
+        }
+
         return document;
     }
 
     /// <summary>Returns null if no import can have stored the document under another id.</summary>
     private string? OtherId(Outgoing document)
     {
+        if (document.OtherId is not null)
+        {
+            return document.OtherId;
+        }
+
         if (document.GivenId is not { } given || !(options.KeepIds || ExtendedIds.Include(given)))
         {
             return null;

@@ -55,13 +55,6 @@ internal sealed class RepeatedIds : IDisposable
         }
     }
 
-    public bool Contains(string collection, string id)
-    {
-        var isFound = _failure is null && _find.Bind(1, NameOf(collection, id)).Step();
-        _find.Reset();
-        return isFound;
-    }
-
     public IEnumerable<string> Summarize()
     {
         if (_count > 0)

@@ -46,7 +46,7 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     {
         await Import(People, "--id key --keep-ids");
 
-        Assert.Matches("Warning: 1 ids .* as ann@example.org. Both documents exist", await Import(People, "--id key"));
+        Assert.Matches("Warning: 1 ids .* has both ann~40example.org and ann@example.org", await Import(People, "--id key"));
     }
 
     [Fact]
@@ -60,6 +60,32 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
         Assert.Matches("2 replaced.\nWarning: 2 ids .*keep that spelling", await Import(Changes, "--replace"));
 
         Assert.Equal(["a~40b", "c@d"], await ReadIds());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("--keep-ids")]
+    public async Task An_id_whose_other_spelling_comes_later_in_the_input_is_not_changed(string option)
+    {
+        await served.Put($"/v1/{_name}/a~40b", "{}");
+        var between = Enumerable.Range(0, 3000).Select(n => $$"""{"id":"gone{{n}}","document":null,"deleted":true}""");
+        string[] changes = ["""{"id":"a@b","document":{}}""", .. between, """{"id":"a~40b","document":null,"deleted":true}"""];
+
+        var output = await Import(string.Join('\n', changes), $"--replace {option}");
+
+        Assert.DoesNotContain("Warning", output, StringComparison.Ordinal);
+        Assert.Equal(["a@b"], await ReadIds());
+    }
+
+    [Fact]
+    public async Task Records_with_dates_as_ids_are_not_stored_a_second_time_unconverted()
+    {
+        const string Days = "day,n\n31.01.2024,1\n01.02.2024,2\n";
+        await Import(Days, "--id day");
+
+        Assert.Matches("2024-01-31.*Leave --keep-ids out", await Import(Days, "--id day --keep-ids", code: 1));
+
+        Assert.Equal(["2024-01-31", "2024-02-01"], await ReadIds());
     }
 
     [Fact]

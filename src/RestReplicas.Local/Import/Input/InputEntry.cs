@@ -15,6 +15,14 @@ internal abstract record InputEntry(long Line, string? Collection)
     {
         /// <summary>The id as the input has it, before any escaping; null if the input has none.</summary>
         public string? GivenId { get; init; }
+
+        /// <summary>
+        /// The id that the record gets if <c>--keep-ids</c> is added or left out. Null unless its cell is converted, as a date is.
+        /// </summary>
+        public string? OtherId { get; init; }
+
+        /// <summary>The JSON from which an id is derived. It stays the same if a release reads a column in another way.</summary>
+        public ReadOnlyMemory<byte> ContentForId { get; init; } = Body;
     }
 
     public sealed record Defined(long Line, string? Collection, Definition Definition) : InputEntry(Line, Collection);

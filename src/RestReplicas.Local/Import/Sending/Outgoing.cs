@@ -22,6 +22,9 @@ internal sealed record Outgoing(
     /// <summary>The id as the input has it; null if the input has none.</summary>
     public string? GivenId { get; init; }
 
+    /// <inheritdoc cref="Input.InputEntry.Document.OtherId"/>
+    public string? OtherId { get; init; }
+
     /// <summary>Whether an earlier record of the input has the same id.</summary>
     public bool RepeatsId { get; init; }
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Local.Import.Sending;
 
 /// <summary>Finds out whether the target accepts extended ids. It asks for each collection, which may be in another cluster.</summary>
 /// <param name="mustKeep">Whether the user has asked to keep the ids. Otherwise they are from an export, and may be escaped.</param>
-internal sealed class TargetIds(ReplicaStore store, bool mustKeep, CancellationToken stop)
+internal sealed class TargetIds(ReplicaStore store, bool mustKeep, InputIds inputIds, CancellationToken stop)
 {
     /// <summary>No document has this version, because the log begins with an entry of a leader.</summary>
     private const string ImpossibleVersion = "1.1";
@@ -29,15 +29,21 @@ internal sealed class TargetIds(ReplicaStore store, bool mustKeep, CancellationT
             _accepts[collection] = accepts;
         }
 
-        if (!accepts && mustKeep)
+        if (accepts)
+        {
+            return id;
+        }
+
+        if (mustKeep)
         {
             throw new UserErrorException(
                 $"The cluster refuses ids such as {id}: they need cluster level 8, and Documents:ExtendedIds=true on all nodes. "
                 + "See docs/build/documents.md before you set it. Without --keep-ids, such ids are escaped.");
         }
 
-        // An id that escaping makes too long stays as it is, so that the cluster's refusal names the setting.
-        return accepts || !DocumentId.IsValid(DocumentId.Escape(id)) ? id : DocumentId.Escape(id);
+        // If the escaped id is too long, or belongs to another record, the id stays. The cluster's refusal then names the setting.
+        var escaped = DocumentId.Escape(id);
+        return DocumentId.IsValid(escaped) && !inputIds.Contains(collection, escaped) ? escaped : id;
     }
 
     /// <summary>Sends a put that cannot succeed. The leader checks its id before its condition.</summary>

@@ -19,6 +19,14 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
 
     private readonly JsonEncodedText _member = JsonEncodedText.Encode(Name, ReadableJson.Encoder);
 
+    /// <summary>
+    /// Whether ids are derived from the text of the cells. Earlier releases stored such numbers as text, and a repeated import must reach
+    /// the same documents.
+    /// </summary>
+    public bool IsTextInIds { get; init; }
+
+    public Column ForIds => IsTextInIds ? new Column(Name, ColumnKind.Text, []) : this;
+
     public string? KindName => Kind?.ToString().ToLowerInvariant();
 
     /// <summary>Writes the member of a document.</summary>

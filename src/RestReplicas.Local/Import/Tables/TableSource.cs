@@ -18,6 +18,10 @@ internal sealed class TableSource : IRecordSource
     private readonly Sheet? _sheet;
     private readonly bool _isExport;
     private readonly IReadOnlyList<Column> _columns;
+
+    /// <summary>The columns as they are read for ids; the same list as <see cref="_columns"/> if none differs.</summary>
+    private readonly IReadOnlyList<Column> _columnsForIds;
+
     private readonly int _idColumn;
     private readonly Utf8Words _missing;
     private long _shortLines;
@@ -45,6 +49,7 @@ internal sealed class TableSource : IRecordSource
         // Step 5: the readers that fit all cells of a column decide its kind. If they disagree about a value, the user must decide.
         var planner = new ColumnPlanner(surveys, options);
         _columns = planner.Plan(_isExport);
+        _columnsForIds = _columns.Any(column => column.IsTextInIds) ? [.. _columns.Select(column => column.ForIds)] : _columns;
         _idColumn = FindIdColumn(planner);
 
         var heading = string.Join(_layout.Separator, surveys.Select(s => ExportedCell.Quote(s.Name, _layout.Separator)));
@@ -74,8 +79,6 @@ internal sealed class TableSource : IRecordSource
                 continue;
             }
 
-            buffer.ResetWrittenCount();
-            json.Reset();
             var entry = ReadRow(rows, json, buffer);
             if (entry is InputEntry.Broken broken)
             {
@@ -112,27 +115,45 @@ internal sealed class TableSource : IRecordSource
             return InputEntry.OfDefinition(rows.Line, collection: null, definition, rows.Raw);
         }
 
-        json.WriteStartObject();
-        for (var i = _isExport ? 1 : 0; i < _columns.Count; i++)
+        if (WriteRow(rows, _columns, json, buffer) is { } unfit)
         {
-            if (!TryWriteCell(rows, i, json))
+            return new InputEntry.Broken(rows.Line, unfit, rows.Raw.ToArray());
+        }
+
+        var (id, otherId) = ReadIds(rows);
+        var document = new InputEntry.Document(rows.Line, Collection: null, id, buffer.WrittenSpan.ToArray()) { OtherId = otherId };
+        if (_columnsForIds != _columns)
+        {
+            WriteRow(rows, _columnsForIds, json, buffer);
+            document = document with { ContentForId = buffer.WrittenSpan.ToArray() };
+        }
+
+        var idName = _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn];
+        return DocumentId.Assign(document, _isExport || _options.KeepIds, idName, rows.Raw);
+    }
+
+    /// <summary>Replaces the content of the buffer with the row's document. Returns why a cell does not fit; null if all do.</summary>
+    private string? WriteRow(TableRows rows, IReadOnlyList<Column> columns, Utf8JsonWriter json, ArrayBufferWriter<byte> buffer)
+    {
+        buffer.ResetWrittenCount();
+        json.Reset();
+        json.WriteStartObject();
+        for (var i = _isExport ? 1 : 0; i < columns.Count; i++)
+        {
+            if (!TryWriteCell(rows, i, columns[i], json))
             {
-                var reason = $"{Printable.Of(_columns[i].Name)}: '{Printable.Of(rows.Text(i))}' is not a {_columns[i].KindName}";
-                return new InputEntry.Broken(rows.Line, reason, rows.Raw.ToArray());
+                return $"{Printable.Of(columns[i].Name)}: '{Printable.Of(rows.Text(i))}' is not a {columns[i].KindName}";
             }
         }
 
         json.WriteEndObject();
         json.Flush();
-        var document = new InputEntry.Document(rows.Line, Collection: null, ReadId(rows), buffer.WrittenSpan.ToArray());
-        var idName = _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn];
-        return DocumentId.Assign(document, _isExport || _options.KeepIds, idName, rows.Raw);
+        return null;
     }
 
     /// <summary>Writes a cell as a member, unless it has no value. Returns false if the cell is not of its column's kind.</summary>
-    private bool TryWriteCell(TableRows rows, int index, Utf8JsonWriter json)
+    private bool TryWriteCell(TableRows rows, int index, Column column, Utf8JsonWriter json)
     {
-        var column = _columns[index];
         var cell = rows[index];
         if (cell.IsEmpty || _missing.Contains(cell) || (column.Name.Length == 0 && !_isExport))
         {
@@ -159,27 +180,33 @@ internal sealed class TableSource : IRecordSource
         return column.TryWrite(cell, json);
     }
 
-    private string? ReadId(TableRows rows)
+    /// <summary>Returns the text of the row's id, and its <see cref="InputEntry.Document.OtherId"/>.</summary>
+    private (string? Id, string? OtherId) ReadIds(TableRows rows)
     {
         if (_idColumn < 0)
         {
-            return null;
+            return default;
         }
 
         if (_isExport)
         {
-            return ExportedCell.ReadText(rows.Text(_idColumn));
+            return (ExportedCell.ReadText(rows.Text(_idColumn)), null);
         }
 
-        var column = _columns[_idColumn];
+        var column = _columnsForIds[_idColumn];
         if (_sheet is not null && (column.Kind == ColumnKind.Text || column.Kind == rows.KindOf(_idColumn)))
         {
-            return Encoding.UTF8.GetString(rows.Exact(_idColumn));
+            return (Encoding.UTF8.GetString(rows.Exact(_idColumn)), null);
         }
 
         var converted = column.Convert(rows[_idColumn]);
-        var keepsCell = _options.KeepIds && column.Kind != ColumnKind.Text && converted is not null;
-        return keepsCell && DocumentId.IsValid(rows.Text(_idColumn)) ? rows.Text(_idColumn) : converted;
+        var cell = rows.Text(_idColumn);
+        if (column.Kind == ColumnKind.Text || converted is null || converted == cell || !DocumentId.IsValid(cell))
+        {
+            return (converted, null);
+        }
+
+        return _options.KeepIds ? (cell, DocumentId.Escape(converted)) : (converted, cell);
     }
 
     private bool IsRecord(TableRows rows) => rows.Line > _layout.LastAbove && _options.Skip?.Contains(rows.Line) != true;
