@@ -93,4 +93,25 @@ public sealed class ColumnTests : FolderTest
     public void A_unit_is_stripped_from_numbers_only_if_all_cells_have_the_same_unit(string cells, params string[] values) => Assert.Equal(
         values.Select(value => $$"""{"n":{{value}}}"""),
         ImportReader.Documents("x.csv", "n\n" + cells.Replace('|', '\n')));
+
+    [Theory]
+    [InlineData("4,5|12,90|30", "4.5", "12.9", "30")]
+    [InlineData("4.5|-12.90|30", "4.5", "-12.9", "30")]
+    [InlineData("1.9|1.10|2", "\"1.9\"", "\"1.10\"", "\"2\"")]
+    public void A_comma_or_a_minus_sign_shows_that_numbers_are_no_versions(string cells, params string[] values) => Assert.Equal(
+        values.Select(value => $$"""{"n":{{value}},"s":"x"}"""),
+        ImportReader.Documents("x.csv", "n;s\n" + string.Concat(cells.Split('|').Select(cell => $"{cell};x\n"))));
+
+    /// <summary>The ids are those of 1.0.2216, which stored these prices as strings.</summary>
+    [Fact]
+    public void Prices_that_became_numbers_keep_the_ids_of_their_records()
+    {
+        var ids = new ContentIds();
+
+        var documents = ImportReader.Entries("x.csv", [.. "item;amount\nrye;4,5\noats;12,90\nspelt;30\nbran;n/a"u8]);
+
+        Assert.Equal(
+            ["456f25282e93c51dd0c939e4", "b0a90c5ff12faebc0018bcb1", "fb17fb170930eb6098bbcca8", "b85802669a26588dcbf54cfb"],
+            documents.Cast<InputEntry.Document>().Select(document => ids.Next(document.ContentForId)));
+    }
 }

@@ -8,12 +8,14 @@ namespace RestReplicas.Local.Import.Tables;
 /// </summary>
 internal sealed class Candidate(ColumnKind kind)
 {
-    private const int MaxExample = 40;
+    /// <summary>The number of characters after which an example is cut.</summary>
+    public const int MaxExample = 40;
 
     private readonly List<CellReader> _survivors = [.. CellReader.Of(kind)];
     private readonly byte[] _other = new byte[CellReader.MaxLength];
     private long _units;
     private uint _decimals;
+    private bool _hasCommaOrMinus;
 
     public ColumnKind Kind => kind;
 
@@ -46,11 +48,14 @@ internal sealed class Candidate(ColumnKind kind)
     /// <summary>Whether the values would lose information that the cells have.</summary>
     public bool Loses => Doubts.HasFlag(Doubts.Loses) || (_units > 0 ? HasDifferentUnits : MayBePhoneNumbers || MayBeVersionNumbers);
 
+    /// <summary>Whether the decimals are those of version numbers: <c>1.10</c> beside <c>1.9</c>.</summary>
+    public bool HasDecimalsOfVersions => _units == 0 && Doubts.HasFlag(Doubts.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
+
     private bool HasDifferentUnits => Unit is null || _units < Count;
 
     private bool MayBePhoneNumbers => Doubts.HasFlag(Doubts.Spaced) && _decimals == 0;
 
-    private bool MayBeVersionNumbers => Doubts.HasFlag(Doubts.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
+    private bool MayBeVersionNumbers => HasDecimalsOfVersions && !_hasCommaOrMinus;
 
     /// <param name="json">Takes the value; at least <see cref="CellReader.MaxLength"/> bytes.</param>
     /// <returns>The length of the value; 0 if the cell is not of this kind.</returns>
@@ -83,6 +88,7 @@ internal sealed class Candidate(ColumnKind kind)
         }
 
         Doubts |= reading.Doubts;
+        _hasCommaOrMinus |= json[0] == '-' || cell.Contains((byte)',');
         _decimals |= reading.Decimals > 0 ? 1u << reading.Decimals : 0;
         if (reading.Unit is { } unit)
         {

@@ -1,4 +1,5 @@
 using RestReplicas.CommandLine;
+using RestReplicas.Configuration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Import.Cells;
 using RestReplicas.Local.Import.Input;
@@ -44,10 +45,10 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         return columns;
     }
 
-    /// <summary>Returns the index of the column that the user names in an option.</summary>
+    /// <summary>Returns the index of the column that the user names in an option, as the file has it or as import prints it.</summary>
     public int Find(string option, string name)
     {
-        var index = surveys.ToList().FindIndex(s => string.Equals(s.Name.Trim(), name.Trim(), StringComparison.OrdinalIgnoreCase));
+        var index = surveys.ToList().FindIndex(s => IsNamed(s.Name) || IsNamed(Printable.Of(s.Name)));
         if (index < 0)
         {
             var names = string.Join(", ", surveys.Select(s => Lookalikes.Show(s.Name)));
@@ -55,6 +56,8 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         }
 
         return index;
+
+        bool IsNamed(string column) => string.Equals(column.Trim(), name.Trim(), StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>
@@ -77,7 +80,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
             var (text, line) = surveys[i][ColumnKind.Number].Deciding!.Value;
             var value = columns[i].Convert(Encoding.UTF8.GetBytes(text));
             yield return $"{name}: '{Printable.Of(text)}' (line {line}) is read as {value}. "
-                + $"If it is no such number, pass --type {Quoted(name)}=text.";
+                + $"If it is no such number, pass {TypeOption(name, ColumnKind.Text)}.";
         }
     }
 
@@ -94,9 +97,10 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         var name = Printable.Of(survey.Name);
         var best = survey[stated ?? survey.Likeliest];
         var note = "";
-        if (stated is null && !best.IsCertain && best.Kind != ColumnKind.Text && (best.Loses || survey.IsText))
+        var mayBeText = stated is null && !best.IsCertain && best.Kind != ColumnKind.Text;
+        if (mayBeText && (best.Loses || survey.IsText || (best.HasDecimalsOfVersions && !HasOnlyPlainNumbers(survey))))
         {
-            note = $"  ({Word(best.Kind)}s with --type {Quoted(name)}={Word(best.Kind)})";
+            note = $"  ({Word(best.Kind)}s with {TypeOption(name, best.Kind)})";
             best = survey[ColumnKind.Text];
         }
         else if (stated is null && Check(survey, best, name) is { } question)
@@ -107,8 +111,14 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         note += stated is null && best.Kind == ColumnKind.Number ? DayNote(survey) : "";
         note += best.Unit is { } unit ? $"  (without '{unit}')" : "";
         note += best.Kind != ColumnKind.Text && survey.Missing.Count > 0 ? $"  (no value where it is '{survey.Missing.Example.Text}')" : "";
-        return new(survey.Name, best.Kind, Readers(best, name), note);
+        return new(survey.Name, best.Kind, Readers(best, name), note) { IsTextInIds = mayBeText && best.HasDecimalsOfVersions };
     }
+
+    /// <summary>Whether every cell is a number, with the same decimal separator and all its digits.</summary>
+    private static bool HasOnlyPlainNumbers(ColumnSurvey survey) =>
+        survey[ColumnKind.Number] is { Survivors.Count: > 0 } numbers
+        && numbers.Count == survey.Count - survey.Missing.Count
+        && !numbers.Doubts.HasFlag(Doubts.Shortened);
 
     /// <summary>Returns a question for the user if a column may be of another kind than its likeliest one; otherwise null.</summary>
     private string? Check(ColumnSurvey survey, Candidate best, string name)
@@ -131,7 +141,9 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
             var cause = $"'{stray.Text}' (line {stray.Line}) is not a {Word(kind)}, but {best.Count} of {count} are.";
             var effect = Convert(stray.Text, kind) is { } read ? $"reads {read}" : "puts such lines aside";
-            return Ask(name, cause, (kind, effect), allAsText) + $"{Indent}--missing '{stray.Text}'  means that there is no value";
+            var isWhole = stray.Text.Length <= Candidate.MaxExample;
+            var asMissing = isWhole ? $"{Indent}--missing {ShellWord.Quoted(stray.Text)}  means that there is no value" : "";
+            return Ask(name, cause, (kind, effect), allAsText) + asMissing;
         }
 
         if (best.Loses)
@@ -171,7 +183,12 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         }
 
         var stated = candidate.Kind == ColumnKind.Number ? options.Decimal : options.Dates;
-        var first = candidate.Survivors is [var only] ? only : stated ?? Convention(candidate.Kind);
+        var first = candidate.Survivors switch
+        {
+            [var only] => only,
+            [] => stated, // the column has both forms, so other columns say nothing about it
+            _ => stated ?? Convention(candidate.Kind),
+        };
         if (first is null)
         {
             var cell = $"'{example.Text}' (line {example.Line})";
@@ -197,10 +214,10 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     }
 
     private static string Ask(string name, string cause, params IEnumerable<(ColumnKind Kind, string Effect)> answers) =>
-        $"{name}: {cause}" + string.Concat(answers.Select(a => $"{Indent}--type {Quoted(name)}={Word(a.Kind)}  {a.Effect}"));
+        $"{name}: {cause}" + string.Concat(answers.Select(a => $"{Indent}{TypeOption(name, a.Kind)}  {a.Effect}"));
 
-    /// <summary>Quotes a name for a command line if necessary.</summary>
-    public static string Quoted(string name) => name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.') ? name : $"'{name}'";
+    /// <summary>Quotes the kind with the name, because PowerShell ends an argument at its closing quote.</summary>
+    private static string TypeOption(string name, ColumnKind kind) => $"--type {ShellWord.Of($"{name}={Word(kind)}")}";
 
     private static string Word(ColumnKind kind) => kind.ToString().ToLowerInvariant();
 
@@ -216,7 +233,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         }
 
         return Convert(numbers.Example.Text, ColumnKind.Date) is { } day
-            ? $"  (if it is a day: {day} with --type {Quoted(Printable.Of(survey.Name))}=date)"
+            ? $"  (if it is a day: {day} with {TypeOption(Printable.Of(survey.Name), ColumnKind.Date)})"
             : "";
     }
 
