@@ -8,7 +8,7 @@ namespace RestReplicas.Client.Queries;
 internal static partial class FormGuard
 {
     public static IEnumerable<(Condition Documents, string Reason)> FindSuspects(QueryParts query) =>
-        FindCutoffs(query.Given).Concat(FindEnums(query.Predicate)).Distinct();
+        FindCutoffs(query.Given).Concat(FindBooleans(query.Given)).Concat(FindEnums(query.Predicate)).Distinct();
 
     private static IEnumerable<(Condition, string)> FindCutoffs(IEnumerable<QueryParameter> filters) =>
         from filter in filters
@@ -19,6 +19,16 @@ internal static partial class FormGuard
         select (
             (Condition)Patterns.Test(path, @"^\d{4}-\d\d-\d\d"),
             $"Documents have times at '{path}', but '{value}' is no time. Interpolate a DateTimeOffset, or write it as 2026-06-01.");
+
+    private static IEnumerable<(Condition, string)> FindBooleans(IEnumerable<QueryParameter> filters) =>
+        from filter in filters
+        where filter.Operator is FilterOperator.Ne or FilterOperator.Nin && !filter.HasListOfPaths && !filter.Name.StartsWith('.')
+        let values = filter.Value.Split(',', StringSplitOptions.TrimEntries)
+        where values.Any(OtherBoolean().IsMatch) && !values.Any(value => value is "true" or "false")
+        let path = filter.Paths[0].Replace("[]", "", StringComparison.Ordinal)
+        select (
+            (Condition)FieldTest.In(path, ["true", "false"]),
+            $"Matches have Booleans at '{path}', which '{filter.Value}' does not exclude. Interpolate a bool, or write true or false.");
 
     private static IEnumerable<(Condition Documents, string Reason)> FindEnums(Condition condition) =>
         condition.Leaves().SelectMany(leaf => leaf switch
@@ -37,6 +47,9 @@ internal static partial class FormGuard
             writesNames ? UnsetEnum.HasOtherNumber(member) : FieldTest.HasType(member.Path, other),
             $"Matches store a {member.ValueType.Name} as a {other}, but this program writes it as {member.Write(value)}. "
             + "Use the same JsonConverter as the program that has stored them.");
+
+    [GeneratedRegex(@"\A(0|1|True|False|TRUE|FALSE)\z")]
+    private static partial Regex OtherBoolean();
 
     /// <summary>Matches a date or its prefix. Allows the month 13, which is a common upper bound for a year.</summary>
     [GeneratedRegex(@"\A(\d{4}(-((0\d|1[0-3])(-\d\d.*)?)?)?)?\z")]

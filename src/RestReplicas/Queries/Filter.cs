@@ -66,5 +66,10 @@ public abstract record Filter
 
         /// <summary>Whether the path goes on in the objects of every array on its way, as in MongoDB.</summary>
         public bool CrossesArrays { get; init; }
+
+        /// <summary>Returns a condition on the elements of an array with its path from the root of the document.</summary>
+        /// <param name="above">The names that lead to the array; none if the path begins at the root already.</param>
+        public Field Inside(IReadOnlyList<string> above) =>
+            above is [] ? this : this with { Path = FieldPath.Of([.. above, .. Path.Names]), TriesElements = true };
     }
 }

@@ -19,6 +19,9 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     /// <summary>The units of a <see cref="WorkBudget"/> that parsing took. A request with many filters limits their sum.</summary>
     public long Work { get; private init; }
 
+    /// <summary>The time in a <c>$gt</c> on <c>.updatedAt</c>, as the client wrote it; null if there is none.</summary>
+    public string? UpdatedAfter { get; private init; }
+
     /// <summary>Whether parsing may compile a pattern, which can take tens of milliseconds. A name may be written with escapes.</summary>
     public static bool MayHavePattern(ReadOnlySpan<byte> json) => json.IndexOf("$regex"u8) >= 0 || json.IndexOf(@"\u00"u8) >= 0;
 
@@ -57,6 +60,7 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
             {
                 Bytes = parser.Bytes + ((long)TextCopies * json.Length),
                 Work = MaxWork - budget.Remaining + parser.PatternWork,
+                UpdatedAfter = parser.UpdatedAfter,
             };
             error = budget.IsSpent ? error : null;
             return budget.IsSpent ? null : parsed;

@@ -134,7 +134,13 @@ internal sealed partial class JsonFilterParser
             NoteCatchall($"{name} with an empty string matches every string.");
         }
 
-        return OfAny(path, new ValueTest.InRanges([RangesOf(path, value)[0].Beside(name[1..])], isComparison: !path.IsMetadata));
+        var bound = RangesOf(path, value)[0];
+        if (name == "$gt" && path == FieldPath.UpdatedAt)
+        {
+            UpdatedAfter ??= tree.StringOf(value);
+        }
+
+        return OfAny(path, new ValueTest.InRanges([bound.Beside(name[1..])], isComparison: !path.IsMetadata));
     }
 
     private List<int> ReadList(string name, int list)

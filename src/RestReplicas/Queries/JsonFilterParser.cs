@@ -24,6 +24,9 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
     /// <inheritdoc cref="JsonFilter.Catchall"/>
     public FilterRemark? Catchall { get; private set; }
 
+    /// <inheritdoc cref="JsonFilter.UpdatedAfter"/>
+    public string? UpdatedAfter { get; private set; }
+
     /// <summary>The approximate memory that the tree needs, without the texts of its values.</summary>
     public long Bytes =>
         _patternBytes + (BytesPerCondition * _conditions) + ((long)BytesPerName * _names) + (BytesPerListedValue * _listedValues);

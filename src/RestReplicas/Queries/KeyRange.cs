@@ -18,6 +18,12 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
 
     public bool IsPoint => To.Length == From.Length + 1 && To[^1] == 0 && To.AsSpan().StartsWith(From);
 
+    /// <summary>
+    /// The string of a point, or the string with which a range compares; empty for other values. One end of a comparison is the end of all
+    /// strings. The other is the value, or the key that follows the value.
+    /// </summary>
+    internal ReadOnlySpan<byte> BoundText => ValueKey.TextOf(From.Length > 1 ? From : To).TrimEnd((byte)0);
+
     private bool IsEmpty => Bytes.Compare(From, To) >= 0;
 
     public bool Contains(ReadOnlySpan<byte> key) => key.SequenceCompareTo(From) >= 0 && key.SequenceCompareTo(To) < 0;

@@ -1,7 +1,6 @@
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
-using RestReplicas.Documents.Patches;
 using RestReplicas.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
@@ -16,7 +15,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// </summary>
 /// <param name="meansAll">Whether the client has confirmed that the filters may select all documents.</param>
 /// <param name="patch">The patch; null for other changes.</param>
-internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? patch, DocumentReader reader)
+internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatch? patch, DocumentReader reader)
 {
     private readonly bool _isNarrowed = list.Query.Filters.Any(GuardedCondition.Narrows);
     private bool _hasAccepted;
@@ -32,7 +31,10 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
             return null;
         }
 
-        var refusal = FindCatchall() ?? await FindUnfitCondition(sample) ?? await FindExcludedValueAhead(sample);
+        var refusal = FindCatchall()
+            ?? await FindUnfitCondition(sample)
+            ?? await FindZonedBound(sample)
+            ?? await FindExcludedValueAhead(sample);
         _hasAccepted = refusal is null;
         return refusal;
     }
@@ -43,26 +45,45 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
 
     private async ValueTask<WriteResult.Unclear?> FindUnfitCondition(GuardSample sample)
     {
-        foreach (var (parameter, condition) in meansAll ? [] : await sample.InTurn(ListConditions))
+        var patched = new PatchedValues(patch, sample.FirstMatch);
+        foreach (var (parameter, condition) in meansAll ? [] : await sample.InTurn(() => ListConditions(patched)))
         {
-            if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } reason)
+            if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } detail)
             {
-                var advice = condition.HasCapitalBoolean
-                    ? ValueHints.BooleanSpelling
-                    : $"If you mean that, {HowToConfirm(condition)}; other conditions still apply.";
-                return new(parameter, $"{reason}, so nothing was changed. {advice}");
+                return new(parameter, detail);
             }
         }
 
         return null;
     }
 
-    private List<(string Parameter, GuardedCondition Condition)> ListConditions()
+    private async ValueTask<WriteResult.Unclear?> FindZonedBound(GuardSample sample)
+    {
+        foreach (var (parameter, bound) in meansAll ? [] : await sample.InTurn(ListZonedBounds))
+        {
+            if (await sample.Find(bound.HavingOtherOffset) is { } other)
+            {
+                var confirmation = $"If you mean to compare text, {HowToConfirm(isNegated: false)}.";
+                return new(parameter, $"{bound.Explain(other.Id)}, so nothing was changed. {bound.Advice} {confirmation}");
+            }
+        }
+
+        return null;
+    }
+
+    private List<(string Parameter, ZonedBound Bound)> ListZonedBounds() =>
+    [
+        .. from given in list.AllFilters
+           from bound in ZonedBound.In(given.Filter, reader.Level)
+           select (given.Parameter, bound),
+    ];
+
+    private List<(string Parameter, GuardedCondition Condition)> ListConditions(PatchedValues patched)
     {
         var namesIds = AllowedKeys.AreSingle(AllowedKeys.OfIds(Filter.All(list.Query.Filters), new WorkBudget(AllowedKeys.MaxWork)));
         var conditions =
             from given in list.AllFilters
-            from condition in GuardedCondition.In(given.Filter)
+            from condition in GuardedCondition.In(given.Filter, patched)
             select (given.Parameter, Condition: condition);
         return namesIds ? [] : [.. conditions.DistinctBy(each => each.Condition)];
     }
@@ -80,17 +101,18 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
             var spellings = DocumentSample.Read(reader, list.Query, sample.Cost);
             var examined = Math.Max(sample.Cost.Rows, spellings.Count); // with an index, the search reads none
             return $"{FieldHints.None(having.Path, examined)}{FieldHints.ForFilter(having.Path.Text, having, spellings)} "
-                + "The condition on it holds for all documents";
+                + $"The condition on it holds for all documents, so nothing was changed. {Advise(condition, stored: ValueKinds.None)}";
         });
     }
 
     /// <summary>Whether the patch or the schema shows that a path is no typo.</summary>
     private bool IsExpected(FieldPath path) => !path.IsMetadata
-        && (patch?.Sets(path.Names) == true || reader.CompileSchema(list.Query.Collection)?.Compiled.Declares(path.Names) == true);
+        && (patch?.Patch.Sets(path.Names) == true
+            || reader.CompileSchema(list.Query.Collection)?.Compiled.Declares(path.Names) == true);
 
     /// <summary>
     /// Explains a condition that holds only because stored values are of another kind. An exclusion beside a narrowing condition is exempt,
-    /// because it may name a marker that no document has yet. A string that spells a value of the stored kind is no marker.
+    /// because it may name a marker that no document has yet. A value that spells the stored kind is no marker.
     /// </summary>
     private async ValueTask<string?> ExplainOtherKind(GuardedCondition condition, GuardSample sample)
     {
@@ -114,20 +136,28 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, Patch? p
         var format = stored switch
         {
             ValueKinds.Time => " Write a time as 2026-12-22T18:27:00Z, or its beginning.",
-            _ when condition.Spelt.HasFlag(stored) && !condition.HasCapitalBoolean =>
-                " Write the value without quotes, and in small letters.",
+            ValueKinds.Number when condition.Spelt.HasFlag(stored) => " Write the value without quotes.",
             _ => "",
         };
         return $"The condition on '{condition.Field.Path}' is about {KindClassifier.Describe(condition.Kinds, stored)}, but none of the "
             + $"documents examined has one there: '{other.Id}' has {KindClassifier.Describe(stored, condition.Kinds)}.{format} "
-            + "The condition holds only because the kinds differ";
+            + $"The condition holds only because the kinds differ, so nothing was changed. {Advise(condition, stored)}";
     }
+
+    /// <summary>A misspelt Boolean gets no advice to confirm, because nobody means it.</summary>
+    private string Advise(GuardedCondition condition, ValueKinds stored) => condition switch
+    {
+        { HasCapitalBoolean: true } => ValueHints.BooleanSpelling,
+        _ when stored == ValueKinds.Boolean && condition.Spelt.HasFlag(stored) =>
+            "Write a Boolean as true or false, in small letters and without quotes.",
+        _ => $"If you mean that, {HowToConfirm(condition.IsNegated)}; other conditions still apply.",
+    };
 
     /// <summary>
     /// Returns advice on how to confirm the change. A URL takes <c>all</c> only beside a negation. Elsewhere, it is a filter on a field of
     /// that name.
     /// </summary>
-    private string HowToConfirm(GuardedCondition condition) => (list.IsFromBody, condition.IsNegated) switch
+    private string HowToConfirm(bool isNegated) => (list.IsFromBody, isNegated) switch
     {
         (true, _) => "add \"all\": true",
         (_, true) => "add all=true",

@@ -169,7 +169,7 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
-        var guard = new BulkChangeGuard(list, meansAll, (operation as BulkPatch)?.Patch, reader);
+        var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader);
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
             CheckFilters = guard.Check,

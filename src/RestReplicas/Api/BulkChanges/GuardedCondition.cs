@@ -18,7 +18,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
     /// <summary>Whether it excludes the string that Python puts into a URL for a Boolean.</summary>
     public bool HasCapitalBoolean { get; private init; }
 
-    /// <summary>The kinds that its strings spell, as <c>"TRUE"</c> and <c>"1"</c> do.</summary>
+    /// <summary>The kinds that its values spell, as <c>"TRUE"</c>, <c>"2"</c> and <c>1</c> do.</summary>
     public ValueKinds Spelt { get; private init; }
 
     /// <summary>The filter for documents that have a value of such a kind; null if there is none.</summary>
@@ -55,8 +55,9 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         }
     }
 
-    public static IEnumerable<GuardedCondition> In(Filter filter) =>
-        In(filter, isNegated: false, above: []).Where(condition => condition.HoldsIfMissing || condition.HavingOtherKind is not null);
+    public static IEnumerable<GuardedCondition> In(Filter filter, PatchedValues patched) =>
+        In(filter, isNegated: false, above: [], patched)
+            .Where(condition => condition.HoldsIfMissing || condition.HavingOtherKind is not null);
 
     /// <summary>Whether a filter asks for values, instead of only excluding some.</summary>
     public static bool Narrows(Filter filter) => filter switch
@@ -76,25 +77,27 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
     }
 
     /// <param name="above">The names that lead to the array whose elements the filter is about.</param>
-    private static IEnumerable<GuardedCondition> In(Filter filter, bool isNegated, IReadOnlyList<string> above) => filter switch
-    {
-        Filter.AllOf(var parts) => parts.SelectMany(part => In(part, isNegated, above)),
-        Filter.AnyOf(var parts) when isNegated => InExclusions(parts, above),
-        Filter.AnyOf(var parts) => parts.SelectMany(part => In(part, isNegated, above)),
-        Filter.Negation(var part) => In(part, !isNegated, above),
-        Filter.Field { Test: ValueTest.AnyElement element } field =>
-            In(element.Filter, isNegated, [.. above, .. field.Path.Names]).Prepend(Of(field, isNegated, above)),
-        Filter.Field field => [Of(field, isNegated, above)],
-        _ => [],
-    };
+    private static IEnumerable<GuardedCondition> In(Filter filter, bool isNegated, IReadOnlyList<string> above, PatchedValues patched) =>
+        filter switch
+        {
+            Filter.AllOf(var parts) => parts.SelectMany(part => In(part, isNegated, above, patched)),
+            Filter.AnyOf(var parts) when isNegated => InExclusions(parts, above, patched),
+            Filter.AnyOf(var parts) => parts.SelectMany(part => In(part, isNegated, above, patched)),
+            Filter.Negation(var part) => In(part, !isNegated, above, patched),
+            Filter.Field { Test: ValueTest.AnyElement element } field =>
+                In(element.Filter, isNegated, [.. above, .. field.Path.Names], patched).Prepend(Of(field, isNegated, above, patched)),
+            Filter.Field field => [Of(field, isNegated, above, patched)],
+            _ => [],
+        };
 
     /// <summary>The values that are excluded from one field are one condition, although <c>$nin</c> may take several tests.</summary>
-    private static IEnumerable<GuardedCondition> InExclusions(IReadOnlyList<Filter> parts, IReadOnlyList<string> above)
+    private static IEnumerable<GuardedCondition> InExclusions(
+        IReadOnlyList<Filter> parts, IReadOnlyList<string> above, PatchedValues patched)
     {
         var byIsValue = parts.ToLookup(part => part is Filter.Field { Test: not ValueTest.AnyElement });
         var ofValues =
             from Filter.Field field in byIsValue[true]
-            group Of(field, isNegated: true, above) by field.Path into same
+            group Of(field, isNegated: true, above, patched) by field.Path into same
             select same.First() with
             {
                 Kinds = KindClassifier.Union(same.Select(condition => condition.Kinds)),
@@ -102,22 +105,27 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
                 HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
                 IsExclusion = same.All(condition => condition.IsExclusion),
             };
-        return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above)));
+        return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above, patched)));
     }
 
-    private static GuardedCondition Of(Filter.Field field, bool isNegated, IReadOnlyList<string> above)
+    private static GuardedCondition Of(Filter.Field field, bool isNegated, IReadOnlyList<string> above, PatchedValues patched)
     {
-        var fromRoot = above is [] ? field : field with { Path = FieldPath.Of([.. above, .. field.Path.Names]), TriesElements = true };
+        var fromRoot = field.Inside(above);
         var canBeMissing = field.Path.Names.Count > 0 || field.Path == FieldPath.UpdatedBy;
         var passesMissing = field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
         var needsTest = !isNegated && field.Test is ValueTest.InRanges { IsComparison: true };
-        var points = field.Test is ValueTest.InRanges listed && listed.Ranges.All(range => range.IsPoint) ? listed : null;
+        var isExclusion = isNegated && (AsPoints(field.Test) is not null || field.Test is ValueTest.OneOfContainers);
+        var test = isExclusion ? patched.RemoveFrom(fromRoot) : field.Test;
+        var points = AsPoints(test);
         var judged = needsTest ? fromRoot : fromRoot with { Test = ValueTest.Exists };
-        return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
+        return new(judged, KindClassifier.Of(test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
         {
-            IsExclusion = isNegated && (points is not null || field.Test is ValueTest.OneOfContainers),
+            IsExclusion = isExclusion,
             Spelt = KindClassifier.Union(points?.Ranges.Select(KindClassifier.SpeltBy) ?? []),
             HasCapitalBoolean = points is not null && CapitalBooleans.Any(key => points.Include(key)),
         };
     }
+
+    private static ValueTest.InRanges? AsPoints(ValueTest test) =>
+        test is ValueTest.InRanges listed && listed.Ranges.All(range => range.IsPoint) ? listed : null;
 }

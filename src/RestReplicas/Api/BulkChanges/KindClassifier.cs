@@ -14,6 +14,9 @@ internal static class KindClassifier
         (ValueKinds.Object, ValueKey.Kind.Object, "an object"),
     ];
 
+    private static readonly byte[][] OneAndZero =
+        [ValueKey.OfNumber("1"u8), ValueKey.OfNumber("0"u8), ValueKey.OfString("1"u8), ValueKey.OfString("0"u8)];
+
     public static ValueKinds Of(ValueTest test) => test switch
     {
         // In a URL, null also stands for the string "null", which says nothing about the intended kind.
@@ -25,17 +28,16 @@ internal static class KindClassifier
         _ => ValueKinds.String,
     };
 
-    /// <summary>Returns the kind of the number or Boolean that a string spells, in any letter case.</summary>
+    /// <summary>
+    /// Returns the kinds that a value spells in other languages: a number as a string, and a Boolean in any letter case, or as 1 or 0.
+    /// </summary>
     public static ValueKinds SpeltBy(KeyRange value)
     {
         var text = ValueKey.TextOf(value.From);
-        if (Ascii.EqualsIgnoreCase(text, "true"u8) || Ascii.EqualsIgnoreCase(text, "false"u8))
-        {
-            return ValueKinds.Boolean;
-        }
-
+        var isWord = Ascii.EqualsIgnoreCase(text, "true"u8) || Ascii.EqualsIgnoreCase(text, "false"u8);
+        var isBoolean = isWord || OneAndZero.Any(key => value.Contains(key));
         var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number);
-        return isNumber ? ValueKinds.Number : ValueKinds.None;
+        return (isBoolean ? ValueKinds.Boolean : ValueKinds.None) | (isNumber ? ValueKinds.Number : ValueKinds.None);
     }
 
     public static ValueKinds Union(IEnumerable<ValueKinds> kinds) => kinds.Aggregate(ValueKinds.None, (all, kind) => all | kind);
@@ -80,9 +82,7 @@ internal static class KindClassifier
             return kind;
         }
 
-        // One end of a comparison is the end of all strings. The other is the value, or the key that follows the value.
-        var bound = range.From.Length > 1 ? range.From : range.To;
-        var text = ValueKey.TextOf(bound).TrimEnd((byte)0);
+        var text = range.BoundText;
         return HasImpossibleMonth(text) ? ValueKinds.Text : OfString(text);
     }
 

@@ -12,6 +12,20 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
 
     public override bool WritesDocuments => true;
 
+    /// <summary>Returns the document as the patch would leave it; null if the patch does not fit.</summary>
+    public StoredDocument? Try(StoredDocument document)
+    {
+        try
+        {
+            var (body, _) = patch.Apply(document.Body, limits, new WorkBudget(limits.MaxPatchWork));
+            return body is null ? null : document with { Body = body };
+        }
+        catch (WorkBudgetException)
+        {
+            return null;
+        }
+    }
+
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
     {
         work.Allow(4L * document.Body.Length); // enough for ordinary patches, so that only costly ones use up the limit

@@ -31,6 +31,9 @@ public sealed class GuardSample(
     /// <summary>Whether the first page has all documents that the bulk change selects.</summary>
     public bool HasAllMatches => firstPage.Next is null;
 
+    /// <summary>The first document that the bulk change selects; null if the first page has ended before it.</summary>
+    public StoredDocument? FirstMatch => FirstOf(firstPage);
+
     /// <summary>The cost of the latest search of the newest or the oldest documents.</summary>
     public QueryCost Cost { get; private set; } = new(Rows: 0, Index: null);
 

@@ -114,6 +114,19 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
         Assert.Equal(1, await others.Where("at[lt]=2026-13&buyer[lt]=b").DeleteAsync(cancellationToken: Cancelled));
     }
 
+    [Theory]
+    [InlineData("paid[ne]=1")]
+    [InlineData("paid[nin]=True")]
+    public async Task Another_spelling_of_a_Boolean_deletes_nothing_beside_a_lambda(string exclusion)
+    {
+        var orders = await Given<Order>("""{"buyer":"ann","paid":true,"count":2}""");
+        var others = orders.Where(o => o.Buyer != "bob");
+
+        Assert.Equal("invalid-request", await ProblemOf(others.Where(exclusion).DeleteAsync(cancellationToken: Cancelled)));
+
+        Assert.Equal(1, await others.Where("count[ne]=1").DeleteAsync(cancellationToken: Cancelled));
+    }
+
     internal sealed record Line(string Sku, int Count = 1);
 
     internal sealed record Product(int Stock, int Lowest);

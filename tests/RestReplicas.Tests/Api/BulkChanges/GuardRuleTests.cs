@@ -33,6 +33,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"n":1,"at":{"$lt":"2026-38-04"}}""", "has a time")]
     [InlineData("""{"n":{"$exists":true,"$ne":"1"}}""", "has a number")]
     [InlineData("""{"owner":"64b1","paid":{"$ne":"true"}}""", "has a Boolean", "without quotes")]
+    [InlineData("""{"owner":"64b1","paid":{"$ne":1}}""", "has a Boolean", "true or false")]
     [InlineData("""{"owner":"64b1","paid":{"$nin":["never","tRUE"]}}""", "has a Boolean")]
     [InlineData("""{"owner":"64b1","n":{"$nin":["1"]}}""", "has a number")]
     [InlineData("""{"owner":"64b1","n":{"$ne":"-1E3"}}""", "has a number")]
@@ -96,6 +97,39 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     }
 
     [Theory]
+    [InlineData("paid[ne]=1")]
+    [InlineData("owner=64b1&paid[ne]=1")]
+    [InlineData("owner=64b1&paid[ne]=0")]
+    [InlineData("owner=64b1&paid[nin]=1,never")]
+    public async Task One_and_zero_do_not_exclude_Booleans(string filter)
+    {
+        var refused = await Node.Send("DELETE", $"/v1/{_c}?{filter}");
+
+        IsRefused(refused, "has a Boolean", "true or false");
+        Assert.DoesNotContain("all=true", refused.Text, StringComparison.Ordinal);
+        Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?owner=64b1&n[ne]=0&zip[ne]=1")).Is(200).Field("deleted"));
+    }
+
+    [Theory]
+    [InlineData("""{"n":{"$ne":"2.0"}}""", """ "patch":{"n":"2.0"} """)]
+    [InlineData("""{"owner":"64b1","n":{"$ne":"2.0"}}""", """ "patch":{"n":"2.0"} """)]
+    [InlineData("""{"owner":"64b1","n":{"$nin":["2.0",7]}}""", """ "update":{"$set":{"n":"2.0"}} """)]
+    [InlineData("""{"owner":"64b1","paid":{"$ne":1}}""", """ "patch":[{"op":"replace","path":"/paid","value":1}] """)]
+    [InlineData("""{"n":{"$ne":{"major":2}}}""", """ "patch":{"n":{"major":2}} """)]
+    public async Task A_migration_may_exclude_the_value_that_it_stores(string where, string change)
+    {
+        Assert.Equal("2", (await Send("_patch", where, $",{change}")).Is(200).Field("patched"));
+        Assert.Equal("0", (await Send("_patch", where, $",{change}")).Is(200).Field("patched"));
+    }
+
+    [Theory]
+    [InlineData("""{"owner":"64b1","n":{"$ne":"1"}}""")]
+    [InlineData("""{"owner":"64b1","n":{"$nin":["2.0","1"]}}""")]
+    [InlineData("""{"owner":"64b1","sizes":{"$ne":"2.0"}}""")]
+    public async Task The_stored_value_excuses_no_other_value_and_no_other_field(string where) =>
+        IsRefused(await Send("_patch", where, ""","patch":{"n":"2.0"}"""), "has a number");
+
+    [Theory]
     [InlineData("?n=1", """{"where":{"paid":false}}""")]
     [InlineData("?all=true", """{"reason":{"a":1},"filters":"paid=false"}""")]
     [InlineData("/d0000", """{"where":{"paid":false}}""")]
@@ -139,7 +173,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
 
     [Theory]
     [InlineData("n[ne]=%221%22")]
-    [InlineData("paid[ne]=1")]
+    [InlineData("paid[ne]=2")]
     [InlineData("lines[].n[ne]=one")]
     public async Task An_exclusion_of_another_kind_in_a_URL_is_confirmed_there(string filter)
     {
