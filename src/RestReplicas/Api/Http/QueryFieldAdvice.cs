@@ -22,7 +22,7 @@ internal static class QueryFieldAdvice
             ("patch set $set $inc", QueryField.Update, """The changes belong in 'update': {"update": {"$set": {"status": "paid"}}}."""),
             ("upsert", QueryField.Update, "An upsert is for one document: send it to _update."),
             ("returnDocument new", QueryField.Upsert, "The response always has the document after the update."),
-            ("preview dryRun", QueryField.All, "To see the documents first, send the same 'where' to _find; _restore has 'preview'."),
+            ("preview dryRun", QueryField.All, "To see the documents first, send the same 'where' to _find."),
         }
         .SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, (row.Needed, row.Advice))))
         .ToFrozenDictionary(StringComparer.Ordinal);
@@ -34,6 +34,11 @@ internal static class QueryFieldAdvice
         if (route.Parameters.Contains(name))
         {
             return $"'{name}' belongs in the URL. {rule}";
+        }
+
+        if (name == "dryRun" && route.Fields.Contains(QueryField.Preview))
+        {
+            return $"To see the documents first, send \"preview\": true. {rule}";
         }
 
         if (Foreign.TryGetValue(name, out var foreign) && route.Fields.Contains(foreign.Needed))

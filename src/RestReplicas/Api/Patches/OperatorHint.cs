@@ -17,6 +17,10 @@ internal static class OperatorHint
         """An update has its operators at the top, such as {"$inc": {"points": 5}}. """
         + "Send it in a PATCH with Content-Type: application/json, or to _update in the field 'update'.";
 
+    private const string OfNameless =
+        "A field without a name was stored. In double quotes, a shell replaces an operator such as $inc with nothing, "
+        + """so put the JSON in single quotes. The patch {"": null} removes such a field.""";
+
     private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
     /// <summary>Names of objects in JSON Schema and in Extended JSON, which are no misspelt operators.</summary>
@@ -26,7 +30,7 @@ internal static class OperatorHint
     private static ReadOnlySpan<byte> Space => " \t\r\n"u8;
 
     public static string? Of(Patch patch) =>
-        ValuesOf(patch).Select(value => value is null ? null : Of(value.Text.Span)).FirstOrDefault(hint => hint is not null);
+        ValuesOf(patch).Select(value => value is null ? null : OfPatched(value.Text.Span)).FirstOrDefault(hint => hint is not null);
 
     public static string? Of(ReadOnlySpan<byte> json)
     {
@@ -43,6 +47,25 @@ internal static class OperatorHint
         }
 
         return null;
+    }
+
+    /// <summary>Only a patch gets a hint for a field without a name, because documents such as npm's lock files have one.</summary>
+    private static string? OfPatched(ReadOnlySpan<byte> json) => Of(json) ?? (StoresNamelessField(json) ? OfNameless : null);
+
+    private static bool StoresNamelessField(ReadOnlySpan<byte> json)
+    {
+        var start = 0;
+        for (var tried = 0; tried < MaxCandidates && json[start..].IndexOf("\"\""u8) is >= 0 and var found; tried++)
+        {
+            var beginsField = json[..(start + found)].TrimEnd(Space) is [.., (byte)'{' or (byte)','];
+            start += found + "\"\"".Length;
+            if (beginsField && json[start..].TrimStart(Space) is [(byte)':', .. var value] && !value.TrimStart(Space).StartsWith("null"u8))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private static IEnumerable<EditableValue?> ValuesOf(Patch patch) => patch switch

@@ -37,6 +37,24 @@ public class OffsetAndOmitTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.Equal((9, true), page.CountOfMatches());
     }
 
+    [Fact]
+    public async Task A_numbered_page_that_is_cut_by_its_size_says_to_follow_the_cursor()
+    {
+        const string Query = "large?fields=n&limit=5";
+        await using var cluster = await WebCluster.Start(1, ("Storage:MaxPageBytes", "4096"));
+        var node = await cluster.Leader();
+        await node.StoreNumbered("large", Enumerable.Range(0, 10).Select(n => $$"""{"n":{{n}},"text":"{{new string('x', 1300)}}"}"""));
+
+        var page = await node.GetQuery($"{Query}&.offset=0");
+
+        Assert.True(page.Field("hint").ContainsAll("only 3 of 5 documents", "continue with 'next'"), page.Text);
+        Assert.Equal("0 1 2 3 4 5 6 7 8 9", (await node.ReadToLastPage(Query, page)).IdNumbers());
+        foreach (var other in new[] { Query, $"{Query}&.offset=8", "large?limit=3&.offset=3" })
+        {
+            Assert.Null((await node.GetQuery(other)).Is(200).Field("hint"));
+        }
+    }
+
     [Theory]
     [InlineData("""{"a":1,"b":2.50,"c":"M\u00fcller","d":1e1}""", "a", """{"b":2.50,"c":"M\u00fcller","d":1e1}""")]
     [InlineData("""{"a":1,"b":2}""", "b,a", "{}")]

@@ -50,4 +50,20 @@ public sealed class WriteHintTests(WebNodeFixture fixture) : IClassFixture<WebNo
 
         Assert.Equal(expected, hint?.Split(',')[0]);
     }
+
+    [Theory]
+    [InlineData("""{"":{"n":1}}""", true)]
+    [InlineData("""{"a":1, "" : {"n":1}}""", true)]
+    [InlineData("""{"":null}""", false)]
+    [InlineData("""{"a":"","b":["",""],"c":"{\"\":1}"}""", false)]
+    public async Task A_patch_whose_operator_the_shell_has_removed_gets_a_hint_about_quoting(string patch, bool hasHint)
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"n":1}""")).Is(201);
+
+        foreach (var url in new[] { $"/v1/{_c}/a", $"/v1/{_c}?n=1" })
+        {
+            var response = (await Node.Send("PATCH", url, WebNode.Content(patch))).Is(200);
+            Assert.Equal(hasHint, response.Field("hint").ContainsAll("single quotes"));
+        }
+    }
 }

@@ -48,9 +48,14 @@ internal static class AggregationHints
         var withoutNumbers = request.Numbers.Where((_, i) => groups.All(group => group.Numbers[i].Count == 0));
         var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
             .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
-            .Concat(list.Filters.Where(given => given.ExcludesValues).Select(given => ExcludedValues.Find([given], sample.Value)?.Hint));
-        return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
+            .Concat(list.Filters.Where(given => given.ExcludesValues).Select(given => OfExclusion(given, sample.Value)));
+        return list.Query.After is null
+            ? hints.FirstOrDefault(hint => hint is not null) ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [sample])
+            : null;
     }
+
+    private static string? OfExclusion(GivenFilter given, DocumentSample sample) =>
+        ExcludedValues.Find([given], sample)?.Hint ?? ValueHints.OfBoolean([given], sample);
 
     private static string? OfGroup(GroupPath by, DocumentSample sample)
     {

@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Queries.Hints;
 
 /// <summary>
 /// Explains why a list is empty or in an unexpected order: no document has such a member or value, but perhaps one with another spelling.
-/// There are hints only for pages without documents, whose documents all lack a requested member, or that have an excluded value.
+/// A page with documents gets a hint only if it is cut short, lacks a requested member, or shows that a filter's value is misread.
 /// </summary>
 internal static class QueryHints
 {
@@ -23,7 +23,7 @@ internal static class QueryHints
 
     public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
     {
-        var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : null;
+        var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : OfCutPage(list, page);
         var ofMistake = page.Items is [] ? OfEmpty(list, page, ForeignParameters.ForList, reader, context) : OfItems(list, page, reader);
         return StopHints.Join(ofStop, StopHints.Join(list.Hint, ofMistake));
     }
@@ -52,12 +52,20 @@ internal static class QueryHints
             ? "The count may be too low"
             : $"More documents may match: continue with 'next'. This page ends after {page.Cost.Rows} documents were read";
 
+    private static string? OfCutPage(QueryRequest list, QueryResult.Page page) =>
+        list.IsNumberedPage && page.Next is not null && page.Items.Count < list.Query.Limits.Documents
+            ? $"This page has only {page.Items.Count} of {list.Query.Limits.Documents} documents, because a page's size is limited. "
+                + "The limit counts whole documents, also with 'fields'. The next offset would skip the rest: "
+                + "continue with 'next' as 'cursor', or use a lower 'limit'."
+            : null;
+
     private static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
     {
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
         var shown = new DocumentSample(page.Items);
         return ExcludedValues.Find(list.Filters, shown)?.Hint
-            ?? ValueHints.OfCapitalBoolean(list.Filters, shown)
+            ?? ValueHints.OfBoolean(list.Filters.Where(given => given.ExcludesValues), shown)
+            ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [new(shown), sample])
             ?? OfSortAndFields(list, shown, sample);
     }
 
@@ -97,7 +105,8 @@ internal static class QueryHints
         }
 
         var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
-        return ValueHints.OfCapitalBoolean(list.Filters, sample)
+        return ValueHints.OfBoolean(list.Filters, sample)
+            ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [new(sample)])
             ?? unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
             ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
     }
@@ -112,15 +121,14 @@ internal static class QueryHints
     {
         var asked = list.Query.Collection;
         var key = ApiKey.Of(context);
-        var names = reader.Collections().Collections.Take(MaxCollections)
-            .Select(collection => collection.Collection)
-            .Where(name => key?.Includes(name) != false)
-            .ToList();
-        if (names.Count == 0 || names.Contains(asked))
+        var collections = reader.Collections().Collections;
+        if (collections.Any(other => other.Collection == asked))
         {
             return null;
         }
 
+        var filled = collections.Where(other => other.Count > 0 && key?.Includes(other.Collection) != false);
+        var names = filled.Take(MaxCollections).Select(other => other.Collection).ToList();
         var hint = SpellingSuggestion.Suggest(asked, names, $"There are no documents in '{asked}', but there are in '{{0}}'.");
         return hint.Length > 0 ? hint : null;
     }

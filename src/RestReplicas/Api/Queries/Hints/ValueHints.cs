@@ -1,3 +1,5 @@
+using RestReplicas.Api.Queries.Requests;
+
 namespace RestReplicas.Api.Queries.Hints;
 
 /// <summary>
@@ -31,12 +33,25 @@ internal static partial class ValueHints
         };
     }
 
-    /// <summary>Returns a hint if a filter on Booleans has the spelling that Python and C# put into a URL.</summary>
-    public static string? OfCapitalBoolean(IEnumerable<GivenFilter> filters, DocumentSample sample)
+    /// <summary>Returns a hint if a filter on Booleans has a spelling that Python, C# or PHP put into a URL.</summary>
+    public static string? OfBoolean(IEnumerable<GivenFilter> filters, DocumentSample sample)
     {
-        var leaves = filters.Where(given => given.Value is "True" or "False").SelectMany(given => given.Filter.Leaves);
-        return leaves.OfType<Filter.Field>().Any(field => sample.Example(field.Path) is "true" or "false") ? BooleanSpelling : null;
+        var hints =
+            from given in filters
+            let hint = HintIfOnBooleans(given)
+            where hint is not null
+            from field in given.Filter.Leaves.OfType<Filter.Field>()
+            where sample.Example(field.Path) is "true" or "false"
+            select hint;
+        return hints.FirstOrDefault();
     }
+
+    private static string? HintIfOnBooleans(GivenFilter given) => given.Value switch
+    {
+        "True" or "False" => BooleanSpelling,
+        "1" or "0" or "1,0" or "0,1" => "1 and 0 are numbers here, and documents have Booleans. Write a Boolean as true or false.",
+        _ => null,
+    };
 
     private static string? OfArray(GivenFilter given, FieldPath path) => given.Operator switch
     {
@@ -70,22 +85,22 @@ internal static partial class ValueHints
             return $"The operator belongs to the name: {path}[{prefixed.Groups[1]}]={prefixed.Groups[2].Value.Trim('(', ')')}.";
         }
 
-        var isList = given.Operator == "eq" && given.Value.Split(',') is [_, _, ..] list && list.Any(texts.Contains);
-        return isList ? $"To match one of several values, use {path}[in]={given.Value}." : null;
+        var list = given.Operator == "eq" ? ForeignList.ValuesOf(given.Value) : [];
+        var isList = list is [_, _, ..] && list.Exists(texts.Contains);
+        return isList ? $"To match one of several values, use {path}[in]={ForeignList.Write(list)}." : null;
     }
 
     /// <summary>Returns a hint for a value of another type than those in the documents.</summary>
     private static string? OfType(GivenFilter given, DocumentSample sample, List<string> texts)
     {
         var path = given.Field!.Path;
-        var value = given.Value;
         var isText = given.Field.Test is not ValueTest.InRanges test
             || test.Ranges.All(range => range.From is [(byte)ValueKey.Kind.String, ..]);
         return given.Operator switch
         {
             "gt" or "gte" or "lt" or "lte" when !isText && texts.Count > 0 =>
                 $"A number is compared only with numbers, but documents have strings in '{path}', such as '{texts[0]}'.",
-            _ when (isText || value is "0" or "1") && texts.Count == 0 && sample.Example(path) is { } example =>
+            _ when isText && texts.Count == 0 && sample.Example(path) is { } example =>
                 $"Documents have no strings in '{path}', but values such as {example}.",
             _ => null,
         };

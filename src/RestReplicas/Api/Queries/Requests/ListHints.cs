@@ -12,11 +12,14 @@ internal static class ListHints
     {
         ("ne", not ['"', ..] and var values) when values.Contains(',', StringComparison.Ordinal) =>
             $"{given.Name} excludes one string, with its commas. "
-            + $"To exclude several values, write {given.Name[..^"[ne]".Length]}[nin]={Show(values.Trim('[', ']'))}.",
-        ("in" or "nin", ['[', .. var values, ']']) =>
+            + $"To exclude several values, write {given.Name[..^"[ne]".Length]}[nin]={Show(values)}.",
+        ("in" or "nin", var values) when ForeignList.HasBrackets(values) =>
             $"The brackets count as a part of the first and the last value. Write {given.Name}={Show(values)}.",
+        ("in" or "nin", var values) when ForeignList.HasSingleQuotes(values) =>
+            $"Single quotes count as a part of the values. Write {given.Name}={Show(values)}.",
         _ => null,
     };
 
-    private static string Show(string values) => values.Length is > 0 and <= MaxShown ? values : "a,b";
+    private static string Show(string list) =>
+        list.Length <= MaxShown && ForeignList.ValuesOf(list) is [_, ..] values ? ForeignList.Write(values) : "a,b";
 }

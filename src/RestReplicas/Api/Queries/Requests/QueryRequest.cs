@@ -32,6 +32,9 @@ public sealed record QueryRequest(
     /// <summary>The members to leave out of each document; null for none.</summary>
     public Omission? Omitted { get; private init; }
 
+    /// <summary>Whether the client finds this page by an offset, even of 0, and so may not follow its cursor.</summary>
+    public bool IsNumberedPage { get; private init; }
+
     /// <summary>Whether the query has a condition. <c>"where": {}</c> is none.</summary>
     public bool HasFilter => Query.Filters.Count > 0;
 
@@ -42,7 +45,7 @@ public sealed record QueryRequest(
     /// <summary>Like <see cref="Read"/>, with the parameters that only a page of documents takes.</summary>
     public static QueryRequest? ReadList(QueryStringReader query, string collection, DocumentOptions options, PointInTime? at)
     {
-        var offset = (int?)query.Number(".offset", 0, MaxOffset, "documents") ?? 0;
+        var offset = (int?)query.Number(".offset", 0, MaxOffset, "documents");
         var omitted = query.Text(".omit") is { } text ? ReadPaths(query, ".omit", text, Projection.MaxPaths) : null;
         if (omitted is not null && (query.Text("fields") is not null || omitted.Exists(path => path.IsMetadata)))
         {
@@ -54,8 +57,13 @@ public sealed record QueryRequest(
             return null;
         }
 
-        var skipping = list.Query with { Offset = list.Query.After is null ? offset : 0 }; // a cursor includes the offset
-        return list with { Query = skipping, Omitted = omitted is null ? null : new Omission(omitted) };
+        var skipped = list.Query.After is null ? offset : null; // a cursor includes the offset
+        return list with
+        {
+            Query = list.Query with { Offset = skipped ?? 0 },
+            IsNumberedPage = skipped is not null,
+            Omitted = omitted is null ? null : new Omission(omitted),
+        };
     }
 
     /// <summary>
@@ -104,7 +112,9 @@ public sealed record QueryRequest(
         }
 
         var request = new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
-        return request.HasFilter ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) } : request;
+        return request.HasFilter
+            ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) ?? PeriodHints.Of(request) }
+            : request;
     }
 
     private static JsonFilter? ReadWhere(QueryStringReader query)
