@@ -53,7 +53,7 @@ public sealed record BulkChangeRequest(
         {
             BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Next = next },
             BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, UnfitDocuments = ListUnfit(tally), Next = next },
-            BulkRestore => new BulkChangeBody
+            BulkRestore restore => new BulkChangeBody
             {
                 Restored = Progress.Changed,
                 Skipped = tally.Skipped,
@@ -62,11 +62,17 @@ public sealed record BulkChangeRequest(
                 Conflicting = tally.Conflicting,
                 Invalid = tally.Invalid,
                 Next = next,
-                Hint = HasUndoneNothing ? NothingUndone : null,
+                Hint = HasUndoneNothing ? NothingUndone : OfExpired(restore, tally),
             },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
     }
+
+    private static string? OfExpired(BulkRestore restore, Tally tally) => restore.ExpiredAfterChange is { } id && tally.Skipped > 0
+        ? $"Skipped documents such as '{id}' were changed again, and have expired since. To bring them back without those changes, "
+            + $"undo a period: send .at={restore.At.Position?.ToString() ?? restore.At.Text}, the present time as .until, and a filter "
+            + "for these documents. Look at preview=true first."
+        : null;
 
     private static List<UnfitDocument>? ListUnfit(Tally tally)
     {
@@ -101,7 +107,10 @@ public sealed record BulkChangeBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Restored { get; init; }
 
-    /// <summary>The number of documents that were not restored: they exist with other content, or their expiry time has passed.</summary>
+    /// <summary>
+    /// The number of documents that were not restored: they exist with other content, their expiry time has passed, or they have expired
+    /// after a later change.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Skipped { get; init; }
 

@@ -5,6 +5,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
@@ -109,7 +110,9 @@ public sealed class RestoreHandler(
         if (answer is WriteResponse { Problem: null } done)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
-            return list.Hint is null ? done : done with { Body = WriteResponse.Json(write.ToBody() with { Hint = list.Hint }) };
+            var body = write.ToBody();
+            var hint = StopHints.Join(list.Hint, body.Hint);
+            return list.Hint is null ? done : done with { Body = WriteResponse.Json(body with { Hint = hint }) };
         }
 
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)

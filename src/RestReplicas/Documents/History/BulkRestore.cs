@@ -27,6 +27,11 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     /// <summary>If only deletions are undone, that is of no use: a holder exists, and so is not changed.</summary>
     public override bool CanChangeInAnyOrder => scope.UndoesWrites;
 
+    /// <summary>The first document that was skipped because it was changed again, and has expired since; null if there is none.</summary>
+    public string? ExpiredAfterChange { get; private set; }
+
+    public PointInTime At => scope.At;
+
     private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
 
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
@@ -115,9 +120,14 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         if (end?.LastChange is { } last)
         {
             var hasExpiredUnchanged = last.Index == former.Version.Index;
-            if (hasExpiredUnchanged || !Undoes(last, former))
+            if (hasExpiredUnchanged)
             {
                 return Decision.NothingToDo;
+            }
+
+            if (!Undoes(last, former))
+            {
+                return DecideAboutChangedAgain(former, end.Value);
             }
         }
 
@@ -129,6 +139,18 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         var undoesExpiry = end is { HasExpired: true } && node.Status.View.Level >= ClusterLevel.Lives;
         var put = PutOf(collection, former, present: null) with { UndoesExpiry = undoesExpiry };
         return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
+    }
+
+    /// <summary>Counts a document as skipped if it has expired only because of the changes.</summary>
+    private Decision DecideAboutChangedAgain(StoredDocument former, DocumentEnd end)
+    {
+        if (!end.HasExpired || HasExpired(former))
+        {
+            return Decision.NothingToDo;
+        }
+
+        ExpiredAfterChange ??= former.Id;
+        return Decision.Skip;
     }
 
     /// <summary>Refuses a bulk change that began before the cluster recorded steps, because only a part of it would be undone.</summary>

@@ -63,6 +63,28 @@ public sealed class ExactUndoTests
         Assert.Equal("""{"n":2},{"n":1}""", (await node.Get("/v1/passes/a/_versions")).JoinItemField("document"));
     }
 
+    [Fact]
+    public async Task A_document_that_was_patched_before_a_wrong_expiry_time_is_skipped_and_the_hint_brings_it_back()
+    {
+        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        var node = await cluster.Leader();
+        await node.Until(status => status.View.Level >= ClusterLevel.RequestNames);
+        await node.Fill("carts", 3, """{"n":0}""");
+        var wrong = await node.Post("/v1/carts/_patch", """{"where":{"n":0},"patch":{},"expires":"1h"}""");
+        (await node.Merge("/v1/carts/d0000", """{"n":1}""")).Is(200);
+        (await node.Send("DELETE", "/v1/carts/d0001")).Is(204);
+        await cluster.AdvanceClocks(TimeSpan.FromHours(2));
+
+        var undo = (await node.UndoRequest("carts", wrong)).Is(200);
+
+        Assert.Equal(("1", "1"), (undo.Field("restored"), undo.Field("skipped")));
+        var at = $".at={wrong["Replica-At"]}";
+        Assert.True(undo.Field("hint").ContainsAll("'d0000'", "undo a period", at), undo.Text);
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(node.Node.Now.Wall).UtcDateTime;
+        Assert.Equal("1", (await node.Send("POST", $"/v1/carts/_restore?{at}&.until={now:O}&.id=d0000")).Is(200).Field("restored"));
+        Assert.Equal("d0000,d0002", (await node.Get("/v1/carts")).JoinItemField("id"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
