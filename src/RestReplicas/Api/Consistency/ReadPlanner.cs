@@ -50,8 +50,12 @@ internal static class ReadPlanner
         return new ReadDecision(ReadStep.Forward, needsLeader ? ReadObstacle.NoLeader : ReadObstacle.TooStale);
     }
 
+    /// <summary>Whether a read stops waiting for the state: it is recent enough, or waiting on this node can no longer help.</summary>
+    public static bool EndsWait(ReadRequirements read, ReadProgress progress, in ReadFacts node) =>
+        node.IsDamaged || IsRecentEnough(read, progress, node) || (read.Consistency == ReadConsistency.Leader && !node.Leads);
+
     /// <summary>Whether the state meets the requirements of consistency, staleness and position.</summary>
-    public static bool IsRecentEnough(ReadRequirements read, ReadProgress progress, in ReadFacts node)
+    private static bool IsRecentEnough(ReadRequirements read, ReadProgress progress, in ReadFacts node)
     {
         var isConsistent = read.Consistency == ReadConsistency.Local || (read.Consistency == ReadConsistency.Leader && node.Leads);
         var isFresh = read.MaxStaleness is null || node.Staleness <= read.MaxStaleness;

@@ -81,10 +81,7 @@ public sealed class ReadWaiter(Node node, DocumentReader reader, RestorePointWai
 
     private ValueTask<NodeStatus> WaitForState(
         ReadRequirements requirements, ReadProgress progress, TimeSpan timeout, CancellationToken cancelled) =>
-        node.WaitForStatus(
-            status => status.Damage is not null || ReadPlanner.IsRecentEnough(requirements, progress, ReadFacts.Of(node, status)),
-            timeout,
-            cancelled);
+        node.WaitForStatus(status => ReadPlanner.EndsWait(requirements, progress, ReadFacts.Of(node, status)), timeout, cancelled);
 
     /// <summary>Whether the read lacks only its restore point, and this node knows the state at that time without the leader.</summary>
     private bool KnowsRestorePoint(ReadRequirements requirements, ReadProgress progress, in ReadFacts facts) =>

@@ -16,6 +16,7 @@ public sealed class ReadPlannerTests
         ["local"] = Local,
         ["leader"] = Local with { Consistency = ReadConsistency.Leader },
         ["leader, cached"] = Local with { Consistency = ReadConsistency.Leader, OnlyIfCached = true },
+        ["leader, 2.13"] = Local with { Consistency = ReadConsistency.Leader, MinPosition = At(2, 13) },
         ["linearizable"] = Local with { Consistency = ReadConsistency.Linearizable },
         ["linearizable, 2.11"] = Local with { Consistency = ReadConsistency.Linearizable, MinPosition = At(2, 11) },
         ["1 s"] = Local with { MaxStaleness = TimeSpan.FromSeconds(1) },
@@ -89,6 +90,15 @@ public sealed class ReadPlannerTests
         var words = decisions.Select(each => each.Obstacle == ReadObstacle.None ? $"{each.Step}" : $"{each.Step} {each.Obstacle}");
         Assert.Equal(expected, string.Join(' ', words));
     }
+
+    [Theory]
+    [InlineData("leader, 2.13", "leader", false)]
+    [InlineData("leader, 2.13", "follower", true)]
+    [InlineData("2.13", "follower", false)]
+    [InlineData("2.13", "damaged", true)]
+    [InlineData("2.10", "follower", true)]
+    public void A_wait_ends_when_the_state_is_recent_enough_or_the_node_cannot_serve_the_read(string read, string node, bool ends) =>
+        Assert.Equal(ends, ReadPlanner.EndsWait(Reads[read], new ReadProgress(IsConfirmed: false), Nodes[node]));
 
     [Fact, Tier(Tier.Full)]
     public void No_change_of_the_node_makes_a_read_repeat_a_step_or_pass_without_its_confirmation()
