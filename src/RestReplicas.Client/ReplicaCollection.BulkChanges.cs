@@ -68,7 +68,7 @@ public sealed partial class ReplicaCollection<T>
             return !query.IsEmpty;
         }
 
-        foreach (var (documents, reason) in FormGuard.FindSuspects(query))
+        foreach (var (documents, reason) in FormGuard.FindSuspects(query, written))
         {
             if (await Exists(query.Where(documents)).ConfigureAwait(false))
             {

@@ -161,9 +161,9 @@ internal readonly partial record struct TimePeriod(long From, long End)
                 (
                     (?<utc>[Zz] | \ UTC)
                     | \ ? (?<sign>[-+\ ]) (?<offsetHours>[0-9]{2} | [0-9](?=:)) (:? (?<offsetMinutes>[0-9]{2}))?
-                      (\ [A-Z]{3,5} | \ [-+\ ][0-9]{2,4})?                     # Go's name of the zone
+                      (\ [A-Za-z]{3,5} | \ [-+\ ][0-9]{2,4})?                  # Go's name of the zone
                 )
-                (\[[A-Za-z0-9_/+\ -]+\])?                                       # Java's
+                (\[[A-Za-z0-9_/+:\ -]+\])?                                      # Java's
                 (\ m=[-+\ ][0-9.]+)?                                            # Go's monotonic clock
             )?
         )?)?)?\z

@@ -34,6 +34,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         var refusal = FindCatchall()
             ?? await FindUnfitCondition(sample)
             ?? await FindZonedBound(sample)
+            ?? await FindForeignList(sample)
             ?? await FindExcludedValueAhead(sample);
         _hasAccepted = refusal is null;
         return refusal;
@@ -61,10 +62,24 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     {
         foreach (var (parameter, bound) in meansAll ? [] : await sample.InTurn(ListZonedBounds))
         {
-            if (await sample.Find(bound.HavingOtherOffset) is { } other)
+            if (await sample.Find(bound.Misjudged) is { } other)
             {
                 var confirmation = $"If you mean to compare text, {HowToConfirm(isNegated: false)}.";
                 return new(parameter, $"{bound.Explain(other.Id)}, so nothing was changed. {bound.Advice} {confirmation}");
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask<WriteResult.Unclear?> FindForeignList(GuardSample sample)
+    {
+        foreach (var given in meansAll ? [] : list.Filters)
+        {
+            if (ForeignList.MeantToExclude(given) is { } meant && await sample.FindEarlyMatch(meant) is { } match)
+            {
+                var advice = $"{ListHints.Of([given])} If you mean the filter as it is, {HowToConfirm(isNegated: true)}.".TrimStart();
+                return new(given.Name, $"{given.Name} does not exclude '{match.Id}', so nothing was changed. {advice}");
             }
         }
 

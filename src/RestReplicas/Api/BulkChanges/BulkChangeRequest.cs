@@ -69,9 +69,9 @@ public sealed record BulkChangeRequest(
     }
 
     private static string? OfExpired(BulkRestore restore, Tally tally) => restore.ExpiredAfterChange is { } id && tally.Skipped > 0
-        ? $"Skipped documents such as '{id}' were changed again, and have expired since. To bring them back without those changes, "
+        ? $"Skipped documents such as '{id}' were changed again, and have expired since. If they were not meant to expire, "
             + $"undo a period: send .at={restore.At.Position?.ToString() ?? restore.At.Text}, the present time as .until, and a filter "
-            + "for these documents. Look at preview=true first."
+            + "for these documents. That also reverts those changes, so look at preview=true first."
         : null;
 
     private static List<UnfitDocument>? ListUnfit(Tally tally)

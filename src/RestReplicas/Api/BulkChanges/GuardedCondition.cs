@@ -55,8 +55,12 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         }
     }
 
+    /// <summary>Whether the patch itself stores all excluded values that have a kind.</summary>
+    private bool IsStoredByPatch { get; init; }
+
     public static IEnumerable<GuardedCondition> In(Filter filter, PatchedValues patched) =>
         In(filter, isNegated: false, above: [], patched)
+            .Select(condition => condition.IsStoredByPatch ? condition with { Kinds = ValueKinds.None } : condition)
             .Where(condition => condition.HoldsIfMissing || condition.HavingOtherKind is not null);
 
     /// <summary>Whether a filter asks for values, instead of only excluding some.</summary>
@@ -104,6 +108,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
                 Spelt = KindClassifier.Union(same.Select(condition => condition.Spelt)),
                 HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
                 IsExclusion = same.All(condition => condition.IsExclusion),
+                IsStoredByPatch = same.All(condition => condition.IsStoredByPatch),
             };
         return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above, patched)));
     }
@@ -115,12 +120,13 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         var passesMissing = field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
         var needsTest = !isNegated && field.Test is ValueTest.InRanges { IsComparison: true };
         var isExclusion = isNegated && (AsPoints(field.Test) is not null || field.Test is ValueTest.OneOfContainers);
-        var test = isExclusion ? patched.RemoveFrom(fromRoot) : field.Test;
-        var points = AsPoints(test);
+        var unstored = isExclusion ? patched.RemoveFrom(fromRoot) : field.Test;
+        var points = AsPoints(unstored);
         var judged = needsTest ? fromRoot : fromRoot with { Test = ValueTest.Exists };
-        return new(judged, KindClassifier.Of(test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
+        return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
         {
             IsExclusion = isExclusion,
+            IsStoredByPatch = KindClassifier.Of(unstored) == ValueKinds.None,
             Spelt = KindClassifier.Union(points?.Ranges.Select(KindClassifier.SpeltBy) ?? []),
             HasCapitalBoolean = points is not null && CapitalBooleans.Any(key => points.Include(key)),
         };

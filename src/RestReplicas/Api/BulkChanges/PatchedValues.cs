@@ -16,7 +16,7 @@ internal sealed class PatchedValues(BulkPatch? patch, StoredDocument? firstMatch
 
     private static readonly StoredDocument Empty = new(Id: "", Version: default, UpdatedAt: 0, [.. "{}"u8]);
 
-    private readonly Lazy<StoredDocument?> _patched = new(() => patch?.Try(firstMatch ?? Empty));
+    private readonly Lazy<StoredDocument?> _patched = new(() => patch?.Try(firstMatch ?? Empty) ?? patch?.Try(Empty));
 
     /// <summary>Returns the test of an exclusion without the values that the patch stores.</summary>
     public ValueTest RemoveFrom(Filter.Field exclusion) => exclusion.Test switch

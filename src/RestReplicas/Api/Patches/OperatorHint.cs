@@ -19,7 +19,7 @@ internal static class OperatorHint
 
     private const string OfNameless =
         "A field without a name was stored. In double quotes, a shell replaces an operator such as $inc with nothing, "
-        + """so put the JSON in single quotes. The patch {"": null} removes such a field.""";
+        + """so put the JSON in single quotes. To remove the field, patch it with null: {"": null}, at the same path.""";
 
     private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 

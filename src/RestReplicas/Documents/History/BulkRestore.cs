@@ -141,7 +141,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
     }
 
-    /// <summary>Counts a document as skipped if it has expired only because of the changes.</summary>
+    /// <summary>Counts a document as skipped if nobody has deleted it, and its former version would not have expired yet.</summary>
     private Decision DecideAboutChangedAgain(StoredDocument former, DocumentEnd end)
     {
         if (!end.HasExpired || HasExpired(former))

@@ -115,11 +115,36 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"owner":"64b1","n":{"$ne":"2.0"}}""", """ "patch":{"n":"2.0"} """)]
     [InlineData("""{"owner":"64b1","n":{"$nin":["2.0",7]}}""", """ "update":{"$set":{"n":"2.0"}} """)]
     [InlineData("""{"owner":"64b1","paid":{"$ne":1}}""", """ "patch":[{"op":"replace","path":"/paid","value":1}] """)]
+    [InlineData("""{"n":{"$nin":[3,"3",{}]}}""", """ "patch":{"n":3} """)]
+    [InlineData("""{"owner":"64b1","paid":{"$nin":[false,0]}}""", """ "patch":{"paid":false} """)]
+    [InlineData("""{"owner":"64b1","n":{"$nin":["2.0","legacy",null]}}""", """ "patch":{"n":"2.0"} """)]
     [InlineData("""{"n":{"$ne":{"major":2}}}""", """ "patch":{"n":{"major":2}} """)]
     public async Task A_migration_may_exclude_the_value_that_it_stores(string where, string change)
     {
         Assert.Equal("2", (await Send("_patch", where, $",{change}")).Is(200).Field("patched"));
         Assert.Equal("0", (await Send("_patch", where, $",{change}")).Is(200).Field("patched"));
+    }
+
+    [Fact]
+    public async Task A_migration_is_accepted_although_it_does_not_fit_the_first_match()
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"n":1,"runs":"none"}""")).Is(201);
+
+        var migration = (await Send("_patch", """{"n":{"$ne":"2.0"}}""", ""","update":{"$set":{"n":"2.0"},"$inc":{"runs":1}}""")).Is(200);
+
+        Assert.Equal(("2", "1"), (migration.Field("patched"), migration.Field("unfit")));
+    }
+
+    [Theory]
+    [InlineData("owner[nin]={64b1,b,c}")]
+    [InlineData("owner[nin]=['a', '64b1']")]
+    [InlineData("owner[ne]=(64b1,b)")]
+    public async Task A_list_in_brackets_that_fails_to_exclude_a_document_needs_all(string filter)
+    {
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?{filter}"), "does not exclude 'd0000'", "owner[nin]=", "all=true");
+
+        Assert.Equal("2", (await Node.Merge($"/v1/{_c}?owner[nin]=(a,b)", """{"x":1}""")).Is(200).Field("patched"));
+        Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?{filter}&all=true")).Is(200).Field("deleted"));
     }
 
     [Theory]

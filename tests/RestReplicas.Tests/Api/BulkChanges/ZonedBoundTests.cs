@@ -11,7 +11,14 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
 
     private readonly string _c = $"events{Guid.NewGuid():N}";
 
-    public static TheoryData<string> Bounds => [InJava, "2026-12-22 07:00:00 -0500 EST", "2026-12-22 07:00:00 -0500"];
+    public static TheoryData<string> Bounds =>
+    [
+        InJava,
+        "2026-12-22T07:00-05:00[GMT-05:00]",
+        "2026-12-22 07:00:00 -0500 EST",
+        "2026-12-22 07:00:00 -0500 ChST",
+        "2026-12-22 07:00:00 -0500",
+    ];
 
     private WebNode Node => fixture.Node;
 
@@ -72,6 +79,20 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
         var list = await Node.Get(After(bound));
         Assert.Equal(("late", null), (list.JoinItemField("id"), list.Field("hint")));
         Assert.Equal("1", (await Node.Send("DELETE", After(bound))).Is(200).Field("deleted"));
+    }
+
+    [Theory]
+    [InlineData("lt", "2026-12-22T12:00Z[UTC]", true)]
+    [InlineData("lte", "2026-12-22T12:00Z[UTC]", true)]
+    [InlineData("gt", "2026-12-22 12:00:00 +0000 UTC", true)]
+    [InlineData("gte", "2026-12-22 12:00:00 +0000 UTC", false)]
+    public async Task With_the_same_offset_a_bound_is_refused_only_if_it_misjudges_a_time(string relation, string bound, bool isRefused)
+    {
+        await Store("2026-12-22T12:00:00Z", "2026-12-22T12:00:30Z");
+
+        var deletion = await Node.Send("DELETE", $"/v1/{_c}?at[{relation}]={Uri.EscapeDataString(bound)}");
+
+        Assert.Equal(isRefused ? (400, null) : (200, "2"), (deletion.Status, deletion.Field("deleted")));
     }
 
     [Theory]

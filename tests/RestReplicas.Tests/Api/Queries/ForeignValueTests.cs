@@ -41,6 +41,7 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
 
     [Theory]
     [InlineData("?shop[in]=(f),(g)")]
+    [InlineData("?shop[in]=(f)")]
     [InlineData("?n=1")]
     [InlineData("?n[ne]=0")]
     [InlineData("?paid[ne]=false")]

@@ -5,9 +5,9 @@ namespace RestReplicas.Api.Queries.Requests;
 /// <summary>Reads a list as other programs print it: <c>{a,b}</c> by Grafana, <c>(a,b)</c> by SQL, <c>['a', 'b']</c> by Python.</summary>
 internal static partial class ForeignList
 {
-    /// <summary>Whether brackets surround the whole list. In <c>(a),(b)</c>, they belong to the values.</summary>
+    /// <summary>Whether brackets surround the whole list. In <c>(a),(b)</c> and in <c>(none)</c>, they belong to the values.</summary>
     public static bool HasBrackets(string list) =>
-        list is ['[', .., ']'] or ['{', .., '}'] or ['(', .., ')']
+        (list is ['[', .., ']'] || (list is ['{', .., '}'] or ['(', .., ')'] && list.AsSpan().ContainsAny(",'")))
         && !SingleQuoted().Replace(list[..^1], "").Contains(list[^1], StringComparison.Ordinal);
 
     public static bool HasSingleQuotes(string list) => list is ['\'', _, .., '\''];
@@ -15,6 +15,18 @@ internal static partial class ForeignList
     /// <summary>Returns the values without the brackets around the list, and without their quotes.</summary>
     public static List<string> ValuesOf(string list) =>
         [.. Value().Matches(HasBrackets(list) ? list[1..^1] : list).Select(match => match.Groups["value"].Value)];
+
+    /// <summary>Returns the filter for the values that an exclusion in such a form fails to exclude; null for other filters.</summary>
+    public static Filter? MeantToExclude(GivenFilter given)
+    {
+        if (!given.ExcludesValues || !(HasBrackets(given.Value) || HasSingleQuotes(given.Value)))
+        {
+            return null;
+        }
+
+        var name = given.Name[..given.Name.LastIndexOf('[')];
+        return UrlFilter.Parse($"{name}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), out _);
+    }
 
     /// <summary>Returns the values as they are written after <c>[in]=</c>.</summary>
     public static string Write(IEnumerable<string> values) => string.Join(',', values.Select(Write));
