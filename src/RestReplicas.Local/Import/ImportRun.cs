@@ -102,7 +102,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         using var terminate = StopOn(PosixSignal.SIGTERM);
         using var report = new ImportReport();
         var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
-        using var inputIds = new InputIds(ReadIds);
+        using var inputIds = new InputIds(() => ReadIdentified().Select(document => (document.Collection, document.Id)));
         var spellings = new OtherSpellings(store, options.Read, inputIds, stop.Token);
         var ids = new TargetIds(store, options.Read.KeepIds, inputIds, stop.Token);
         try
@@ -155,6 +155,11 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         CancellationToken stop)
     {
         await RefuseSecondCopies(store, stop);
+        if (spellings.IsStrict && await MayHaveDocuments(store, stop))
+        {
+            await spellings.RefuseDoubles(ReadIdentified());
+        }
+
         var postponed = new PostponedDocuments(report);
         var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
@@ -208,6 +213,10 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
                 + $"Nothing was written. Delete all documents of {name} first:\n  {Deletion}");
         }
     }
+
+    private async Task<bool> MayHaveDocuments(ReplicaStore store, CancellationToken stop) =>
+        options.Collection is not { } name
+        || await store.Collection<ReadOnlyMemory<byte>>(name).ListAsync("", ReadConsistency.Linearizable, stop).AnyAsync(stop);
 
     /// <summary>Returns the documents of the input in batches. Also handles its other entries: definitions and broken lines.</summary>
     private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, TargetIds ids, ImportReport report)
@@ -269,19 +278,24 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         return preparer.Prepare(file.Name, read, collection, await ids.Choose(collection, read.Id));
     }
 
+    /// <summary>Returns the records that have ids, without their content.</summary>
     /// <exception cref="OperationCanceledException">The user has interrupted the import.</exception>
-    private IEnumerable<(string Collection, string Id)> ReadIds()
+    private IEnumerable<Outgoing> ReadIdentified()
     {
-        foreach (var (_, entry) in Entries())
+        foreach (var (file, entry) in Entries())
         {
             if (_isInterrupted)
             {
                 throw new OperationCanceledException();
             }
 
-            if (entry is InputEntry.Document { Id: { } id })
+            if (entry is InputEntry.Document { Id: { } id } read)
             {
-                yield return (CollectionOf(entry), id);
+                yield return new Outgoing(file.Name, read.Line, CollectionOf(read), id, Body: default, ExpiresAt: null)
+                {
+                    GivenId = read.GivenId,
+                    OtherId = read.OtherId,
+                };
             }
         }
     }

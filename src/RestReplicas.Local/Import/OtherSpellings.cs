@@ -12,6 +12,8 @@ namespace RestReplicas.Local.Import;
 /// <param name="inputIds">A document with one of these ids is another record.</param>
 internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, InputIds inputIds, CancellationToken stop)
 {
+    private const int CheckedTogether = 1000;
+
     private readonly NoteCounter _changed = new();
     private readonly NoteCounter _doubles = new();
     private bool _canRead = true;
@@ -19,15 +21,40 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
     public IEnumerable<string> Notes =>
         [.. _changed.Summarize("ids were stored in another spelling before"), .. _doubles.Summarize("ids now exist in two spellings")];
 
-    /// <summary>Returns the documents to send.</summary>
+    /// <summary>Whether a record that is stored under its other spelling stops the import, so that all must be checked first.</summary>
+    public bool IsStrict => options is { KeepIds: true, Id: not null };
+
+    /// <summary>Checks all records of a <see cref="IsStrict">strict</see> import, before it writes any.</summary>
     /// <exception cref="UserErrorException">The user has added <c>--keep-ids</c> to an earlier command.</exception>
+    public async Task RefuseDoubles(IEnumerable<Outgoing> documents)
+    {
+        foreach (var batch in documents.Where(document => OtherId(document) is not null).Chunk(CheckedTogether))
+        {
+            if ((await FindUnderOtherId(batch)).MinBy(document => document.Line) is { } first)
+            {
+                throw new UserErrorException(
+                    $"{Describe(first)}, from an import without --keep-ids. The record of line {first.Line} would be there twice, so "
+                    + "nothing was written. Leave --keep-ids out, or first delete the documents of that import.");
+            }
+        }
+    }
+
+    /// <summary>Returns the documents to send.</summary>
     public async ValueTask<List<Outgoing>> Resolve(List<Outgoing> batch)
+    {
+        var found = IsStrict ? [] : await FindUnderOtherId(batch);
+        return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
+    }
+
+    private async Task<HashSet<Outgoing>> FindUnderOtherId(IEnumerable<Outgoing> batch)
     {
         var found = await FindStored(batch.Where(document => OtherId(document) is not null), document => OtherId(document)!);
         found.ExceptWith(await FindStored(found, document => document.Id));
         found.RemoveWhere(IsOtherRecord);
-        return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
+        return found;
     }
+
+    private string Describe(Outgoing document) => $"{document.Collection} has {document.Id} as {OtherId(document)}";
 
     /// <summary>Whether the other spelling belongs to another record of the input. The given id is the record's own.</summary>
     private bool IsOtherRecord(Outgoing document) =>
@@ -36,25 +63,20 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
     private Outgoing Resolve(Outgoing document)
     {
         var other = OtherId(document)!;
-        var example = $"{document.Collection} has {document.Id} as {other}";
-        if (options is { KeepIds: true, Id: not null })
-        {
-            throw new UserErrorException(
-                $"{example}, from an import without --keep-ids. The record of line {document.Line} would be there twice, so it was not "
-                + "written. Leave --keep-ids out, or first delete the documents of that import.");
-        }
 
         // Earlier releases escaped the extended ids of an export, too, and a repeated command must reach the same documents.
         if (!options.KeepIds && ExtendedIds.Include(document.Id))
         {
-            _changed.Add(example, "They keep that spelling. If they are other documents, pass --keep-ids.");
+            _changed.Add(Describe(document), "They keep that spelling. If they are other documents, pass --keep-ids.");
             return document with { Id = other };
         }
 
         if (!document.Body.IsEmpty)
         {
-            const string Advice = "If they are the same record, pass --keep-ids either to all imports of it, or to none.";
-            _doubles.Add($"{document.Collection} has both {document.Id} and {other}", Advice);
+            var advice = options.KeepIds
+                ? "If they are the same record, an import without --keep-ids has stored the second one, which you can delete."
+                : "If they are the same record, pass --keep-ids either to all imports of it, or to none.";
+            _doubles.Add($"{document.Collection} has both {document.Id} and {other}", advice);
         }
 
         return document;

@@ -80,11 +80,13 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     [Fact]
     public async Task Records_with_dates_as_ids_are_not_stored_a_second_time_unconverted()
     {
-        const string Days = "day,n\n31.01.2024,1\n01.02.2024,2\n";
-        await Import(Days, "--id day");
+        const string Days = "31.01.2024,1\n01.02.2024,2\n";
+        var newer = Enumerable.Range(0, 1200).Select(n => $"{new DateOnly(2025, 1, 1).AddDays(n):dd.MM.yyyy},{n}\n");
+        await Import($"day,n\n{Days}", "--id day");
 
-        Assert.Matches("2024-01-31.*Leave --keep-ids out", await Import(Days, "--id day --keep-ids", code: 1));
+        var refusal = await Import($"day,n\n{string.Concat(newer)}{Days}", "--id day --keep-ids", code: 1);
 
+        Assert.Matches("2024-01-31.*nothing was written. Leave --keep-ids out", refusal);
         Assert.Equal(["2024-01-31", "2024-02-01"], await ReadIds());
     }
 
