@@ -56,6 +56,13 @@ public sealed partial class Node
         (StartsWithBootstrapHeld && status.Applied.Index == 0)
         || (NeedsRevokedKeys && _directory.RevokedKeys.MayBeIncomplete && status.View.Freshness is null);
 
+    /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
+    internal bool AwaitsVote(NodeStatus status) =>
+        _cluster.ReplaceDisks == DiskReplacement.Automatic
+        && status.View.Configuration is { } configuration
+        && !configuration.Names(_name, status.Disk)
+        && (configuration.Find(_name) is not null || configuration.Replacing.Contains(_name));
+
     /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
     internal void HoldBootstrap(bool holds) => Post(() =>
     {
@@ -85,12 +92,6 @@ public sealed partial class Node
 
         return findings;
     }
-
-    private bool AwaitsVote(NodeStatus status) =>
-        _cluster.ReplaceDisks == DiskReplacement.Automatic
-        && status.View.Configuration is { } configuration
-        && !configuration.Names(_name, status.Disk)
-        && (configuration.Find(_name) is not null || configuration.Replacing.Contains(_name));
 
     private PeerStatus.BackupStatus? BackupToReport()
     {

@@ -34,6 +34,15 @@ public static class HealthDocs
         Problems = Unfit,
     };
 
+    public static readonly RouteDocs Joined = new(
+        "checkJoined",
+        "The node is ready, and does not wait for its vote",
+        "Passes if the node is ready, unless it replaces a voter's disk and does not vote yet. Wait for it before you stop the next node.")
+    {
+        Responses = Ok,
+        Problems = Unfit,
+    };
+
     public static readonly RouteDocs Leader = new(
         "checkLeader",
         "The node is the leader",

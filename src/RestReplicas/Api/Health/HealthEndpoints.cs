@@ -19,6 +19,8 @@ public static class HealthEndpoints
             .WithMetadata(HealthDocs.Live, new NoParameters());
         health.MapMethods("/ready", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => Unready(node, bound)))
             .WithMetadata(HealthDocs.Ready);
+        health.MapMethods("/joined", Methods, (HttpContext context, Node node) => Answer(context, NotJoined(node)))
+            .WithMetadata(HealthDocs.Joined, new NoParameters());
         health.MapMethods(
             "/leader",
             Methods,
@@ -47,6 +49,13 @@ public static class HealthEndpoints
     }
 
     private static string? Unready(Node node, TimeSpan? bound) => node.Status.WhyNotReady(node.Now, bound);
+
+    private static string? NotJoined(Node node)
+    {
+        var status = node.Status;
+        return status.WhyNotReady(node.Now)
+            ?? (node.AwaitsVote(status) ? "This node has a new disk, and does not vote yet. Do not stop another voter." : null);
+    }
 
     private static string? NotLeading(Node node, ReplicationOptions options)
     {

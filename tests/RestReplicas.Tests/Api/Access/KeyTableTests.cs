@@ -27,6 +27,7 @@ public sealed class KeyTableTests : IDisposable
         ("GET /swagger/page.js", "", "/swagger/page.js", null),
         ("GET /health/live", "", "/health/live", null),
         ("GET /health/ready", "", "/health/ready", null),
+        ("GET /health/joined", "", "/health/joined", null),
         ("GET /health/leader", "", "/health/leader", null),
         ("GET /health/follower", "", "/health/follower", null),
         ("GET /metrics", "monitor", "/metrics", null),

@@ -30,10 +30,49 @@ public sealed class HealthTests
         await Is(node, ready: 503, leads: 503, follows: 503);
     }
 
+    [Fact]
+    public async Task A_node_with_a_new_disk_is_ready_before_it_has_joined()
+    {
+        await using var cluster = await WebCluster.Start(3, ("Replication:ReplaceAfter", "00:05:00"));
+        var leader = await cluster.Leader();
+        var name = (await cluster.Follower()).Name;
+        await cluster.Stop(name);
+        Directory.Delete(Path.Combine(cluster.Folder, name), recursive: true);
+
+        var wiped = await cluster.Start(name);
+        await Passes(wiped, "ready");
+        (await wiped.Get("/health/joined")).IsProblem(503, "not-ready").AssertDetailContains("does not vote yet");
+
+        // A removed voter and a learner wait for no vote.
+        await Eventually.Holds(async () => (await leader.Send("DELETE", $"/cluster/voters/{name}")).Status == 200);
+        await Passes(wiped, "joined");
+        await Passes(await cluster.Start("n4"), "joined");
+    }
+
+    [Fact]
+    public async Task A_node_with_a_new_disk_votes_when_it_has_joined()
+    {
+        await using var cluster = await WebCluster.Start(3, ("Replication:ReplaceAfter", "00:00:02"));
+        await cluster.Leader();
+        var name = (await cluster.Follower()).Name;
+        await cluster.Stop(name);
+        Directory.Delete(Path.Combine(cluster.Folder, name), recursive: true);
+
+        var wiped = await cluster.Start(name);
+        await Passes(wiped, "joined");
+
+        var status = wiped.Status;
+        Assert.True(status.View.Configuration!.Names(status.Name, status.Disk));
+    }
+
+    private static Task Passes(WebNode node, string check) =>
+        Eventually.Holds(async () => (await node.Get($"/health/{check}")).Status == 200);
+
     private static async Task Is(WebNode node, int ready, int leads, int follows)
     {
         (await node.Get("/health/live")).Is(200);
         (await node.Get("/health/ready")).Is(ready);
+        (await node.Get("/health/joined")).Is(ready);
         (await node.Get("/health/leader")).Is(leads);
         (await node.Get("/health/follower")).Is(follows);
     }

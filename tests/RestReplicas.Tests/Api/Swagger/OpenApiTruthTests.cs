@@ -194,7 +194,7 @@ public class OpenApiTruthTests
         await Ask(node, "POST", "/cluster/transfer?to=-");
         await Ask(node, "PUT", "/cluster/voters/n9");
         await Ask(node, "DELETE", "/cluster/voters/n9");
-        foreach (var check in new[] { "live", "ready", "leader", "follower" })
+        foreach (var check in new[] { "live", "ready", "joined", "leader", "follower" })
         {
             await Ask(node, "GET", $"/health/{check}");
             await Ask(node, "HEAD", $"/health/{check}");
