@@ -8,7 +8,7 @@ internal static class ReadPlanner
     // Step 3 of "The life of a read" (docs/contribute/development.md): most reads are served from the state as it is.
     public static ReadDecision Decide(ReadRequirements read, ReadProgress progress, in ReadFacts node)
     {
-        if (node.AwaitsData || (read.NeedsHistory && node.Level is null))
+        if (LacksData(read, node))
         {
             return new ReadDecision(ReadStep.Forward, ReadObstacle.NoData);
         }
@@ -53,6 +53,12 @@ internal static class ReadPlanner
     /// <summary>Whether a read stops waiting for the state: it is recent enough, or waiting on this node can no longer help.</summary>
     public static bool EndsWait(ReadRequirements read, ReadProgress progress, in ReadFacts node) =>
         node.IsDamaged || IsRecentEnough(read, progress, node) || (read.Consistency == ReadConsistency.Leader && !node.Leads);
+
+    /// <summary>An empty state is no fallback for a current read: it would deny documents that exist. A stream can wait for them.</summary>
+    private static bool LacksData(ReadRequirements read, in ReadFacts node) =>
+        node.AwaitsData
+        || (read.NeedsHistory && node.Level is null)
+        || (read is { PrefersCurrent: true, IsEndless: false } && node.Applied.Index == 0);
 
     /// <summary>Whether the state meets the requirements of consistency, staleness and position.</summary>
     private static bool IsRecentEnough(ReadRequirements read, ReadProgress progress, in ReadFacts node)

@@ -33,4 +33,16 @@ public sealed class NodeWithoutDataTests : FolderTest
 
         Assert.All(responses, response => response.IsProblem(503, "no-leader"));
     }
+
+    [Fact]
+    public async Task A_node_that_has_never_had_data_answers_a_current_read_with_503()
+    {
+        await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(3), ShortReads, ("Reads:Current", "true"));
+        string[] paths = ["/v1", "/v1/books/edda", "/v1/books", "/v1/books/_summary"];
+
+        var responses = await Task.WhenAll(paths.Select(path => node.Get(path)));
+
+        Assert.All(responses, response => response.IsProblem(503, "no-leader").AssertDetailContains("no data yet"));
+        (await node.Get("/v1/books/edda?consistency=local")).Is(404);
+    }
 }

@@ -14,6 +14,8 @@ public sealed class ReadPlannerTests
     private static readonly Dictionary<string, ReadRequirements> Reads = new()
     {
         ["local"] = Local,
+        ["current"] = Local with { PrefersCurrent = true },
+        ["current stream"] = Local with { PrefersCurrent = true, IsEndless = true },
         ["leader"] = Local with { Consistency = ReadConsistency.Leader },
         ["leader, cached"] = Local with { Consistency = ReadConsistency.Leader, OnlyIfCached = true },
         ["leader, 2.13"] = Local with { Consistency = ReadConsistency.Leader, MinPosition = At(2, 13) },
@@ -40,6 +42,7 @@ public sealed class ReadPlannerTests
         ["unbounded"] = Follower with { Staleness = null },
         ["damaged"] = Follower with { IsDamaged = true },
         ["without data"] = Follower with { AwaitsData = true },
+        ["empty"] = Follower with { Applied = Position.Zero, Staleness = null },
         ["unknown level"] = Follower with { Level = null },
         ["first level"] = Follower with { Level = ClusterLevel.First },
         ["closed"] = Follower with { HasFoundLeader = true },
@@ -53,6 +56,10 @@ public sealed class ReadPlannerTests
     [InlineData("local", "unknown level", false, "Serve")]
     [InlineData("local", "damaged", true, "Forward Damaged")]
     [InlineData("local", "without data", true, "Forward NoData")]
+    [InlineData("local", "empty", false, "Serve")]
+    [InlineData("current", "empty", false, "Forward NoData")]
+    [InlineData("current", "unbounded", false, "Serve")]
+    [InlineData("current stream", "empty", false, "Serve")]
     [InlineData("leader", "leader", false, "Serve")]
     [InlineData("leader", "follower", true, "Forward NoLeader")]
     [InlineData("leader, cached", "follower", true, "Forward TooStale")]
