@@ -17,6 +17,7 @@ internal sealed class CommandSettings
         invocation.AddSettings(configuration);
         var overrides = parsed.UnmatchedTokens.Where(argument => !Sets(argument, KeyFileSetting));
         _settings = SettingsReader.WithoutLineEnds(configuration.AddEnvironmentVariables().AddCommandLine([.. overrides]).Build());
+        DerivedSettings.AddTo(_settings);
         KeyFiles = [.. parsed.UnmatchedTokens.Where(argument => Sets(argument, KeyFileSetting)).Select(file => file.Split('=', 2)[1])];
     }
 

@@ -21,6 +21,8 @@ internal static class ServeCommand
 
           {invocation.Start} --Node:Name=n1 --Node:PublicUrl=http://127.0.0.1:8081 --Node:PeerUrl=http://127.0.0.1:9081 \
             --Node:DataDirectory=data/n1 --Cluster:Voters:n1=http://127.0.0.1:9081
+
+        If Cluster:Voters lists the host name, the name and the addresses follow from that entry, with port 8081 for clients.
         """;
 
     public static CommandWithSettings Create(CommandHost host)
@@ -64,6 +66,12 @@ internal static class ServeCommand
     private static void LogUrls(IServiceProvider services)
     {
         var node = services.GetRequiredService<NodeOptions>();
-        services.GetRequiredService<ILogger<Node>>().Listens(node.Name, node.PublicUrl, node.PeerUrl);
+        var log = services.GetRequiredService<ILogger<Node>>();
+        if (services.GetRequiredService<DerivedSettings>() is { Values.Count: > 0 } derived)
+        {
+            log.Derived(derived);
+        }
+
+        log.Listens(node.Name, node.PublicUrl, node.PeerUrl);
     }
 }

@@ -1,3 +1,5 @@
+using RestReplicas.Configuration.Loading;
+
 namespace RestReplicas.Replication;
 
 internal static partial class NodeLogMessages
@@ -8,6 +10,9 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(39, LogLevel.Information, "{Node} listens: clients use {PublicUrl} and peers use {PeerUrl}")]
     public static partial void Listens(this ILogger log, string node, string publicUrl, string peerUrl);
+
+    [LoggerMessage(40, LogLevel.Information, "Derived from the host name and Cluster:Voters: {Settings}")]
+    public static partial void Derived(this ILogger log, DerivedSettings settings);
 
     [LoggerMessage(2, LogLevel.Information, "Stopped")]
     public static partial void Stopped(this ILogger log);

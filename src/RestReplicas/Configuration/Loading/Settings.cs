@@ -35,7 +35,8 @@ public sealed record Settings(
         reader.FindMisspelledSections();
 
         // Report only the first error of each key: an invalid value may also break a rule between settings.
-        var ofSettings = reader.Errors.Concat(SettingsValidator.Check(settings)).DistinctBy(error => error.Split(' ')[0]);
+        string[] ofName = DerivedSettings.ExplainMissingName(configuration) is { } reason ? [reason] : [];
+        var ofSettings = ofName.Concat(reader.Errors).Concat(SettingsValidator.Check(settings)).DistinctBy(error => error.Split(' ')[0]);
         List<string> errors = [.. CommandLineValidator.FindErrors(arguments), .. ofSettings];
         return errors.Count == 0 ? settings : throw new StartupException(string.Join(Environment.NewLine, errors));
     }

@@ -13,6 +13,7 @@ public static class SettingsRegistration
     /// <summary>Registers the options of each section, unless they already are. Throws <see cref="StartupException"/>.</summary>
     public static WebApplicationBuilder AddSettings(this WebApplicationBuilder builder, params string[] arguments)
     {
+        builder.Services.AddSingleton(DerivedSettings.AddTo(builder.Configuration));
         var settings = Settings.Read(builder.Configuration, arguments);
         LoggingSettings.Check(builder.Configuration);
         foreach (var section in typeof(Settings).GetProperties())
