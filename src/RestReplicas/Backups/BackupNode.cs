@@ -2,6 +2,7 @@ using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Backups.Restore;
 using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Identity;
@@ -28,6 +29,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     /// <summary>The time of this file is that of the last successful check.</summary>
     private readonly string _checked = Path.Combine(directory.Root, "restored");
+    private readonly BootstrapPermits _permits = new(directory.Root);
     private volatile BackupKey _key = BackupKey.None;
 
     public BackupNodeState? State
@@ -67,6 +69,10 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
             return new(leader.Value, MajorityCheck.RecoverCommand(data, leader.Value));
         }
     }
+
+    public string AcceptanceFile => _permits.AcceptLoss;
+
+    public bool AcceptsLoss => _permits.AcceptsLoss;
 
     public DateTime? LastCheck
     {
@@ -162,6 +168,8 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         : null;
 
     public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => node.ConfirmRead(ConfirmLimit, cancellation);
+
+    public void EndAcceptance() => _permits.EndAcceptance();
 
     public void KeepLogAfter(long index) => node.KeepLogAfter(index);
 

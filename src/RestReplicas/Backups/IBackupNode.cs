@@ -19,6 +19,14 @@ internal interface IBackupNode
     /// <summary>The command that makes a new cluster of the leader's disk; null while no leader is known.</summary>
     NodeCommand? RecoverLeader { get; }
 
+    /// <summary>The file that an operator creates to accept that the cluster began empty.</summary>
+    string AcceptanceFile { get; }
+
+    /// <summary>Whether an operator has accepted that, and <see cref="EndAcceptance"/> was not called since.</summary>
+    bool AcceptsLoss { get; }
+
+    void EndAcceptance();
+
     IBackupStore OpenStore();
 
     /// <summary>Reads <c>Backups:KeyFile</c>, which can change while the node runs.</summary>

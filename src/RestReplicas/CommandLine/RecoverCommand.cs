@@ -84,7 +84,7 @@ internal static class RecoverCommand
         await voters.RefuseResponding();
         using var directory = arguments.From is null
             ? DataDirectory.Recovery.OfDisk(arguments.Data)
-            : DataDirectory.Recovery.IntoEmpty(arguments.Data, arguments.Backups.GuardBootstrap ? IsWithoutCluster : null);
+            : DataDirectory.Recovery.IntoEmpty(arguments.Data, arguments.Backups.IsGuarded ? IsWithoutCluster : null);
         using var signals = new EndingSignals(signal => Interrupt(directory, signal));
         directory.Begin();
         var options = new RecoveryOptions(arguments.Cluster.Name, arguments.Name)
@@ -107,7 +107,7 @@ internal static class RecoverCommand
         var voters = new VoterCheck(arguments, invocation);
         await voters.RefuseResponding();
         voters.RefuseUnknown(inForce);
-        if (disk is null && (!arguments.Backups.GuardBootstrap || HasCluster(arguments.Data)))
+        if (disk is null && (!arguments.Backups.IsGuarded || HasCluster(arguments.Data)))
         {
             DataDirectory.RefuseData(Path.GetFullPath(arguments.Data));
         }

@@ -57,7 +57,7 @@ internal static class RecoveryReport
         var votes = arguments.Cluster.ReplaceDisks == DiskReplacement.Automatic
             ? "Each gets its vote when it has caught up."
             : $"Then give each its vote: PUT /cluster/voters/{others[0]}.";
-        var exception = arguments.Backups.GuardBootstrap ? " if they still have the old cluster" : "";
+        var exception = arguments.Backups.IsGuarded ? " if they still have the old cluster" : "";
         return $"Next, move the data directories of {string.Join(" and ", others)} aside{exception}, and start all nodes. {votes}";
     }
 

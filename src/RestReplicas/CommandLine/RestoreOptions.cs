@@ -69,7 +69,7 @@ internal static class RestoreOptions
         var backups = settings.ReadBackups();
         var of = ReadOf(parsed);
         var isCopy = of is not null && of != cluster.Name;
-        var fallback = backups.GuardBootstrap && (givenData is null || isCopy) ? backups.To : null;
+        var fallback = backups.IsGuarded && (givenData is null || isCopy) ? backups.To : null;
         var needsBackups = at is not null || of is not null;
         var from = parsed.ValueOf<string>(From) ?? (needsBackups ? fallback : null);
         if (needsBackups && string.IsNullOrEmpty(from))

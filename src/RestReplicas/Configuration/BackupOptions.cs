@@ -27,7 +27,8 @@ public sealed record BackupOptions
 
     public string? KeyFile { get; init; }
 
-    public bool GuardBootstrap { get; init; }
+    [EnumDataType(typeof(BootstrapGuardMode))]
+    public BootstrapGuardMode GuardBootstrap { get; init; }
 
     public string? S3Endpoint { get; init; }
 
@@ -40,8 +41,23 @@ public sealed record BackupOptions
 
     public string? S3SecretFile { get; init; }
 
+    internal bool IsGuarded => GuardBootstrap != BootstrapGuardMode.False;
+
     /// <summary>
     /// The delay between the attempts of two nodes to make a due backup, and before a node's next attempt after a failure.
     /// </summary>
     internal TimeSpan Turn => Every / 8 < TimeSpan.FromMinutes(30) ? Every / 8 : TimeSpan.FromMinutes(30);
+}
+
+/// <summary>When nodes without data wait, instead of bootstrapping an empty cluster. The first two names are those of a Boolean.</summary>
+public enum BootstrapGuardMode
+{
+    /// <summary>Never.</summary>
+    False,
+
+    /// <summary>If the backup location has data or cannot be read, or if it is empty although the nodes are not new.</summary>
+    True,
+
+    /// <summary>If the backup location has data or cannot be read. This is for platforms, on which every empty volume looks new.</summary>
+    UnlessEmpty,
 }

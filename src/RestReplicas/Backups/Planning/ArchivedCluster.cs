@@ -82,6 +82,9 @@ internal sealed class ArchivedCluster
         Backups.Any(backup => backup.Record.HasDocuments)
         || Records.Intersect(Backups.Select(backup => new ConstraintsRecord(backup.Name, Id))).Any();
 
+    /// <summary>Whether a restore might give documents or constraints. The answer needs a listing with the log.</summary>
+    public bool MayHaveData => HasBackupWithData || !IsKnownToBeEmpty;
+
     /// <summary>
     /// The time of its oldest file. The log of a restored cluster can begin with its parent's entries, which do not count.
     /// </summary>

@@ -45,7 +45,7 @@ internal sealed class Catalog
     public IReadOnlyList<BackupName> Unidentified { get; }
 
     /// <summary>Whether a restore might give documents or constraints. The answer needs a listing with the log.</summary>
-    public bool MayHaveData => Unidentified.Count > 0 || Clusters.Any(cluster => cluster.HasBackupWithData || !cluster.IsKnownToBeEmpty);
+    public bool MayHaveData => Unidentified.Count > 0 || Clusters.Any(cluster => cluster.MayHaveData);
 
     public ArchivedCluster? Find(ClusterId id) => _clusters.GetValueOrDefault(id);
 

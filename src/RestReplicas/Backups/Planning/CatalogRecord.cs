@@ -41,6 +41,9 @@ internal abstract record CatalogRecord(string Cluster, ClusterId Id) : LocationF
         ["silent", var seen, var index, var stamp, var count]
             when ParseId(seen) is { } other && ParseProgress(index, stamp) is { } progress && ParseNumber(count) is { } backups =>
             new InactivityRecord(cluster, id, other, progress, backups),
+        ["beside", var seen] when ParseId(seen) is { } other => new BeganEmptyRecord(cluster, id, other),
+        ["accepted", var seen, var index, var stamp] when ParseId(seen) is { } other && ParseProgress(index, stamp) is { } progress =>
+            new AcceptedLossRecord(cluster, id, other, progress),
         ["alive", var time] when ParseTime(time) is { } stamp => new HeartbeatRecord(cluster, id, stamp),
         ["fork", var own, var time] when ParsePosition(own) is { } position && ParseTime(time) is { } at =>
             new ForkRecord(cluster, id, new(position, at)),
@@ -121,6 +124,18 @@ internal sealed record InactivityRecord(string Cluster, ClusterId Id, ClusterId 
     : ObservationRecord(Cluster, Id, Other, Seen)
 {
     protected override object[] Fields() => ["silent", Other, Seen.Index, Format(Seen.Stamp), Backups];
+}
+
+/// <summary>The cluster had no backup with data yet when it found data of the other one, which may have been lost.</summary>
+internal sealed record BeganEmptyRecord(string Cluster, ClusterId Id, ClusterId Other) : CatalogRecord(Cluster, Id)
+{
+    protected override object[] Fields() => ["beside", Other];
+}
+
+/// <summary>An operator has accepted that the cluster lacks the other one's data. This does not change what a restore chooses.</summary>
+internal sealed record AcceptedLossRecord(string Cluster, ClusterId Id, ClusterId Other, Progress Seen) : CatalogRecord(Cluster, Id)
+{
+    protected override object[] Fields() => ["accepted", Other, Seen.Index, Format(Seen.Stamp)];
 }
 
 /// <summary>The cluster had a leader after another one had seen it. The stamp is greater than the one that was seen.</summary>

@@ -154,9 +154,16 @@ internal static class RestorePlanner
         DateTime? until = request.Target == RestoreTarget.Newest ? null : request.Target.Time ?? plan.Reached.At;
         var others = catalog.Clusters.Except(RestorePath.WithAncestors(catalog, cluster))
             .Where(other => Times.MayBeBefore(other.ProbablyCreated, until));
-        foreach (var other in others.OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
+        var lost = new EmptyStart(catalog, cluster.Id).Lost.ToList();
+        foreach (var other in others.Except(lost).OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
         {
             yield return $"There is also the cluster {other.Id}, until {Times.Text(other.LastWrite)}. To use that one: --line {other.Id}";
+        }
+
+        foreach (var other in lost.Take(MaxNamed))
+        {
+            yield return $"Warning: this state is of a cluster that began empty. It lacks the data of the cluster {other.Id}, which has "
+                + $"writes until {Times.Text(other.LastWrite)}. To use that one, restore into an empty directory with: --line {other.Id}";
         }
     }
 }

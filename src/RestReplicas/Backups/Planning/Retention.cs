@@ -82,6 +82,8 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
         InactivityRecord inactive => catalog.Find(inactive.Other) is not { } other
             || other.Progress.IsBeyond(inactive.Seen)
             || inactive.Backups < Succession.Inactivity(own, other),
+        BeganEmptyRecord beside => catalog.Find(beside.Other) is null,
+        AcceptedLossRecord accepted => catalog.Find(accepted.Other) is null,
         DamagedRecord damaged =>
             !catalog.Listing.Unreadable.Keys.Any(file => !removed.Contains(file) && DamagedRecord.HashOf(file) == damaged.Hash),
         _ => false,

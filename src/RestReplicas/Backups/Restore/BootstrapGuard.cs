@@ -40,7 +40,7 @@ internal sealed class BootstrapGuard : BackgroundService
         _node = node;
         _peers = peers;
         _permits = new BootstrapPermits(directory.Root);
-        node.StartsWithBootstrapHeld = options.GuardBootstrap;
+        node.StartsWithBootstrapHeld = options.IsGuarded;
     }
 
     public static bool IsWaiting(string warning) => warning.StartsWith(Waits, StringComparison.Ordinal);
@@ -48,7 +48,7 @@ internal sealed class BootstrapGuard : BackgroundService
     /// <summary>Runs after the node has started, and before peers can ask for its status.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_options.GuardBootstrap && _node.Status.View.Configuration is null)
+        if (_options.IsGuarded && _node.Status.View.Configuration is null)
         {
             _node.Warnings.Set(Topic, Checks);
         }
@@ -58,7 +58,7 @@ internal sealed class BootstrapGuard : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!_options.GuardBootstrap)
+        if (!_options.IsGuarded)
         {
             return;
         }
@@ -131,7 +131,8 @@ internal sealed class BootstrapGuard : BackgroundService
                 return $"has backups of '{_cluster.Name}'.{(_permits.IsFirstStart ? OfAnother : "")}";
             }
 
-            return catalog.Clusters.Count > 0 || _permits.IsFirstStart
+            var mayBeNew = _options.GuardBootstrap == BootstrapGuardMode.UnlessEmpty || _permits.IsFirstStart;
+            return catalog.Clusters.Count > 0 || mayBeNew
                 ? null
                 : $"has no backups of '{_cluster.Name}', although this node is not new. Check the location, and that its disk is mounted.";
         }
@@ -154,6 +155,7 @@ internal sealed class BootstrapGuard : BackgroundService
 
     private string Warning(string obstacle) =>
         $"{Waits}, because {_options.To} {obstacle} If other nodes still have their data, start them. "
-        + "To restore the backups, run 'restreplicas recover' for one node: with sudo for a service, or else in the stopped node's folder. "
+        + "To restore the backups, run 'restreplicas recover' for one node: with sudo for a service, or else in the stopped node's folder, "
+        + "or in a container with its volume and settings. "
         + $"To start empty this once, run as root or as the node's user: touch {ShellWord.Of(_permits.StartEmpty)}";
 }

@@ -65,7 +65,7 @@ internal sealed class VoterCheck(RestoreArguments arguments, Invocation invocati
             return false;
         }
 
-        return !arguments.Backups.GuardBootstrap || await GetStatus(url) is not { Cluster: null };
+        return !arguments.Backups.IsGuarded || await GetStatus(url) is not { Cluster: null };
     }
 
     private async Task<PeerStatus?> GetStatus(Uri url)

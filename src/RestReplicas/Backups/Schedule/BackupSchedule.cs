@@ -25,6 +25,9 @@ internal sealed partial class BackupSchedule(
     /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
     private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time between the attempts to record that an operator has accepted a loss.</summary>
+    private static readonly TimeSpan AcceptanceRetry = TimeSpan.FromSeconds(5);
+
     private readonly OtherClusters _others = new(options, node, location);
     private readonly BackupIdentifier _identifier = new(options, node, location, time);
     private readonly BackupCleaner _cleaner = new(options, node, location);
@@ -58,7 +61,7 @@ internal sealed partial class BackupSchedule(
             _failedAt = null;
         }
 
-        var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery);
+        var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery) || (node.AcceptsLoss && HasPassed(_refreshedAt, AcceptanceRetry));
         if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
         {
             return;

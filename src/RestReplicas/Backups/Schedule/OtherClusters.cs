@@ -5,7 +5,7 @@ namespace RestReplicas.Backups.Schedule;
 
 /// <summary>
 /// Deals with other clusters that have this cluster's name and location: its parent, a copy, or an earlier trial. Writes the records from
-/// which <see cref="Succession"/> decides, and warns if a restore would have to ask.
+/// which <see cref="Succession"/> and <see cref="EmptyStart"/> decide, and warns of lost data, or if a restore would have to ask.
 /// </summary>
 internal sealed class OtherClusters(BackupOptions options, IBackupNode node, LocationCache location)
 {
@@ -16,6 +16,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         async () =>
         {
             await location.AddOrigin(store, node, state, stop);
+            await RecordEmptyStart(store, state.Id, stop);
             var catalog = location.Backups;
             var own = state.HasLeader ? catalog.Find(state.Id) : null;
             if (own is not null && Succession.DueHeartbeat(catalog, own, location.Name) is { } heartbeat)
@@ -50,7 +51,8 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
     public void Warn(ClusterId id)
     {
         var catalog = location.Backups;
-        node.Warn(Topic, catalog.Find(id) is { } own ? Warning(catalog, own) : null);
+        var start = new EmptyStart(catalog, id);
+        node.Warn(Topic, WarningOfLoss(start) ?? (catalog.Find(id) is { } own ? Warning(catalog, own, start) : null));
     }
 
     /// <summary>After a restore, the parent's backups take room that <c>Backups:Keep</c> does not free.</summary>
@@ -70,17 +72,50 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         return count == 0 ? "" : $" {count} of the backups there are other clusters', and Backups:Keep does not count them.";
     }
 
-    private string? Warning(Catalog catalog, ArchivedCluster own)
+    /// <summary>Lists the logs, too: all data of a young cluster may have come after its only backup.</summary>
+    private async Task RecordEmptyStart(IBackupStore store, ClusterId id, CancellationToken stop)
+    {
+        var acceptsLoss = node.AcceptsLoss;
+        if (!acceptsLoss && !new EmptyStart(location.Backups, id).Unrecorded.Any())
+        {
+            return;
+        }
+
+        var start = new EmptyStart(await location.ListAll(store, stop), id);
+        foreach (var other in start.Unrecorded.Where(other => other.MayHaveData).Union(start.Lost))
+        {
+            // The acceptance comes first, so that no node warns in between.
+            if (acceptsLoss)
+            {
+                await location.Add(store, new AcceptedLossRecord(location.Name, id, other.Id, other.Progress), stop);
+            }
+
+            await location.Add(store, new BeganEmptyRecord(location.Name, id, other.Id), stop);
+        }
+
+        if (acceptsLoss)
+        {
+            node.EndAcceptance();
+        }
+    }
+
+    private string? WarningOfLoss(EmptyStart start) => start.Lost.FirstOrDefault() is { } lost
+        ? $"This cluster began empty, although {options.To} has data of the cluster {lost.Id}, with the same Cluster:Name. "
+            + "If the nodes have lost their disks, stop them, move their data directories aside, and restore that data with "
+            + $"'recover --from {ShellWord.Of(options.To!)} --line {lost.Id}'. It lacks what was written here since. "
+            + "If the other cluster still runs, give this one another Backups:To. "
+            + $"To accept the loss, which deletes nothing, run on one node: touch {ShellWord.Of(node.AcceptanceFile)}"
+        : null;
+
+    private string? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
     {
         var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
-        if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault() is { } rival)
+        if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault(other => !start.IsGivenUp(other)) is { } rival)
         {
             // No command that removes its files: this cluster may be the copy.
-            var advice = own.IsRestored || own.IsKnownToHaveDocuments
-                ? "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
-                    + $"{Succession.InactiveBackups + 1} periods."
-                : "This cluster began empty: if its nodes have lost their disks, stop them, move their data directories aside, and "
-                    + $"restore the other one with 'recover --from {ShellWord.Of(options.To!)} --line {rival.Id}'.";
+            var condition = own.IsRestored || own.IsKnownToHaveDocuments ? "" : ", or when this cluster has a backup with documents";
+            var advice = "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
+                + $"{Succession.InactiveBackups + 1} periods{condition}.";
             return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
                 + $"--line {own.Id}. {advice}";
         }

@@ -202,7 +202,7 @@ public static class SettingsValidator
         var isS3 = backups.To?.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal) == true;
         return
         [
-            (backups is { GuardBootstrap: true, To: null }, "Backups:To is required, because Backups:GuardBootstrap is true."),
+            (backups is { IsGuarded: true, To: null }, "Backups:To is required, because Backups:GuardBootstrap is set."),
             (isS3 && backups.To!.Length == BackupOptions.S3Scheme.Length, "Backups:To must name a bucket: s3://bucket/prefix."),
             (isS3 && backups.S3AccessKey is null, "Backups:S3AccessKey is required, because Backups:To is s3://."),
             (isS3 && backups.S3SecretFile is null, "Backups:S3SecretFile is required, because Backups:To is s3://."),

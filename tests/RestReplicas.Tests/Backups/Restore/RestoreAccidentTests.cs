@@ -21,7 +21,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             await using var node = await WebNode.StartAlone(NewFolder(name), settings);
             await Write(node, $"{name}1", $"{name}2");
             ids.Add(IdOf(node));
-            await (name == "new" ? Warns(node, ids[0], $"--line {ids[1]}") : Task.CompletedTask);
+            await (name == "new" ? Warns(node, ids[0], "began empty") : Task.CompletedTask);
         }
 
         Assert.True((await Refusal(settings)).ContainsAll([.. ids, "--line ID"]));

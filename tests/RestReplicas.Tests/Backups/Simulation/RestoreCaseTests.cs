@@ -20,11 +20,10 @@ public sealed class RestoreCaseTests
 
         await _site.PassDays(1);
         await Refuses($"{old.Id}", $"{created.Id}", "--line ID");
-        Assert.Contains($"--line {created.Id}", Assert.Single(created.Nodes[0].Warnings).Value, StringComparison.Ordinal);
 
         await _site.PassDays(1);
         await Gives(created, 60);
-        Assert.Empty(created.Nodes[0].Warnings);
+        Assert.Contains($"--line {old.Id}", Assert.Single(created.Nodes[0].Warnings).Value, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -36,7 +35,7 @@ public sealed class RestoreCaseTests
         await _site.PassDays(30);
 
         var warning = Assert.Single(empty.Nodes[0].Warnings).Value;
-        Assert.EndsWith($"'recover --from location --line {lost.Id}'.", warning, StringComparison.Ordinal);
+        Assert.Contains($"'recover --from location --line {lost.Id}'.", warning, StringComparison.Ordinal);
         await Refuses("no documents");
         await Gives(lost, 20, line: lost);
     }

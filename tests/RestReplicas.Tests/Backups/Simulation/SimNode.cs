@@ -58,6 +58,10 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public NodeCommand? RecoverLeader => new($"n{_cluster.Leader + 1}", "recover --data disk");
 
+    public string AcceptanceFile => "accept-loss";
+
+    public bool AcceptsLoss { get; set; }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public BackupNodeState? State
@@ -83,6 +87,8 @@ internal sealed class SimNode : TimeProvider, IBackupNode
     }
 
     public override long GetTimestamp() => _location.Now.Ticks;
+
+    public void EndAcceptance() => AcceptsLoss = false;
 
     public IBackupStore OpenStore() => _location.Open(_cluster);
 

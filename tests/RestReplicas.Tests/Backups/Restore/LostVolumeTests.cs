@@ -1,0 +1,77 @@
+namespace RestReplicas.Tests.Backups.Restore;
+
+/// <summary>A node that loses its data directory, with the guard of the files in compose/ and without it.</summary>
+[Tier(Tier.Full)]
+public sealed class LostVolumeTests : BackupTest
+{
+    private const string BeganEmpty = "This cluster began empty";
+
+    private string Data => Path.Combine(Folder, "n1");
+
+    private string Location => Path.Combine(Folder, "backups");
+
+    [Theory]
+    [InlineData("compose.backups.yaml")]
+    [InlineData("kubernetes.backups.yaml")]
+    public async Task The_guard_lets_a_new_cluster_start_and_holds_one_that_has_lost_its_volumes(string file)
+    {
+        var shipped = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "compose", file), Cancelled);
+        var mode = Regex.Match(shipped, @"Backups__GuardBootstrap: (\w+)").Groups[1].Value;
+        await WriteAndLoseVolume(mode);
+
+        await using var node = await Start(mode);
+        await WaitForWarning(node, "has backups of 'restreplicas'");
+        (await node.Get("/v1/books/edda?timeout=100")).Is(503);
+
+        var log = node.CaptureLog();
+        await File.WriteAllTextAsync(Path.Combine(Data, "start-empty"), "", Cancelled);
+        await Eventually.Holds(() => node.Status.Leads && node.Node.Backup?.Name is not null && HasNoPermit());
+        Assert.Empty(WarningsOf(node));
+        Assert.DoesNotContain(BeganEmpty, log.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_guard_for_containers_holds_a_cluster_whose_location_cannot_be_read()
+    {
+        await using var node = await Start("UnlessEmpty");
+
+        await WaitForWarning(node, "cannot be read");
+
+        Directory.CreateDirectory(Location);
+        await node.Until(status => status.Leads);
+    }
+
+    [Fact]
+    public async Task Without_the_guard_the_warning_ends_by_the_step_that_it_names()
+    {
+        await WriteAndLoseVolume("false");
+
+        await using var node = await Start("false");
+        await WaitForWarning(node, BeganEmpty);
+
+        var permit = Path.Combine(Data, "accept-loss");
+        Assert.EndsWith($"touch {ShellWord.Of(permit)}", Assert.Single(WarningsOf(node)), StringComparison.Ordinal);
+        await File.WriteAllTextAsync(permit, "", Cancelled);
+        await Eventually.Holds(() => WarningsOf(node) is [] && HasNoPermit());
+    }
+
+    private static Task WaitForWarning(WebNode node, string part) =>
+        Eventually.Holds(() => WarningsOf(node).Exists(warning => warning.Contains(part, StringComparison.Ordinal)));
+
+    private bool HasNoPermit() => !File.Exists(Path.Combine(Data, "start-empty")) && !File.Exists(Path.Combine(Data, "accept-loss"));
+
+    private Task<WebNode> Start(string guard) => WebNode.Start(
+        "n1", Folder, WebNode.Voters(1), ("Backups:To", Location), ("Backups:LogEvery", "00:00:01"), ("Backups:GuardBootstrap", guard));
+
+    private async Task WriteAndLoseVolume(string guard)
+    {
+        Directory.CreateDirectory(Location);
+        var node = await Start(guard);
+        await node.Until(status => status.Leads);
+        (await node.Put("/v1/books/edda", "{}")).Is(201);
+        var written = DateTime.UtcNow;
+        await Eventually.Holds(() => node.Node.Report.Backup?.RestorableUntil > written);
+        await node.Stop();
+        Directory.Delete(Data, recursive: true);
+    }
+}
