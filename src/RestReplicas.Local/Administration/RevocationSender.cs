@@ -77,7 +77,7 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
     private async Task<List<string>> FindNodes(ClusterState state, Func<string[], bool> condition)
     {
         var asked = state.Nodes.Where(node => node.PublicUrl is not null)
-            .Select(async node => (node.Name, Keys: await api.ReadRevocations(node.PublicUrl!, stop)));
+            .Select(async node => (node.Name, Keys: await api.ReadRevocations(await api.Locate(node, stop), stop)));
         var answers = await Task.WhenAll(asked);
         return [.. answers.Where(node => node.Keys is not null && condition(node.Keys.ValidOf(revocation.Name))).Select(node => node.Name)];
     }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using RestReplicas.CommandLine;
 using RestReplicas.Common;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
@@ -10,6 +11,9 @@ namespace RestReplicas.Local.Connections;
 internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection connection, ClusterFolder? folder = null) : IDisposable
 {
     public const string RevocationsPath = "cluster/revocations";
+
+    /// <summary>The number of characters that are shown of a balancer's or a proxy's own error.</summary>
+    private const int MaxForeignText = 300;
 
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
 
@@ -50,6 +54,23 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     public async Task<ClusterState> PreferLeader(ClusterState state, CancellationToken stop) =>
         state.LeaderUrl is { } url && state.Leader != state.Node ? (await Ask(url, stop)).State ?? state : state;
 
+    /// <summary>
+    /// Returns a node's public URL, or a given address at which that node answers if its public URL does not. A host cannot resolve the
+    /// names of its containers.
+    /// </summary>
+    public async Task<Uri> Locate(NodeState node, CancellationToken stop)
+    {
+        var url = node.PublicUrl!;
+        if (!node.Reachable || urls.Contains(url) || IsOfNode(await Ask(url, stop)))
+        {
+            return url;
+        }
+
+        return Array.Find(await AskAll(stop), IsOfNode)?.Url ?? url;
+
+        bool IsOfNode(NodeReply reply) => reply.State?.Node == node.Name;
+    }
+
     /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
     /// <exception cref="UserErrorException">The key is refused, or the outcome is unknown.</exception>
     public async Task<ChangeRefusal?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop) =>
@@ -89,7 +110,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     /// <summary>Asks one node to compact its database, and waits while it makes progress. Returns as <see cref="Send"/>.</summary>
     public async Task<(ChangeRefusal? Refusal, string Body)> Compact(NodeState node, bool mayPause, CancellationToken stop)
     {
-        var url = node.PublicUrl!;
+        var url = await Locate(node, stop);
         var target = new Uri(url, $"cluster/compact/{node.Name}{(mayPause ? "?pause=true" : "")}");
         using var http = connection.CreateClient(Timeout.InfiniteTimeSpan);
         var watch = new CopyWatch(http, url, CopyPurposes.Compaction);
@@ -106,7 +127,11 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         }
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
-            var advice = "No data is lost. 'restreplicas cluster status' shows whether the node is still compacting.";
+            var wasNotSent = (e as HttpRequestException)?.HttpRequestError
+                is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError;
+            var advice = wasNotSent
+                ? $"If this machine reaches {node.Name} at another address, add that address to --nodes."
+                : "No data is lost. 'restreplicas cluster status' shows whether the node is still compacting.";
             throw new UserErrorException($"{ClusterConnection.Explain(url, e, watch.StallLimit)} {advice}");
         }
     }
@@ -137,10 +162,21 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
     private static async Task<ChangeRefusal> ReadRefusal(HttpResponseMessage response, CancellationToken stop)
     {
-        var isProblem = response.Content.Headers.ContentType?.MediaType == "application/problem+json";
-        var problem = isProblem ? await response.Content.ReadFromJsonAsync<JsonObject>(stop) : null;
-        var detail = problem?["detail"]?.ToString() ?? $"The response has the status {(int)response.StatusCode}.";
+        var problem = IsProblem(response) ? await response.Content.ReadFromJsonAsync<JsonObject>(stop) : null;
+        var detail = problem?["detail"]?.ToString() ?? await ReadForeignError(response, stop);
         return new ChangeRefusal(response.StatusCode, detail, problem?["parameter"]?.ToString());
+    }
+
+    private static bool IsProblem(HttpResponseMessage response) =>
+        response.Content.Headers.ContentType?.MediaType == "application/problem+json";
+
+    /// <summary>Describes an error that no node has written. A balancer's plain text is shown, but not a page of HTML.</summary>
+    private static async Task<string> ReadForeignError(HttpResponseMessage response, CancellationToken stop)
+    {
+        var isPlain = response.Content.Headers.ContentType?.MediaType == "text/plain";
+        var text = isPlain ? Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(stop)).Trim() : "";
+        var shown = Printable.Of(text.Length > MaxForeignText ? $"{text[..MaxForeignText]}…" : text);
+        return $"The response has the status {(int)response.StatusCode}. {shown}".TrimEnd();
     }
 
     private async Task<string> Explain(Uri url, HttpResponseMessage response, CancellationToken stop)
@@ -151,7 +187,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
             HttpStatusCode.Unauthorized when connection.Key is null => $"{address} needs an API key: name its file with --key-file.",
             HttpStatusCode.Unauthorized => $"{address} does not know the key in {connection.KeySource}, or that key is revoked. "
                 + "To get back in, add a new key to the nodes' files with 'key create'.",
-            HttpStatusCode.Forbidden when connection.Key is not null =>
+            HttpStatusCode.Forbidden when connection.Key is not null && IsProblem(response) =>
                 $"{address} refuses the key in {connection.KeySource}: {await ReadDetail(response, stop)}",
             _ => $"{address} refuses the request: {await ReadDetail(response, stop)}",
         };

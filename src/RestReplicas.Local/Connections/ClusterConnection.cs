@@ -47,11 +47,13 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     }
 
     /// <summary>Takes the key and the authority from the options, or else from the environment, or else from the folder.</summary>
+    /// <param name="defaultAuthority">The authority's file if nothing else names one.</param>
     /// <exception cref="UserErrorException">A file cannot be read.</exception>
-    public static ClusterConnection Of(ParseResult parsed, ClusterFolder? folder = null)
+    public static ClusterConnection Of(ParseResult parsed, ClusterFolder? folder = null, string? defaultAuthority = null)
     {
+        defaultAuthority = folder?.PathOf(FileNames.Authority) ?? defaultAuthority;
         var authorityFile = parsed.GetValue(AuthorityFile) ?? Variable(AuthorityVariable);
-        var connection = Trusting(string.IsNullOrEmpty(authorityFile) ? folder?.PathOf(FileNames.Authority) : authorityFile);
+        var connection = Trusting(string.IsNullOrEmpty(authorityFile) ? defaultAuthority : authorityFile);
         if (parsed.GetValue(KeyFile) is { } file)
         {
             return connection.WithKeyFile(file);

@@ -1,10 +1,12 @@
 using System.CommandLine;
+using Microsoft.Extensions.Configuration;
+using RestReplicas.Configuration.Loading;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 
 namespace RestReplicas.Local.Connections;
 
-/// <summary>The cluster of a command: the one that its options name, or else the one in whose folder it runs.</summary>
+/// <summary>The cluster of a command: the one that its options name, or else the one in whose folder or container it runs.</summary>
 /// <param name="Folder">Null unless all addresses are of that folder's nodes, so that its key goes to no other server.</param>
 internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection Connection, ClusterFolder? Folder)
 {
@@ -39,8 +41,22 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
             return new ClusterTarget(given.Length > 0 ? given : folder.Urls, ClusterConnection.Of(parsed, folder), folder);
         }
 
-        return given.Length > 0
-            ? new ClusterTarget(given, ClusterConnection.Of(parsed), Folder: null)
-            : throw new UserErrorException($"Option '{option}' is required outside a cluster's folder. --help shows the options.");
+        if (given.Length > 0)
+        {
+            return new ClusterTarget(given, ClusterConnection.Of(parsed), Folder: null);
+        }
+
+        return OfOwnNode(parsed)
+            ?? throw new UserErrorException($"Option '{option}' is required outside a cluster's folder. --help shows the options.");
+    }
+
+    /// <summary>Returns the node whose settings are in the environment, as they are in its container; null if there is none.</summary>
+    private static ClusterTarget? OfOwnNode(ParseResult parsed)
+    {
+        var settings = new ConfigurationBuilder().AddEnvironmentVariables().Build();
+        DerivedSettings.AddTo(settings);
+        return Uri.TryCreate(settings["Node:PublicUrl"], UriKind.Absolute, out var url)
+            ? new ClusterTarget([url], ClusterConnection.Of(parsed, defaultAuthority: settings["Tls:Authority"]), Folder: null)
+            : null;
     }
 }

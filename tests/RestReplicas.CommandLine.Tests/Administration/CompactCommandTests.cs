@@ -47,6 +47,32 @@ public sealed class CompactCommandTests : ClusterTest
         Assert.Contains("n1: from ", await Cli.Output([.. compact, "--pause"]), StringComparison.Ordinal);
     }
 
+    /// <summary>As on the host of containers, whose names it cannot resolve.</summary>
+    [Fact]
+    public async Task A_node_whose_public_URL_cannot_be_reached_is_compacted_at_a_given_address()
+    {
+        var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
+        var node = cluster.Nodes[0];
+        await node.Kill();
+        node.Settings["Node__PublicListen"] = node.Url;
+        node.Settings["Node__PublicUrl"] = $"http://127.0.0.1:{Ports.Free()}";
+        node.Start();
+        await cluster.Leader();
+
+        Assert.Contains("n1: from ", await Cli.Output([.. CompactOf(cluster), "--pause"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task In_the_environment_of_a_node_a_command_needs_no_address()
+    {
+        var cluster = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
+        var environment = new Dictionary<string, string?> { ["Node__PublicUrl"] = cluster.Nodes[0].Url };
+
+        var output = await Cli.Output([.. Cli.Local, "cluster", "compact", "--pause"], environment: environment);
+
+        Assert.Contains("n1: from ", output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_wait_for_a_node_shows_the_progress_of_its_snapshot_or_why_there_is_none()
     {
