@@ -49,13 +49,14 @@ remove_line() {
 # node CLUSTER: the address of one of its nodes that is ready.
 node() {
     local number=${1#restreplicas} i variable address options
-    for i in 1 2 3; do
+    for i in {1..9}; do
         variable=RESTREPLICAS_${number:+${number#-}_}N$i
         read -r address options <<<"${!variable-}"
+        [[ $address ]] || continue
         [[ " $options " == *" ssl "* ]] && address=https://${address#*@} || address=http://${address#*@} # HAProxy knows ipv4@localhost
         ! curl -skfo /dev/null -m 2 "$address/health/ready" || { echo "$address" && return; }
     done
-    fail "No node of $1 is ready. Its addresses are in RESTREPLICAS_${number:+${number#-}_}N1 to _N3."
+    fail "No node of $1 is ready. Its addresses are in RESTREPLICAS_${number:+${number#-}_}N1 to _N9."
 }
 
 # exports NODE NAME [OPTION...], imports NAME: export NAME.ndjson from a node, or import it into the copy. The messages go to NAME.said.

@@ -10,7 +10,7 @@ internal sealed partial class HaproxyProcess : Balancer
 
     /// <param name="configuration">The name of a file in compose/.</param>
     /// <param name="names">Knows the nodes' names, and is asked again and again, as Docker's is; null: names of /etc/hosts, or addresses.</param>
-    /// <param name="others">More variables of its file, such as those of other clusters.</param>
+    /// <param name="others">More variables of its file, such as those of other clusters. Null unsets a variable.</param>
     public static async Task<HaproxyProcess> Start(
         TestCluster cluster, string configuration = "haproxy.cfg", NameServer? names = null, IReadOnlyDictionary<string, string?>? others = null)
     {
@@ -22,7 +22,12 @@ internal sealed partial class HaproxyProcess : Balancer
             (node, url) => names is not null ? string.Create(CultureInfo.InvariantCulture, $"{node.Name}:{url.Port} {composed}")
                 : url.Host == "127.0.0.1" ? string.Create(CultureInfo.InvariantCulture, $"ipv4@localhost:{url.Port}")
                 : url.Authority);
-        proxy.Environment = variables = variables.Concat(others ?? new Dictionary<string, string?>()).ToDictionary();
+        foreach (var (name, value) in others ?? new Dictionary<string, string?>())
+        {
+            variables[name] = value;
+        }
+
+        proxy.Environment = variables;
         var file = cluster.HasLongTimeouts
             ? await proxy.CopyWithLongCheckTimeout(Configuration(configuration))
             : Configuration(configuration);

@@ -14,7 +14,7 @@ systemctl() {
                 exec "${command[@]}"
             ) &
             ;;
-        'reload nginx') nginx -g 'daemon off;' & ;;
+        'reload nginx') if [[ -s /run/nginx.pid ]]; then nginx -s reload; else nginx -g 'daemon off;' & fi ;;
     esac
 }
 mount -t tmpfs none /run && mkdir /run/haproxy
@@ -45,3 +45,10 @@ here() { nodes_here | sed 's/BIND=8080/BIND=80/'; }
 page docs/operate/load-balancing.md 'Nodes with plain HTTP' 4
 until_true 20 writes_through http://127.0.0.1
 until_true 20 writes_through http://localhost
+
+step "nginx gets the lines of a new node, and loses those of a removed one"
+here() { nodes_here | sed 's/10\.0\.0\.4:8081/127.0.0.1:8084/'; }
+page docs/operate/scaling.md 'Updating the balancer' 1
+lines_of() { grep -c "server 127.0.0.1:808$1 " /etc/nginx/conf.d/restreplicas.conf || true; }
+[[ $(lines_of 1) == 0 && $(lines_of 3) == 5 && $(lines_of 4) == 5 ]]
+until_true 20 writes_through http://127.0.0.1

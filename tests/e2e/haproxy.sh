@@ -10,11 +10,9 @@ backends() { sed -n "/^backend restreplicas$1[.]/,/^\(\.endif\)\?$/p" compose/ha
 servers() { backends '' | grep -E "^ +server (n|held)$1 " | tr "$1" 1; }
 
 step "All clusters have the same backends, and all nodes the same lines"
-[[ $(backends '' | grep -c ^backend) == 6 && $(servers 1 | wc -l) == 9 ]]
-for i in 2 3; do
-    diff <(backends '') <(backends "-$i")
-    diff <(servers 1) <(servers "$i")
-done
+[[ $(backends '' | grep -c ^backend) == 7 && $(servers 1 | wc -l) == 10 ]]
+for i in 2 3; do diff <(backends '') <(backends "-$i"); done
+for i in {2..9}; do diff <(servers 1) <(servers "$i"); done
 
 step "Each collection whose name is a beginning of the word prefix has the same line"
 for name in p pr pre pref prefi prefix; do grep -E "^ +http-request set-map.* $name [.]%" compose/haproxy.cfg | sed "s/\b$name\b/NAME/g"; done | uniq -c | grep -E "^ +6 "

@@ -66,7 +66,7 @@ refuses "RESTREPLICAS_MAP: is not set" env -u RESTREPLICAS_MAP "$move" orders re
 refuses "RESTREPLICAS_ADMIN: is not set" env -u RESTREPLICAS_ADMIN "$move" orders restreplicas
 cp clusters.map other.map
 refuses "does not use $PWD/other.map. Nothing was changed." env RESTREPLICAS_MAP=other.map "$move" orders restreplicas
-refuses "No node of restreplicas-3 is ready. Its addresses are in RESTREPLICAS_3_N1 to _N3." "$move" orders restreplicas-3
+refuses "No node of restreplicas-3 is ready. Its addresses are in RESTREPLICAS_3_N1 to _N9." "$move" orders restreplicas-3
 refuses "orders is in restreplicas-2 already." "$move" orders restreplicas-2
 refuses "Another collection is being moved. Nothing was changed." flock . "$move" orders restreplicas
 echo 'echo "The key is wrong." >&2 && exit 1' >before

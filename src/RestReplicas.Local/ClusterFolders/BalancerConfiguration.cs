@@ -21,6 +21,7 @@ internal sealed class BalancerConfiguration(BalancerDescription balancer, Dictio
         var bind = $"{address} ssl crt {HaproxyDirectory}/{FileNames.BalancerCertificate} alpn h2,http/1.1";
         return ComposeTemplate.Load("haproxy.cfg")
             .ReplaceMatches(@"^\.if (.*\n)+?\.endif\n", _ => "") // the parts for several clusters
+            .ReplaceMatches(@"^(    #.*\n)?    presetenv .*\n", _ => "") // the empty slots
             .Replace("\nglobal\n", "\nglobal\n    user haproxy\n    group haproxy\n    chroot /var/lib/haproxy\n")
             .Replace($" {BalancerTimes.Defaults.Longest}s\n", $" {times.Longest}s\n")
             .Replace($" int({BalancerTimes.Defaults.Usual}000)", $" int({times.Usual}000)")

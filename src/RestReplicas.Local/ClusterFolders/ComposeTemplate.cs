@@ -22,9 +22,9 @@ internal sealed record ComposeTemplate(string Text)
             : throw new InvalidOperationException($"A file of compose/ does not contain {pattern}.");
     }
 
-    /// <summary>Replaces the lines for the template's three nodes by a line for each of these nodes.</summary>
+    /// <summary>Replaces the lines for the template's nodes by a line for each of these nodes.</summary>
     /// <param name="adapt">Gets the line of the template's first node, and a node's name.</param>
     public ComposeTemplate ForNodes(IEnumerable<string> names, Func<string, string, string> adapt) =>
-        ReplaceMatches(@"^.*\$\{RESTREPLICAS_N[23].*\n", _ => "")
+        ReplaceMatches(@"^.*\$\{RESTREPLICAS_N[2-9].*\n", _ => "")
             .ReplaceMatches(@"^.*\$\{RESTREPLICAS_N1.*\n", line => string.Concat(names.Select(name => adapt(line, name))));
 }

@@ -79,6 +79,64 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         await AllFound();
     }
 
+    [Fact]
+    public async Task Without_a_ready_node_the_status_and_the_dashboard_come_from_any_node_that_answers()
+    {
+        var nodes = balanced.Cluster.Nodes;
+        await Task.WhenAll(nodes.Select(node => node.Kill()));
+        nodes[2].Start();
+        await Eventually.Holds(() => nodes[2].IsHealthy("/health/live"));
+        await Eventually.HoldFaultFor(UntilChecked);
+
+        string[] paths = ["/cluster", "/", "/dashboard/main.js"];
+        var answers = await Task.WhenAll(paths.Select(path => Send("GET", balanced.Haproxy.Url + path)));
+        var read = await Send("GET", balanced.Haproxy.Url + "/v1/books");
+        nodes[0].Start();
+        nodes[1].Start();
+        await AllFound();
+
+        Assert.All(answers, answer => answer.Succeeded());
+        Assert.Equal(nodes[2].Name, answers[0].Json.GetProperty("node").GetString());
+        Assert.False(answers[0].Json.GetProperty("quorum").GetBoolean());
+        Assert.Equal(HttpStatusCode.GatewayTimeout, read.Status);
+    }
+
+    [Fact]
+    public async Task HAProxy_finds_the_nodes_in_any_of_its_slots()
+    {
+        var addresses = balanced.Cluster.Nodes.Select(node => new Uri(node.Url).Authority).ToList();
+        var slots = new Dictionary<string, string?>
+        {
+            ["RESTREPLICAS_N1"] = null,
+            ["RESTREPLICAS_N2"] = null,
+            ["RESTREPLICAS_N3"] = null,
+            ["RESTREPLICAS_N4"] = addresses[0],
+            ["RESTREPLICAS_N7"] = addresses[1],
+            ["RESTREPLICAS_N9"] = addresses[2],
+        };
+        await using var proxy = await HaproxyProcess.Start(balanced.Cluster, others: slots);
+
+        var (status, text) = await SendAgain("PUT", proxy.Url + "/v1/slots/a", "{}");
+        Assert.True(status is HttpStatusCode.Created or HttpStatusCode.OK, text);
+
+        HashSet<string> readers = [];
+        await Eventually.Holds(async () =>
+        {
+            var read = await Send("GET", proxy.Url + "/v1/slots/a");
+            return read.IsSuccess && readers.Add(read.Header("Replica-Node")) && readers.Count == addresses.Count;
+        });
+    }
+
+    [Fact]
+    public async Task The_tool_prints_why_a_balancer_refuses_its_request()
+    {
+        string[] transfer = [.. Cli.Local, "cluster", "transfer", "--nodes"];
+
+        var outputs = await Task.WhenAll(All.Select(url => Cli.Output([.. transfer, url], code: 1)));
+
+        Assert.All(outputs, output => Assert.Contains("403. The load balancer does not forward", output, StringComparison.Ordinal));
+    }
+
     /// <summary>As a container does that is replaced. HAProxy reads its file by the name that it had in earlier releases.</summary>
     [Fact]
     public async Task HAProxy_finds_a_node_after_its_DNS_address_changes()
