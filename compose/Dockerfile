@@ -1,26 +1,37 @@
 # One image for every replica. Build it from the repository's root: docker build -f compose/Dockerfile .
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+# The published program runs on every processor. So it is built on the builder's own, and the last stage runs no command.
+FROM --platform=${BUILDPLATFORM:-linux} mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 # The files for dotnet restore come first, so that its layer stays cached when the code changes.
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
-COPY src/RestReplicas.Protocol/RestReplicas.Protocol.csproj src/RestReplicas.Protocol/
-COPY src/RestReplicas/RestReplicas.csproj src/RestReplicas/JavaScriptClient.targets src/RestReplicas/
-COPY src/BannedSymbols.txt src/CompileAhead.targets src/Crossgen.targets src/ThirdPartyNotices.targets src/CollectNotices.cs src/
-RUN dotnet restore src/RestReplicas
+COPY src/*.targets src/*.cs src/*.txt src/
+COPY src/RestReplicas.Protocol/*.csproj src/RestReplicas.Protocol/
+COPY src/RestReplicas.Client/*.csproj src/RestReplicas.Client/
+COPY src/RestReplicas/*.csproj src/RestReplicas/*.targets src/RestReplicas/
+COPY src/RestReplicas.Local/*.csproj src/RestReplicas.Local/*.targets src/RestReplicas.Local/
+RUN dotnet restore src/RestReplicas.Local
 COPY .editorconfig* appsettings.json ./
-COPY src/RestReplicas.Protocol src/RestReplicas.Protocol
-COPY src/RestReplicas.JavaScript src/RestReplicas.JavaScript
-COPY src/RestReplicas src/RestReplicas
-# The version is the number of commits.
-COPY .git .git
-RUN dotnet publish src/RestReplicas --no-restore --configuration Release --output /app
+COPY compose compose
+COPY src src
+# The version is the number of commits, unless VERSION is given. A pattern may match nothing, but COPY needs one file that exists.
+COPY global.json .gi[t] .git/
+ARG VERSION
+RUN dotnet publish src/RestReplicas.Local --no-restore --configuration Release --output /app -p:UseAppHost=false \
+    ${VERSION:+-p:Version=$VERSION}
+RUN mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
+    && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
+    && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \
+    && cp compose/check-health.sh /commands/restreplicas-health \
+    && chmod 755 /commands/* /app/RestReplicas
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app
 COPY --from=build /app .
+COPY --from=build /commands /usr/bin/
 # The image's own user, who owns the data and nothing else. Given by number, so that Kubernetes knows that it is not root.
-RUN mkdir -m 700 /data /secured && chown $APP_UID /data /secured
+COPY --from=build --chown=$APP_UID /volumes /
 USER $APP_UID
 VOLUME /data
 ENV Node__DataDirectory=/data
+# There is no HEALTHCHECK: platforms hide an unhealthy container from its peers, which it needs to become healthy.
 ENTRYPOINT ["dotnet", "RestReplicas.dll"]

@@ -16,6 +16,11 @@ x-replica: &replica
   restart: unless-stopped
   init: true
   stop_grace_period: 20s
+  healthcheck:
+    test: restreplicas-health "$$Node__PublicListen"
+    interval: 5s
+    timeout: 5s
+    start_period: 2m
   secrets:
     - cluster_secret
 

@@ -22,6 +22,12 @@ x-replica: &replica
   init: true
   # Longer than a replica needs to hand over its leadership and close its file.
   stop_grace_period: 20s
+  # For "docker compose ps" and "up --wait". A node may need minutes to fetch the data.
+  healthcheck:
+    test: restreplicas-health "$$Node__PublicListen"
+    interval: 5s
+    timeout: 5s
+    start_period: 2m
   # The data is not in /data, where compose.yaml mounts its volumes: docker-compose 1 would reuse the volumes of the containers that it replaces.
   tmpfs: /data
 

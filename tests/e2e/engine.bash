@@ -47,7 +47,7 @@ engine() {
 
     local root=/tmp/engine/root sdk programs
     sdk=$(dirname "$(readlink -f "$(type -P dotnet)")")
-    mapfile -t programs < <(type -P sh bash cat ls cp mkdir chmod chown sleep git redis-server haproxy prometheus && find "$sdk/shared" -name '*.so')
+    mapfile -t programs < <(type -P sh bash cat ls cp mkdir chmod chown sleep touch env openssl git redis-server haproxy prometheus && find "$sdk/shared" -name '*.so')
     copy_programs $root "${programs[@]}"
     rm -r "$root$sdk"
     printf '%s:/tmp:/bin/sh\n' root:x:0:0: haproxy:x:99:99: app:x:1654:1654: nobody:x:65534:65534: >$root/etc/passwd
@@ -58,7 +58,7 @@ engine() {
         'CMD ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]'
 
     # Restore works without a network, from the packages that are restored here.
-    NUGET_PACKAGES=/tmp/engine/nuget dotnet restore src/RestReplicas
+    NUGET_PACKAGES=/tmp/engine/nuget dotnet restore src/RestReplicas.Local
     tar -c -C $root . -C / "${sdk#/}" -C /tmp/engine nuget | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \
         --change 'ENV NUGET_PACKAGES=/nuget DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1' - mcr.microsoft.com/dotnet/sdk:10.0
     tar -c -C $root . -C / "${sdk#/}"/{dotnet,host,shared} | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \
