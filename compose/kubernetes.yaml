@@ -68,13 +68,20 @@ spec:
                   matchLabels: { app: restreplicas }
       containers:
         - name: restreplicas
+          # Insert the release's tag before you apply this file. Without a tag, any restart of a pod may upgrade it.
           image: registry.example.org/restreplicas
+          # No limits: a node that has used its quota of the processor stops, and its peers take that for a failure.
+          resources:
+            requests: { cpu: 500m, memory: 512Mi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
           ports:
             - { name: clients, containerPort: 8081 }
             - { name: peers, containerPort: 9081 }
+          envFrom:
+            # From kubernetes.backups.yaml, if you have applied it.
+            - configMapRef: { name: restreplicas-backups, optional: true }
           env:
             - name: Node__Name
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -98,9 +105,11 @@ spec:
           # A pod leaves its Service when it is told to stop, but other machines learn that later. Until then it must accept requests.
           lifecycle:
             preStop: { exec: { command: [sleep, "5"] } }
-          # Not /health/leader: two of three would never be ready, and upgrades would stall.
+          # Not /health/ready: a pod with a new volume passes that before it votes, and stopping the next pod would lose the majority.
           readinessProbe:
-            httpGet: { path: /health/ready, port: clients }
+            httpGet: { path: /health/joined, port: clients }
+            # DNS caches keep a replaced pod's old address for 30 seconds. Until then some pods cannot reach it, so the next one must not stop.
+            initialDelaySeconds: 30
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -144,5 +153,7 @@ spec:
         - name: redis
           image: redis:7-alpine
           args: ["redis-server", "--save", "", "--appendonly", "no"]
+          resources:
+            requests: { cpu: 50m, memory: 32Mi }
           ports:
             - { containerPort: 6379 }

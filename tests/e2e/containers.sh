@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # TIER Extended
-# LIMIT 2400
+# LIMIT 3000
 source tests/e2e/lib.bash
 source tests/e2e/engine.bash
 # The containers of docs/operate/containers.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
@@ -47,9 +47,28 @@ until_true 300 refused
 monitored() { [[ $(curl -s 'http://127.0.0.1:9090/api/v1/query?query=sum(restreplicas_serving)') == *'"1"]'* ]]; }
 until_true 300 monitored
 
+step "The health check and the command work with TLS"
+healthy() { for name in "$@"; do [[ $(docker inspect --format '{{.State.Health.Status}}' "$name") == healthy ]] || return; done; }
+until_true 120 healthy compose_n{1,2,3}_1
+until_true 30 docker exec -e "RESTREPLICAS_API_KEY=$key" compose_n2_1 restreplicas cluster status
+
 step "The version is the one of this commit, and the user has a number"
 [[ $(docker run --rm restreplicas --version) == "1.0.$(git rev-list --count HEAD)" ]]
 [[ $(docker inspect --format '{{.Config.User}}' restreplicas) == 1654 ]]
+[[ $(docker inspect --format '{{.Config.Healthcheck}}' restreplicas) == '<nil>' ]]
+[[ $(docker run --rm --entrypoint ls restreplicas -ldn /secured) == 'drwx------ '*' 1654 1654 '* ]]
+
+step "The image builds without .git, for another processor"
+mkdir /tmp/archive && git archive HEAD | tar -x -C /tmp/archive
+other=arm64 && [[ $(uname -m) != aarch64 ]] || other=amd64
+runtime=mcr.microsoft.com/dotnet/aspnet:10.0
+docker tag $runtime own-runtime
+tar -c --files-from /dev/null | docker import --platform "linux/$other" --change 'ENV APP_UID=1654' - $runtime # it can run no command
+DOCKER_BUILDKIT=1 docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
+docker tag own-runtime $runtime
+[[ $(docker inspect --format '{{.Architecture}}' foreign) == "$other" ]]
+docker cp "$(docker create foreign):/app" /tmp/foreign
+[[ $(dotnet /tmp/foreign/RestReplicas.dll --version) == 1.0.7 && -e /tmp/foreign/runtimes/linux-arm64/native/libe_sqlite3.so ]]
 
 step "Without keys, nobody finds the secured documents"
 here() { in_background; }
@@ -57,6 +76,23 @@ page docs/operate/containers.md 'Without keys and TLS' 1
 ready
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1
 [[ -z $(count books) ]]
+
+step "The command works in a container, and on the host"
+until_true 120 healthy compose_n{1,2,3}_1
+here() { sed 's/ exec / exec -T /'; }
+{ page docs/operate/containers.md 'Running commands' 1 || true; } | tee /tmp/status # it warns that no key is needed
+grep 'n3 ' /tmp/status
+cp /etc/hosts /tmp/hosts && grep -v ' n[1-4] ' /tmp/hosts >/etc/hosts && echo '127.0.0.99 n1 n2 n3' >>/etc/hosts # nobody listens there
+restreplicas cluster compact --nodes http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083
+cp /tmp/hosts /etc/hosts
+
+step "Nodes with the same settings form a cluster"
+block docs/operate/containers.md 'The same settings for all nodes' 1 >same.yaml
+docker-compose -p same -f same.yaml up -d
+until_true 120 healthy same_n{1,2,3}_1
+docker logs same_n2_1 2>&1 | grep 'Node:Name=n2, Node:PeerUrl=http://n2:9081, Node:PublicUrl=http://n2:8081'
+{ docker exec same_n3_1 restreplicas cluster status || true; } | grep leader
+docker-compose -p same -f same.yaml down --volumes
 
 step "Logs end"
 for container in $(docker ps --quiet); do [[ $(docker inspect --format '{{.HostConfig.LogConfig.Config}}' "$container") == *max-size* ]]; done
@@ -110,9 +146,12 @@ made=$(count made)
 step "A backup is restored into empty volumes"
 here() { sed 's/^sudo //'; }
 page docs/operate/containers.md Backups 1
-block docs/operate/containers.md Backups 2 >backups.yaml
-docker compose -f compose/compose.yaml -f backups.yaml up -d
 until_true 300 compgen -G '/var/backups/restreplicas/*.db'
+compose -f compose/compose.backups.yaml down --volumes
+compose -f compose/compose.backups.yaml up -d
+waits() { [[ $(curl -s http://127.0.0.1:8080/cluster) == *'starts no empty cluster, because /backups has backups'* ]]; }
+until_true 120 waits # HAProxy shows it, although no node is ready
+[[ $(curl -s -o /dev/null -w '%{http_code}' 'http://127.0.0.1:8081/v1/made?timeout=100') == 503 ]]
 here() { cat; }
 page docs/operate/backup-and-restore.md 'In containers' 1
 [[ $(count made) == "$made" ]]
@@ -152,6 +191,7 @@ cat >/tmp/manifest.cs <<'END'
 Console.WriteLine(k8s.KubernetesYaml.LoadAllFromString(File.ReadAllText(args[0]), null, strict: true).Count);
 END
 [[ $(dotnet run /tmp/manifest.cs -- compose/kubernetes.yaml) == 6 ]]
+[[ $(dotnet run /tmp/manifest.cs -- compose/kubernetes.backups.yaml) == 1 ]]
 
 step "The pods of Kubernetes' manifest, with its names, users, variables, volumes and probe"
 compose down
@@ -167,19 +207,25 @@ give_to_group() {
         fi
     done
 }
+# kubectl: keeps what is applied in the folder applied, and runs its pods.
 kubectl() {
-    if [[ $1 == create ]]; then
-        install -d restreplicas
-        install -g 1654 -m 440 secret keys.json restreplicas
-    else
-        /usr/bin/python3 tests/e2e/kubernetes.py /dev/stdin >pods.json
-        docker-compose -p pods -f pods.json up --no-start
-        give_to_group
-        docker-compose -p pods -f pods.json up -d
-    fi
+    install -d applied restreplicas
+    case $* in
+        create*) for file in secret keys.json s3-secret backup.key; do [[ ! -e $file ]] || install -g 1654 -m 440 $file restreplicas; done ;;
+        'apply -f -') cat >/tmp/applied && if [[ -s /tmp/applied ]]; then mv /tmp/applied applied/pods.yaml; fi ;;
+        apply*) { echo --- && cat "$3"; } >applied/settings.yaml ;;
+        rollout*)
+            cat applied/* | /usr/bin/python3 tests/e2e/kubernetes.py /dev/stdin >pods.json
+            docker-compose -p pods -f pods.json up --no-start
+            give_to_group
+            docker-compose -p pods -f pods.json up -d
+            ;;
+    esac
 }
 here() { sed '/^docker push/d; s/YOUR-REGISTRY/registry.example.org/'; }
-page docs/operate/containers.md Kubernetes | tee keys
+page docs/operate/containers.md Kubernetes 1 | tee keys
+page docs/operate/containers.md Kubernetes 2
+[[ $(docker inspect --format '{{.Config.Image}}' pods_restreplicas-0_1) == *":1.0.$(git rev-list --count HEAD)" ]]
 probe=$(sed -n 's/.*httpGet: { path: \([^,]*\), port: clients }.*/\1/p' compose/kubernetes.yaml)
 key=$(grep -o 'rr_operator_.*' keys)
 address() { docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' "pods_restreplicas-$1_1"; }
@@ -217,3 +263,35 @@ done
 touch /tmp/restarted && wait $asking
 [[ -s /tmp/answered && ! -e /tmp/refused ]]
 [[ $(docker exec pods_restreplicas-0_1 ls -ld /data/replica) == drwx--?---* ]] # only its owner's
+
+step "They lose their volumes in turn, with only the probe as a guide, and no acknowledged write is lost"
+ask_pod() { curl -sf -m 10 "http://$(shuf -n 1 /tmp/service):8081/v1$1" -H "X-Api-Key: $key" -H 'Content-Type: application/json' "${@:2}"; }
+puts() {
+    local n=0
+    while [[ ! -e /tmp/wiped && -e /tmp/engine/pid ]]; do
+        if ask_pod "/kept/$((++n))" -X PUT -d '{}' -o /dev/null; then echo $n >>/tmp/acknowledged; fi
+        sleep 0.2
+    done
+}
+puts &
+putting=$!
+for i in 2 1 0; do
+    service $(((i + 1) % 3)) $(((i + 2) % 3))
+    pod=pods_restreplicas-${i}_1
+    docker stop "$pod"
+    rm -r "$(docker volume inspect --format '{{.Mountpoint}}' "pods_data-restreplicas-$i")/replica"
+    docker start "$pod"
+    until_true 300 curl -sfo /dev/null "http://$(address $i):8081$probe"
+    service 0 1 2
+done
+touch /tmp/wiped && wait $putting
+docker exec -e "RESTREPLICAS_API_KEY=$key" pods_restreplicas-0_1 restreplicas export --collection kept | grep -o '"id":"[0-9]*' | cut -c 7- | sort >/tmp/kept
+echo "$(wc -l </tmp/acknowledged) writes were acknowledged, of $(tail -n 1 /tmp/acknowledged)"
+[[ -s /tmp/acknowledged && -z $(sort /tmp/acknowledged | comm -23 - /tmp/kept) ]]
+
+step "The pods take the settings for backups"
+sed 's,https://s3.example.org,http://127.0.0.1:9,' compose/kubernetes.backups.yaml >kubernetes.backups.yaml
+echo 'not a real secret key' >s3-secret
+page docs/operate/containers.md 'Backups in a bucket' 1
+tries_bucket() { [[ $(curl -s "http://$(address 0):8081/cluster" -H "X-Api-Key: $key") == *'s3://YOUR-BUCKET/restreplicas'* ]]; }
+until_true 120 tries_bucket

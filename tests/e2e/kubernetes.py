@@ -20,7 +20,10 @@ def find(kind, **wanted):
 def environment(container, pod):
     """Kubernetes replaces $(NAME) by a variable that stands above."""
     fields = {"metadata.name": pod, "metadata.namespace": NAMESPACE}
+    maps = {d["metadata"]["name"]: d["data"] for d in documents if d["kind"] == "ConfigMap"}
     values = {}
+    for source in (entry["configMapRef"] for entry in container.get("envFrom", [])):
+        values |= maps.get(source["name"], {}) if source.get("optional") else maps[source["name"]]
     for entry in container.get("env", []):
         value = entry["value"] if "value" in entry else fields[entry["valueFrom"]["fieldRef"]["fieldPath"]]
         values[entry["name"]] = re.sub(r"\$\(([^)]+)\)", lambda match: values[match[1]], value)
