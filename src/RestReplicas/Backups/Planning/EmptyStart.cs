@@ -2,41 +2,82 @@ namespace RestReplicas.Backups.Planning;
 
 /// <summary>
 /// Decides whether a cluster began empty beside the data of another one, as nodes do that have lost all disks. A cluster records that
-/// before its first backup with data, because afterwards it looks like any other. The record counts until an operator accepts the loss.
+/// before its first backup, because afterwards it looks like any other. The record counts until an operator accepts the loss, also for the
+/// clusters that are restored from it.
 /// </summary>
-/// <param name="id">The cluster that may have begun empty. It need not have a backup or a log file yet.</param>
-internal sealed class EmptyStart(Catalog catalog, ClusterId id)
+internal sealed class EmptyStart
 {
-    private readonly ArchivedCluster? _own = catalog.Find(id);
-    private readonly List<CatalogRecord> _records = [.. catalog.Listing.Records.Where(record => record.Id == id)];
+    private readonly Catalog _catalog;
+    private readonly ArchivedCluster? _own;
 
-    /// <summary>The clusters whose data this one lacks, and whose loss nobody has accepted. The latest comes first.</summary>
+    /// <summary>The cluster, and those from which it was restored. The last one was bootstrapped, as far as the records show.</summary>
+    private readonly List<ClusterId> _lineage;
+
+    /// <param name="id">The cluster that may have begun empty. It need not have a backup or a log file yet.</param>
+    public EmptyStart(Catalog catalog, ClusterId id)
+    {
+        _catalog = catalog;
+        _own = catalog.Find(id);
+        _lineage = LineageOf(id);
+    }
+
+    /// <summary>The clusters whose data this one lacks, and whose loss nobody has accepted.</summary>
     public IEnumerable<ArchivedCluster> Lost =>
-        Recorded.Where(other => !AcceptancesOf(other).Any()).OrderByDescending(other => other.LastFile);
+        Recorded.Where(other => !AcceptancesOf(other).Any(accepted => _lineage.Contains(accepted.Id)));
+
+    /// <summary>
+    /// The lost clusters that an operator may want back: not those that live on in a restored one. A cluster that began empty itself comes
+    /// last.
+    /// </summary>
+    public IEnumerable<ArchivedCluster> WorthRestoring => Lost
+        .ExceptBy(Lost.SelectMany(other => LineageOf(other.Id).Skip(1)), other => other.Id)
+        .OrderBy(other => new EmptyStart(_catalog, other.Id).Lost.Any())
+        .ThenByDescending(other => other.LastFile);
 
     /// <summary>The clusters to record if they have data.</summary>
     public IEnumerable<ArchivedCluster> Unrecorded
     {
         get
         {
-            if (IsRestored || _own?.HasBackupWithData == true)
+            if (_lineage.Count > 1 || _own is { IsRestored: true } or { HasBackupWithData: true })
             {
                 return [];
             }
 
-            var replaced = _own is null ? [] : Succession.Predecessors(catalog, _own);
-            return catalog.Clusters.Where(other => other != _own).Except(replaced).Except(Recorded);
+            var others = _catalog.Clusters.Where(other => !LineageOf(other.Id).Contains(_lineage[0])).Except(Recorded);
+            if (_own is not { Backups.Count: > 0 } own)
+            {
+                return others;
+            }
+
+            // An earlier release has made these backups, and recorded nothing. Its warning has not ended yet.
+            return others.Where(other => other.LastFile < own.FirstFile).Except(Succession.Predecessors(_catalog, own));
         }
     }
 
-    private bool IsRestored => _own?.IsRestored == true || _records.Exists(record => record is OriginRecord);
+    /// <summary>A cluster that an earlier release has restored has no record of that, and shows it only by its terms.</summary>
+    private IEnumerable<ArchivedCluster> Recorded => _catalog.Find(_lineage[^1])?.IsRestored == true
+        ? []
+        : _catalog.Listing.Records.OfType<BeganEmptyRecord>()
+            .Where(record => record.Id == _lineage[^1])
+            .Select(record => _catalog.Find(record.Other))
+            .OfType<ArchivedCluster>();
 
-    private IEnumerable<ArchivedCluster> Recorded =>
-        IsRestored ? [] : _records.OfType<BeganEmptyRecord>().Select(record => catalog.Find(record.Other)).OfType<ArchivedCluster>();
-
-    /// <summary>Whether the loss of a cluster was accepted, and that cluster has written nothing since.</summary>
+    /// <summary>Whether any cluster has accepted the loss of one that has written nothing since.</summary>
     public bool IsGivenUp(ArchivedCluster other) => AcceptancesOf(other).Any(accepted => !other.Progress.IsBeyond(accepted.Seen));
 
     private IEnumerable<AcceptedLossRecord> AcceptancesOf(ArchivedCluster other) =>
-        _records.OfType<AcceptedLossRecord>().Where(accepted => accepted.Other == other.Id);
+        _catalog.Listing.Records.OfType<AcceptedLossRecord>().Where(record => record.Other == other.Id);
+
+    private List<ClusterId> LineageOf(ClusterId id)
+    {
+        var origins = _catalog.Listing.Records.OfType<OriginRecord>().ToList();
+        List<ClusterId> lineage = [id];
+        while (origins.Find(each => each.Id == lineage[^1]) is { } origin && !lineage.Contains(origin.Parent))
+        {
+            lineage.Add(origin.Parent);
+        }
+
+        return lineage;
+    }
 }

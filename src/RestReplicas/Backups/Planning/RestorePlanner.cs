@@ -154,7 +154,7 @@ internal static class RestorePlanner
         DateTime? until = request.Target == RestoreTarget.Newest ? null : request.Target.Time ?? plan.Reached.At;
         var others = catalog.Clusters.Except(RestorePath.WithAncestors(catalog, cluster))
             .Where(other => Times.MayBeBefore(other.ProbablyCreated, until));
-        var lost = new EmptyStart(catalog, cluster.Id).Lost.ToList();
+        var lost = new EmptyStart(catalog, cluster.Id).WorthRestoring.ToList();
         foreach (var other in others.Except(lost).OrderBy(other => other.LastWrite).TakeLast(MaxNamed))
         {
             yield return $"There is also the cluster {other.Id}, until {Times.Text(other.LastWrite)}. To use that one: --line {other.Id}";

@@ -40,8 +40,9 @@ internal sealed class Retention(Catalog catalog, ArchivedCluster own, BackupOpti
             return [.. old.OfType<BackupName>()];
         }
 
-        // An inactive cluster may be alive, so it keeps what restores its newest state.
-        foreach (var other in catalog.Clusters.Where(other => Succession.Inactivity(own, other) >= MaxInactivity(options)))
+        // An inactive cluster may be alive, so it keeps what restores its newest state. A lost one keeps all, until that is accepted.
+        var inactive = catalog.Clusters.Where(other => Succession.Inactivity(own, other) >= MaxInactivity(options));
+        foreach (var other in inactive.Except(new EmptyStart(catalog, own.Id).Lost))
         {
             var older = other.Backups.SkipWhile(backup => !needed.Contains(backup.Name));
             old.AddRange(Before(other, older, needed));

@@ -25,8 +25,8 @@ internal sealed partial class BackupSchedule(
     /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
     private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time between the attempts to record that an operator has accepted a loss.</summary>
-    private static readonly TimeSpan AcceptanceRetry = TimeSpan.FromSeconds(5);
+    /// <summary>The time between listings while a loss is not accepted, so that all nodes soon follow the one that accepts it.</summary>
+    private static readonly TimeSpan AcceptanceRefresh = TimeSpan.FromSeconds(10);
 
     private readonly OtherClusters _others = new(options, node, location);
     private readonly BackupIdentifier _identifier = new(options, node, location, time);
@@ -61,7 +61,8 @@ internal sealed partial class BackupSchedule(
             _failedAt = null;
         }
 
-        var isRefreshDue = HasPassed(_refreshedAt, RefreshEvery) || (node.AcceptsLoss && HasPassed(_refreshedAt, AcceptanceRetry));
+        var awaitsAcceptance = node.AcceptsLoss || _others.WarnsOfLoss;
+        var isRefreshDue = HasPassed(_refreshedAt, awaitsAcceptance ? Shorter(RefreshEvery, AcceptanceRefresh) : RefreshEvery);
         if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
         {
             return;

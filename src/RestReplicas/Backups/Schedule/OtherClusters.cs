@@ -11,6 +11,12 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
 {
     private const string Topic = "other clusters", RecordsTopic = "backup records";
 
+    /// <summary>The most lost clusters that a warning names.</summary>
+    private const int MaxNamed = 5;
+
+    /// <summary>Whether the last warning was that the cluster began empty.</summary>
+    public bool WarnsOfLoss { get; private set; }
+
     /// <summary>Records where the cluster comes from, and that it is alive if another one has seen it.</summary>
     public Task RecordOwnState(IBackupStore store, BackupNodeState state, CancellationToken stop) => Try(
         async () =>
@@ -52,6 +58,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
     {
         var catalog = location.Backups;
         var start = new EmptyStart(catalog, id);
+        WarnsOfLoss = start.Lost.Any();
         node.Warn(Topic, WarningOfLoss(start) ?? (catalog.Find(id) is { } own ? Warning(catalog, own, start) : null));
     }
 
@@ -82,14 +89,16 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
 
         var start = new EmptyStart(await location.ListAll(store, stop), id);
-        foreach (var other in start.Unrecorded.Where(other => other.MayHaveData).Union(start.Lost))
-        {
-            // The acceptance comes first, so that no node warns in between.
-            if (acceptsLoss)
-            {
-                await location.Add(store, new AcceptedLossRecord(location.Name, id, other.Id, other.Progress), stop);
-            }
+        var found = start.Unrecorded.Where(other => other.MayHaveData && !start.IsGivenUp(other)).ToList();
 
+        // The acceptance comes first, so that this node does not warn in between.
+        foreach (var other in acceptsLoss ? found.Union(start.Lost) : [])
+        {
+            await location.Add(store, new AcceptedLossRecord(location.Name, id, other.Id, other.Progress), stop);
+        }
+
+        foreach (var other in found)
+        {
             await location.Add(store, new BeganEmptyRecord(location.Name, id, other.Id), stop);
         }
 
@@ -99,13 +108,20 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
     }
 
-    private string? WarningOfLoss(EmptyStart start) => start.Lost.FirstOrDefault() is { } lost
-        ? $"This cluster began empty, although {options.To} has data of the cluster {lost.Id}, with the same Cluster:Name. "
-            + "If the nodes have lost their disks, stop them, move their data directories aside, and restore that data with "
-            + $"'recover --from {ShellWord.Of(options.To!)} --line {lost.Id}'. It lacks what was written here since. "
-            + "If the other cluster still runs, give this one another Backups:To. "
-            + $"To accept the loss, which deletes nothing, run on one node: touch {ShellWord.Of(node.AcceptanceFile)}"
-        : null;
+    private string? WarningOfLoss(EmptyStart start)
+    {
+        if (start.WorthRestoring.Take(MaxNamed).ToList() is not [var lost, .. var more])
+        {
+            return null;
+        }
+
+        var others = more.Count == 0 ? "" : $" It also lacks the data of {string.Join(" and ", more.Select(other => other.Id))}.";
+        return $"This cluster began empty, although {options.To} {(lost.HasBackupWithData ? "has" : "may have")} data of an earlier one. "
+            + $"That is the cluster {lost.Id}, with the same Cluster:Name.{others} If the nodes have lost their disks, stop them, move "
+            + $"their data directories aside, and restore that data with 'recover --from {ShellWord.Of(options.To!)} --line {lost.Id}'. "
+            + "It lacks what was written here since. If the other cluster still runs, give this one another Backups:To. "
+            + $"To accept the loss, which deletes nothing, run on one node: touch {ShellWord.Of(node.AcceptanceFile)}";
+    }
 
     private string? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
     {

@@ -15,6 +15,7 @@ public sealed class EmptyStartCaseTests
     public async Task The_warning_stays_and_a_restore_names_the_lost_cluster(int daysBeforeLoss)
     {
         var lost = await LoseCluster(daysBeforeLoss);
+        var files = _site.Location.Files.Keys.ToList();
         var empty = _site.Create(nodes: 3);
 
         for (var day = 0; day < 20; day++)
@@ -24,6 +25,7 @@ public sealed class EmptyStartCaseTests
             Assert.All(empty.Nodes, node => Assert.Matches($"^{BeganEmpty}.*--line {lost.Id}.*touch accept-loss$", WarningOf(node)));
         }
 
+        Assert.Empty(files.Except(_site.Location.Files.Keys));
         var restore = await _site.Recover();
         Assert.Equal((0, empty), (restore.ExitCode, restore.Cluster));
         Assert.Matches($"began empty.*--line {lost.Id}$", Assert.Single(restore.Notes));
@@ -97,6 +99,38 @@ public sealed class EmptyStartCaseTests
 
         Assert.Contains("also has files", WarningOf(restored.Nodes[0]), StringComparison.Ordinal);
         Assert.StartsWith(BeganEmpty, WarningOf(other.Nodes[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_whose_only_backup_is_empty_did_not_begin_beside_a_later_one_or_its_own_copy()
+    {
+        var young = await LoseCluster(days: 0);
+        await LoseCluster(days: 0);
+        _site.Start(await _site.Recover(line: young));
+        young.Start();
+
+        await _site.Settle(rounds: 10);
+
+        Assert.Contains("also has files", WarningOf(young.Nodes[0]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_first_loss_is_named_after_a_second_one_and_after_a_restore_of_the_empty_cluster()
+    {
+        var lost = await LoseCluster(days: 1);
+        var second = await LoseCluster(days: 0);
+        var third = _site.Create();
+        await _site.Settle();
+        Assert.Matches($"^{BeganEmpty}.*also lacks the data of {second.Id}.*--line {lost.Id}", WarningOf(third.Nodes[0]));
+        third.Kill();
+
+        var restored = _site.Start(await _site.Recover(line: second));
+        await _site.Settle();
+        Assert.Matches($"^{BeganEmpty}.*--line {lost.Id}", WarningOf(restored.Nodes[0]));
+
+        restored.Nodes[0].AcceptsLoss = true;
+        await _site.Settle();
+        Assert.Empty(restored.Nodes[0].Warnings);
     }
 
     [Fact]
