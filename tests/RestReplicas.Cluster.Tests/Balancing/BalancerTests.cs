@@ -87,6 +87,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         nodes[2].Start();
         await Eventually.Holds(() => nodes[2].IsHealthy("/health/live"));
         await Eventually.HoldFaultFor(UntilChecked);
+        await Eventually.Holds(async () => (await Send("GET", balanced.Haproxy.Url + "/")).IsSuccess);
 
         string[] paths = ["/cluster", "/", "/dashboard/main.js"];
         var answers = await Task.WhenAll(paths.Select(path => Send("GET", balanced.Haproxy.Url + path)));
