@@ -18,7 +18,9 @@ COPY global.json .gi[t] .git/
 ARG VERSION
 RUN dotnet publish src/RestReplicas.Local --no-restore --configuration Release --output /app -p:UseAppHost=false \
     ${VERSION:+-p:Version=$VERSION}
-RUN mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
+# The server's own entry point finds its libraries through the tool's list of them.
+RUN cp /app/RestReplicas.Local.deps.json /app/RestReplicas.deps.json \
+    && mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
     && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
     && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \
     && cp compose/check-health.sh /commands/restreplicas-health \

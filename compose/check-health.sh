@@ -6,13 +6,17 @@ url=${1:-http://127.0.0.1:8081}
 url=${url%%;*} # Node:PublicListen may have several addresses
 address=${url#*://}
 address=${address%/}
+host=${address%:*}
+port=${address##*:}
+case $host in '*' | + | 0.0.0.0 | '[::]') host=127.0.0.1 ;; esac
 request=$'GET /health/joined HTTP/1.0\r\n\r\n'
 if [[ $url == https://* ]]; then
-    response=$(printf %s "$request" | openssl s_client -quiet -connect "$address" 2>/dev/null) || true
+    response=$(printf %s "$request" | openssl s_client -quiet -connect "$host:$port" 2>/dev/null) || true
 else
-    exec 3<>"/dev/tcp/${address%:*}/${address##*:}"
+    exec 3<>"/dev/tcp/${host//[][]/}/$port"
     printf %s "$request" >&3
     response=$(cat <&3)
 fi
+[[ $response ]] || response="$url does not answer."
 echo "${response##*$'\n'}"
 [[ $response == 'HTTP/1.1 200 '* ]]

@@ -55,7 +55,7 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
     {
         var settings = new ConfigurationBuilder().AddEnvironmentVariables().Build();
         DerivedSettings.AddTo(settings);
-        return Uri.TryCreate(settings["Node:PublicUrl"], UriKind.Absolute, out var url)
+        return Uri.TryCreate(settings["Node:PublicUrl"], UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? new ClusterTarget([url], ClusterConnection.Of(parsed, defaultAuthority: settings["Tls:Authority"]), Folder: null)
             : null;
     }
