@@ -64,7 +64,8 @@ other=arm64 && [[ $(uname -m) != aarch64 ]] || other=amd64
 runtime=mcr.microsoft.com/dotnet/aspnet:10.0
 docker tag $runtime own-runtime
 tar -c --files-from /dev/null | docker import --platform "linux/$other" --change 'ENV APP_UID=1654' - $runtime # it can run no command
-DOCKER_BUILDKIT=1 docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
+# The command of docker.io has BuildKit built in; later ones need a plugin.
+DOCKER_BUILDKIT=1 /usr/bin/docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
 docker tag own-runtime $runtime
 [[ $(docker inspect --format '{{.Architecture}}' foreign) == "$other" ]]
 docker cp "$(docker create foreign):/app" /tmp/foreign
