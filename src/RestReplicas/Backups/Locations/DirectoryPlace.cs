@@ -15,6 +15,9 @@ internal static class DirectoryPlaces
     /// <summary>The beginnings of the names of file systems that pass files on to a program or a host, or that machines share.</summary>
     private static readonly string[] Opaque = ["fuse", "virtiofs", "9p", "v9fs", "vboxsf", "gfs", "ocfs", "gpfs", "lustre"];
 
+    /// <summary>The ports of NFS and SMB. With 0, the client asks the server for its port.</summary>
+    private static readonly string[] ServerPorts = ["0", "2049", "445", "139"];
+
     /// <summary>May wait for ever for a network disk.</summary>
     public static DirectoryPlace Of(string directory)
     {
@@ -61,6 +64,9 @@ internal static class DirectoryPlaces
         }
 
         var values = options.Split(',').Select(option => option.Split('=', 2)).ToLookup(option => option[0], option => option[^1]);
-        return values["addr"].Intersect([.. values["clientaddr"], "127.0.0.1", "::1"]).Any();
+        var isLocal = values["addr"].Intersect([.. values["clientaddr"], "127.0.0.1", "::1"]).Any();
+
+        // A local port of its own is a tunnel to another machine, as Amazon EFS has it.
+        return isLocal && !values["port"].Except(ServerPorts).Any();
     }
 }
