@@ -56,7 +56,8 @@ internal static class CommandTree
     /// <summary>
     /// Waits for a command that uses a node's settings, files or ports, and explains their errors. Returns the exit code.
     /// </summary>
-    public static int RunWithNodeErrors(Func<Task<int>> command)
+    /// <param name="fail">Prints an error, and returns the exit code; by default, <see cref="Fail"/>.</param>
+    public static int RunWithNodeErrors(Func<Task<int>> command, Func<string, int>? fail = null)
     {
         try
         {
@@ -68,7 +69,7 @@ internal static class CommandTree
         }
         catch (Exception e) when (StartupErrors.Explain(e) is { } sentences)
         {
-            return Fail(sentences);
+            return (fail ?? Fail)(sentences);
         }
     }
 

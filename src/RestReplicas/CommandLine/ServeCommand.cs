@@ -37,15 +37,8 @@ internal static class ServeCommand
 
     /// <param name="stop">Stops the node, as SIGTERM does.</param>
     /// <returns>The exit code.</returns>
-    public static int Run(CommandHost host, string[] settings, CancellationToken stop) => CommandTree.RunWithNodeErrors(async () =>
-    {
-        await using var app = Build(host, settings);
-        FailoverWarmup.Start(app, builder => host.Compose(builder)); // in the background, once the node runs
-        ShutdownTimeout.Start(app);
-        app.Lifetime.ApplicationStarted.Register(() => LogUrls(app.Services));
-        await app.RunAsync(stop);
-        return Environment.ExitCode;
-    });
+    public static int Run(CommandHost host, string[] settings, CancellationToken stop) =>
+        CommandTree.RunWithNodeErrors(() => Serve(host, settings, stop), reason => StartFailure.Report(reason, host.Invocation, settings));
 
     public static WebApplication Build(CommandHost host, string[] settings)
     {
@@ -61,6 +54,16 @@ internal static class ServeCommand
         }
 
         return host.Compose(builder, settings);
+    }
+
+    private static async Task<int> Serve(CommandHost host, string[] settings, CancellationToken stop)
+    {
+        await using var app = Build(host, settings);
+        FailoverWarmup.Start(app, builder => host.Compose(builder)); // in the background, once the node runs
+        ShutdownTimeout.Start(app);
+        app.Lifetime.ApplicationStarted.Register(() => LogUrls(app.Services));
+        await app.RunAsync(stop);
+        return Environment.ExitCode;
     }
 
     private static void LogUrls(IServiceProvider services)

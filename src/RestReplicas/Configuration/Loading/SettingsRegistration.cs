@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging.Console;
 
 namespace RestReplicas.Configuration.Loading;
 
@@ -23,6 +24,7 @@ public static class SettingsRegistration
 
         builder.Services.AddSingleton(typeof(ILogger<>), typeof(CategoryLogger<>));
         builder.Services.PostConfigure<LoggerFilterOptions>(FormerLogCategories.Apply);
+        builder.Services.PostConfigure<JsonConsoleFormatterOptions>(json => json.TimestampFormat = json.TimestampFormat?.TrimEnd());
         PrintableConsoleFormatter.Add(builder.Services);
         return builder;
     }
