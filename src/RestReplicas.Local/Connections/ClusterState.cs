@@ -38,7 +38,7 @@ internal sealed record ClusterState(string? Cluster, string Name, string Node, I
 
     /// <summary>The advice if other nodes reach the leader but this program does not; otherwise null.</summary>
     public string? LeaderObstacle => this is { Leader: { } name, LeaderUrl: { } url } && name != Node
-        ? LeaderPortWatch.Describe(name, url.GetLeftPart(UriPartial.Authority))
+        ? LeaderPortWatch.Describe(name, url.GetLeftPart(UriPartial.Authority)).Detail
         : null;
 
     /// <summary>Returns null if the JSON is no status of a node.</summary>
@@ -102,7 +102,13 @@ internal sealed record NodeState(string Name)
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
+    public IReadOnlyList<Finding>? Findings { get; init; }
+
     public bool IsReady => this is { Reachable: true, Draining: not true, Damage: null, LagMs: < ClusterChecks.MaxLagMs };
+
+    /// <param name="effect">One of <see cref="Effects"/>.</param>
+    public Finding? FindingWith(string effect) =>
+        ReleasedFindings.Complete(Findings, Warnings).FirstOrDefault(each => each.Effect == effect);
 }
 
 internal sealed record BackupState(DateTime? At, DateTime? RestorableUntil);

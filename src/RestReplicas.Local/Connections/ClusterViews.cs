@@ -46,8 +46,10 @@ internal sealed class ClusterViews(IReadOnlyList<ClusterBody> views, ClusterDesc
 
         foreach (var node in Nodes.Where(node => node.Reachable && Best.Nodes.Any(seen => seen.Name == node.Name && !seen.Reachable)))
         {
-            var detail = $"The node runs, but {Best.Node} does not reach its peer port. {node.LastError}";
-            yield return Check.Nodes.Warning(detail.TrimEnd(), node.Name);
+            var trouble = Best.Nodes.Any(seen => seen.Name == node.Name && seen.RefusesSecret == true)
+                ? NodeTroubles.OfSecret(Best.Node)
+                : new Trouble($"The node runs, but {Best.Node} does not reach its peer port.", node.LastError);
+            yield return ClusterChecks.Result(Topics.Node, trouble, node.Name);
         }
     }
 }

@@ -54,8 +54,9 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
             return $"The check '{first.Name}' does not hold yet.";
         }
 
-        var awaitsBackup = warnings.FindAll(check => check.Name == Check.Backups.Name) is [{ Detail: ClusterChecks.NoBackupYet }];
-        return awaitsBackup ? ClusterChecks.NoBackupYet : checks.Find(check => check.State == CheckStates.Pending)?.ToString();
+        var ofBackups = warnings.FindAll(check => check.Name == Check.Backups.Name);
+        var awaitsBackup = ofBackups is [var only] && only.Topic == Topics.FirstBackup.Name;
+        return awaitsBackup ? ofBackups[0].Detail : checks.Find(check => check.State == CheckStates.Pending)?.ToString();
     }
 
     private async Task<ClusterBody?> ReadStatus(string name)

@@ -1,4 +1,3 @@
-using RestReplicas.Backups.Restore;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
 
@@ -92,14 +91,14 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
             return null;
         }
 
-        if (state.Own.Warnings?.Contains(BootstrapGuard.Checks) == true)
+        if (state.Own.FindingWith(Effects.ChecksLocation) is { } checking)
         {
-            return BootstrapGuard.Checks;
+            return checking.Detail;
         }
 
         var guard = state.Nodes.Prepend(state.Own)
-            .SelectMany(node => node.Warnings?.Where(BootstrapGuard.IsWaiting) ?? [], (node, warning) => $"{node.Name} says: {warning}")
-            .FirstOrDefault();
+            .Select(node => node.FindingWith(Effects.HoldsBootstrap) is { } holding ? $"{node.Name} says: {holding.Detail}" : null)
+            .FirstOrDefault(said => said is not null);
         var needsOthers = state.Cluster is null ? guard is not null || state.Nodes.Any(node => !node.Reachable) : !state.Quorum;
         if (before is { Quorum: true } || !needsOthers)
         {

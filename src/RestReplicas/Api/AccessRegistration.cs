@@ -111,21 +111,21 @@ public static class AccessRegistration
     {
         if (!access.NeedsKey && !options.PublicListener.Addresses.All(address => address.IsLoopback))
         {
-            node.Warnings.Set(
-                "access",
-                $"Anyone who reaches {options.PublicListen ?? options.PublicUrl} can read and change everything: no key is required. "
-                + "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from that port, "
+            var trouble = new Trouble(
+                "No key is required, so anyone who reaches a node can read and change everything.",
+                "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from the public port, "
                 + "or listen on loopback only (Node:PublicListen).");
+            node.Warnings.Set(Topics.Access, trouble);
         }
 
         if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address)
             && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
         {
-            node.Warnings.Set(
-                "public-url",
+            var trouble = new Trouble(
                 $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: "
-                + "it only means to listen on all addresses. "
-                + "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
+                + "it only means to listen on all addresses.",
+                "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
+            node.Warnings.Set(Topics.PublicUrl, trouble);
         }
     }
 }

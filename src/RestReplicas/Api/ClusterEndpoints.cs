@@ -16,6 +16,7 @@ public static class ClusterEndpoints
         builder.Services.AddSingleton<NeighbourClusters>();
         builder.Services.AddHostedService<LeaderSpreader>();
         builder.Services.AddSingleton<ClusterStatusCollector>();
+        builder.Services.AddHostedService<SettingsMonitor>();
         builder.Services.AddSingleton<EventJournal>();
         builder.Services.AddHostedService<ClusterEventRecorder>();
         builder.Services.AddSingleton<ClusterEventsHandler>();

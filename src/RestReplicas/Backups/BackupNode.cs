@@ -17,8 +17,6 @@ namespace RestReplicas.Backups;
 /// <summary>The running node, as the schedule and the archiver see it.</summary>
 internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator creator, DataDirectory directory) : IBackupNode
 {
-    private const string KeyTopic = "backup key";
-
     /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
     private const int FileBytes = 8 << 20;
 
@@ -106,9 +104,10 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     public BackupKey ReadKey()
     {
         var secret = BackupEncryption.ReadKey(options);
-        Warn(KeyTopic, options.KeyFile is not { } file || SecretFile.IsSameForGpg(file) ? null
-            : $"gpg cannot decrypt backups with '{file}' as it is: it treats the file's Windows line end, or its byte order mark, as "
-                + "part of the passphrase. Save the file without them. For nodes, the passphrase stays the same.");
+        Warn(Topics.BackupKey, options.KeyFile is not { } file || SecretFile.IsSameForGpg(file) ? null : new(
+            $"gpg cannot decrypt backups with '{file}' as it is: it treats the file's Windows line end, or its byte order mark, as "
+            + "part of the passphrase.",
+            "Save the file without them. For nodes, the passphrase stays the same."));
         var key = _key;
         return key.Secret == secret ? key : _key = BackupKey.Of(secret);
     }
@@ -173,7 +172,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public void KeepLogAfter(long index) => node.KeepLogAfter(index);
 
-    public void Warn(string topic, string? sentence) => node.Warnings.Set(topic, sentence);
+    public void Warn(Topic topic, Trouble? trouble) => node.Warnings.Set(topic, trouble);
 
     public void ReportNewest(KnownBackup? backup) => node.Backup = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
 

@@ -9,8 +9,6 @@ namespace RestReplicas.Backups;
 /// </summary>
 internal sealed class ForkDetector(BackupOptions options, IBackupNode node, LocationCache location)
 {
-    public const string Topic = "fork";
-
     private enum History
     {
         Same,
@@ -31,20 +29,25 @@ internal sealed class ForkDetector(BackupOptions options, IBackupNode node, Loca
         }
 
         location.IsForked = true;
-        node.Warn(
-            Topic,
-            $"{options.To} has writes under this cluster's id that this node never had: the disks were put back to an earlier state, or "
-            + "a copy of them has run. No restore is complete until the cluster has a new id. "
-            + Advice());
+        node.Warn(Topics.Fork, Describe(node.RecoverLeader));
         await Record(store, archived, state, cancellation);
         return false;
     }
 
     /// <summary>All nodes name the leader, because a follower may lack acknowledged writes.</summary>
-    private string Advice() => node.RecoverLeader is var (leader, command)
-        ? $"Stop all nodes, the leader {leader} last, and run '{command}' on {leader}. Then move the other nodes' data directories "
-            + "aside, and start all."
-        : "When the cluster has a leader, this warning has the command for that.";
+    private Trouble Describe(NodeCommand? recovery)
+    {
+        var problem = $"{options.To} has writes under this cluster's id that this node never had: the disks were put back to an earlier "
+            + "state, or a copy of them has run.";
+        var advice = recovery is var (leader, command)
+            ? $"Stop all nodes, the leader {leader} last, and run '{command}' on {leader}. Then move the other nodes' data directories "
+                + "aside, and start all."
+            : "When the cluster has a leader, this warning has the command for that.";
+        return new(problem, $"No restore is complete until the cluster has a new id. {advice}", Severity.Critical)
+        {
+            Commands = recovery is null ? null : [recovery.Command],
+        };
+    }
 
     /// <summary>Compares the ends of the newest backup, the last log file, and the last log file that this node has applied.</summary>
     private async Task<History> Compare(ArchivedCluster archived, BackupNodeState state, CancellationToken cancellation)

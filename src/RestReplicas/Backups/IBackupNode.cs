@@ -58,8 +58,8 @@ internal interface IBackupNode
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     void KeepLogAfter(long index);
 
-    /// <param name="sentence">Null ends the warning of that topic.</param>
-    void Warn(string topic, string? sentence);
+    /// <param name="trouble">Null ends the warning of that topic.</param>
+    void Warn(Topic topic, Trouble? trouble);
 
     void ReportNewest(KnownBackup? backup);
 

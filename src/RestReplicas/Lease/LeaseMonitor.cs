@@ -3,8 +3,6 @@ namespace RestReplicas.Lease;
 /// <summary>Checks all Redis servers, so that operators learn of a server that would refuse the lease before a leader fails.</summary>
 internal sealed class LeaseMonitor : IAsyncDisposable
 {
-    private const string NobodyLeads = "Until then nobody can become leader (Lease:OnLoss is StepDown).";
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The interval while a server is not connected.</summary>
@@ -20,7 +18,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     private readonly LeaseOptions _options;
     private readonly string _lease;
     private readonly Func<string?> _cluster;
-    private readonly Action<string, string?> _warn;
+    private readonly Action<Topic, Trouble?> _warn;
     private readonly RedisServer[] _servers;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _checking;
@@ -29,7 +27,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
 
     /// <param name="cluster">Returns the id of this node's cluster, or null if it has none yet.</param>
     /// <param name="warn">Receives a topic and a problem that an operator should fix, or null if there is none.</param>
-    public LeaseMonitor(RedisServer[] servers, LeaseOptions options, string lease, Func<string?> cluster, Action<string, string?> warn)
+    public LeaseMonitor(RedisServer[] servers, LeaseOptions options, string lease, Func<string?> cluster, Action<Topic, Trouble?> warn)
     {
         _servers = servers;
         _options = options;
@@ -40,9 +38,6 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     }
 
     public int Connected => _servers.Count(s => s.IsConnected);
-
-    /// <summary>Whether a warning of any release says that its node cannot lead.</summary>
-    public static bool PreventsLeading(string warning) => warning.EndsWith(NobodyLeads, StringComparison.Ordinal);
 
     public async ValueTask DisposeAsync()
     {
@@ -56,10 +51,10 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         {
             var holders = await Task.WhenAll(_servers.Select(s => s.Check()));
             RecordOtherCluster(holders.FirstOrDefault(n => n?.Cluster is { } theirs && _cluster() is { } ours && theirs != ours));
-            _warn("lease", Warning(DescribeRefusal));
-            _warn("lease-connection", Warning(server => server.Outage));
-            _warn("lease-certificate", CertificateWarning());
-            _warn("lease-name", OtherClusterWarning());
+            _warn(Topics.Lease, Warning(DescribeRefusal));
+            _warn(Topics.LeaseConnection, Warning(DescribeOutage));
+            _warn(Topics.LeaseCertificate, CertificateWarning());
+            _warn(Topics.LeaseName, OtherClusterWarning());
             var interval = Connected == _servers.Length ? Interval : ConnectingInterval;
             await Task.Delay(interval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -81,41 +76,42 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         }
     }
 
-    private string? OtherClusterWarning() => _otherCluster is null ? null
-        : $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', "
-        + $"for which this cluster ({_cluster()}) contends too: "
-        + "they take it from each other. On all nodes of one of them, set another Cluster:Name; or, if that cluster already holds data, "
-        + "another database of that Redis (Lease:Redis=…,defaultDatabase=1).";
+    private Trouble? OtherClusterWarning() => _otherCluster is null ? null : new(
+        $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', "
+        + $"for which this cluster ({_cluster()}) contends too: they take it from each other.",
+        "On all nodes of one of them, set another Cluster:Name; or, if that cluster already holds data, "
+        + "another database of that Redis (Lease:Redis=…,defaultDatabase=1).");
 
-    private string? CertificateWarning()
-    {
-        var problems = _servers
-            .Where(s => s.CertificateProblem is not null)
-            .Select(s => $"Redis {s.Address} {s.CertificateProblem}.")
-            .ToList();
-        return problems.Count > 0 ? string.Join(' ', problems) : null;
-    }
+    private Trouble? CertificateWarning() => Trouble.Join(
+        [.. _servers.Where(s => s.CertificateProblem is not null).Select(s => new Trouble($"Redis {s.Address} {s.CertificateProblem}."))]);
 
-    private string? DescribeRefusal(RedisServer server) => server switch
+    private static Trouble? DescribeOutage(RedisServer server) =>
+        server.Outage is { } outage ? outage with { Problem = $"Redis {server.Address} {outage.Problem}" } : null;
+
+    private Trouble? DescribeRefusal(RedisServer server) => server switch
     {
         { Refusal: null } => null,
-        { IsSentinel: true } => "is a Sentinel. Add the name of its primary to the entry in Lease:Redis: ,serviceName=NAME.",
-        _ => $"refuses the lease: {server.Refusal}. {RedisError.Remedy(server.Refusal, _lease)}",
+        { IsSentinel: true } => new(
+            $"Redis {server.Address} is a Sentinel.", "Add the name of its primary to the entry in Lease:Redis: ,serviceName=NAME."),
+        _ => new($"Redis {server.Address} refuses the lease: {server.Refusal}.", RedisError.Remedy(server.Refusal, _lease)),
     };
 
-    private string? Warning(Func<RedisServer, string?> problemOf)
+    private Trouble? Warning(Func<RedisServer, Trouble?> troubleOf)
     {
-        var sentences = _servers.Where(s => problemOf(s) is not null).Select(s => $"Redis {s.Address} {problemOf(s)}").ToList();
-        return sentences.Count == 0 ? null : $"{string.Join(' ', sentences)} {Consequence()}";
-    }
-
-    private string Consequence()
-    {
-        if (_servers.Count(s => (s.Refusal ?? s.Outage) is not null) <= (_servers.Length - 1) / 2)
+        if (Trouble.Join([.. _servers.Select(troubleOf).OfType<Trouble>()]) is not { } trouble)
         {
-            return "The other servers are enough to elect a leader.";
+            return null;
         }
 
-        return _options.OnLoss == LeaseLoss.StepDown ? NobodyLeads : "Until then leaders are elected without a lease, which takes longer.";
+        if (_servers.Count(s => s.Refusal is not null || s.Outage is not null) <= (_servers.Length - 1) / 2)
+        {
+            return With("The other servers are enough to elect a leader.");
+        }
+
+        return _options.OnLoss == LeaseLoss.StepDown
+            ? With(ReleasedFindings.PreventsLeading) with { Effect = Effects.PreventsLeading }
+            : With("Until then leaders are elected without a lease, which takes longer.");
+
+        Trouble With(string consequence) => trouble with { Advice = $"{trouble.Advice} {consequence}".TrimStart() };
     }
 }

@@ -11,15 +11,16 @@ internal static class RedisDiagnosis
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns the rest of a sentence that begins with the server's address, and the remedy. Sends no password.</summary>
+    /// <summary>Returns a trouble whose problem continues a sentence that begins with the server's address. Sends no password.</summary>
     /// <param name="isConnected">Whether the library has a connection, so that the address and TLS are right.</param>
-    public static async Task<string> Explain(ConfigurationOptions options, bool isConnected)
+    public static async Task<Trouble> Explain(ConfigurationOptions options, bool isConnected)
     {
         // The library's connection also seems to stand if the server lacks the database.
         var responds = options.DefaultDatabase > 0
-            ? $"responds, but not for database {options.DefaultDatabase}. Name a database that it has in Lease:Redis, or none. "
-                + "If it has that one, check its load, or raise Lease:CallLimit."
-            : "responds, but not within Lease:CallLimit. Check its load, or raise that limit.";
+            ? new Trouble(
+                $"responds, but not for database {options.DefaultDatabase}.",
+                "Name a database that it has in Lease:Redis, or none. If it has that one, check its load, or raise Lease:CallLimit.")
+            : new Trouble("responds, but not within Lease:CallLimit.", "Check its load, or raise that limit.");
         if (isConnected)
         {
             return responds;
@@ -27,27 +28,32 @@ internal static class RedisDiagnosis
 
         if (options.ServiceName is { } service)
         {
-            return $"leads to no primary. Check that the Sentinels run, that they monitor '{service}', and that this node reaches it.";
+            return new(
+                "leads to no primary.", $"Check that the Sentinels run, that they monitor '{service}', and that this node reaches it.");
         }
 
         try
         {
             return await Ping(options.EndPoints[0]) switch
             {
-                '+' or '-' when options.Ssl => "does not use TLS. In Lease:Redis, write redis:// for rediss://, or leave out ssl=true.",
+                '+' or '-' when options.Ssl =>
+                    new("does not use TLS.", "In Lease:Redis, write redis:// for rediss://, or leave out ssl=true."),
                 '+' or '-' => responds,
-                Silence => "accepts connections, but does not answer. Check its load. If it uses TLS, write rediss:// in Lease:Redis.",
-                null or TlsAlert when options.Ssl =>
-                    "ends the TLS connection. If it demands a client certificate, configure it with 'tls-auth-clients no'. "
-                    + "Otherwise check the database in Lease:Redis.",
-                null or TlsAlert => "closes the connection. If it uses TLS, write rediss:// in Lease:Redis. Otherwise check the port.",
-                _ => "is not a Redis server. Correct the port in Lease:Redis.",
+                Silence =>
+                    new("accepts connections, but does not answer.", "Check its load. If it uses TLS, write rediss:// in Lease:Redis."),
+                null or TlsAlert when options.Ssl => new(
+                    "ends the TLS connection.",
+                    "If it demands a client certificate, configure it with 'tls-auth-clients no'. "
+                    + "Otherwise check the database in Lease:Redis."),
+                null or TlsAlert =>
+                    new("closes the connection.", "If it uses TLS, write rediss:// in Lease:Redis. Otherwise check the port."),
+                _ => new("is not a Redis server.", "Correct the port in Lease:Redis."),
             };
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             var error = (e as SocketException)?.SocketErrorCode ?? SocketError.TimedOut;
-            return $"{SocketErrors.Describe(error)}. Start it, open its firewall, or correct its address and port in Lease:Redis.";
+            return new($"{SocketErrors.Describe(error)}.", "Start it, open its firewall, or correct its address and port in Lease:Redis.");
         }
     }
 

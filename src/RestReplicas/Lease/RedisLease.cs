@@ -43,7 +43,7 @@ public sealed partial class RedisLease : IAsyncDisposable
         Func<TimeSpan> clock,
         Func<ClusterId?> cluster,
         Action freed,
-        Action<string, string?> warn,
+        Action<Topic, Trouble?> warn,
         ILogger logger)
     {
         _options = options;

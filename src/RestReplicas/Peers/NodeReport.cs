@@ -81,6 +81,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>The space on the disk of the node's data directory; left out if it is unknown, or by an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DiskSpace? Space { get; init; }
+
     /// <summary>The voters that the node can connect to; left out if it has an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PeerReach? Reach { get; init; }
@@ -120,6 +124,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public bool? Running { get; init; }
     }
+
+    /// <param name="FreeBytes">The bytes that the node may still use.</param>
+    /// <param name="TotalBytes">The size of the disk.</param>
+    public sealed record DiskSpace(long FreeBytes, long TotalBytes);
 
     /// <param name="Index">The index of the last entry that the digest includes.</param>
     /// <param name="Version">The version of the hash. Digests of different versions cannot be compared.</param>

@@ -81,10 +81,11 @@ public sealed partial class PeerClient
     {
         if (error is HttpRequestException { StatusCode: HttpStatusCode.RequestEntityTooLarge })
         {
-            WarningChanged?.Invoke(
-                link.BatchesTopic,
-                $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413). That node, and "
-                + $"any proxy in front of it, must accept requests of {_options.MessageBytes} bytes (Replication:MessageBytes).");
+            var trouble = new Trouble(
+                $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413).",
+                $"That node, and any proxy in front of it, must accept requests of {_options.MessageBytes} bytes "
+                + "(Replication:MessageBytes).");
+            WarningChanged?.Invoke(link.BatchesTopic, trouble);
         }
     }
 

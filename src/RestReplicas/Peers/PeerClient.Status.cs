@@ -3,6 +3,8 @@ namespace RestReplicas.Peers;
 /// <summary>Asks peers for their status.</summary>
 public sealed partial class PeerClient
 {
+    private readonly ConcurrentDictionary<Uri, bool> _refusingUrls = [];
+
     /// <summary>
     /// Asks at all URLs of the peer, and prefers a response with the peer's name. Null if nobody responds within the timeout.
     /// </summary>
@@ -27,10 +29,12 @@ public sealed partial class PeerClient
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(limit);
+        var isRefused = false;
         try
         {
             using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
             using var response = await _singleAttempt.SendAsync(request, timeout.Token);
+            isRefused = response.StatusCode == HttpStatusCode.Unauthorized;
             if (!response.IsSuccessStatusCode)
             {
                 return null;
@@ -43,6 +47,25 @@ public sealed partial class PeerClient
             || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return null;
+        }
+        finally
+        {
+            RecordRefusal(url, isRefused);
+        }
+    }
+
+    /// <summary>Whether the last request for a peer's status was refused because of this node's secret.</summary>
+    public bool RefusesSecret(NodeName name) => UrlsOf(name).Any(_refusingUrls.ContainsKey);
+
+    private void RecordRefusal(Uri url, bool isRefused)
+    {
+        if (isRefused)
+        {
+            _refusingUrls[url] = true;
+        }
+        else
+        {
+            _refusingUrls.TryRemove(url, out _);
         }
     }
 

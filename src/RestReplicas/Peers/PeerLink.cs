@@ -40,8 +40,8 @@ internal sealed class PeerLink
     {
         Name = name;
         Urls = new PeerUrls(configured);
-        BatchesTopic = $"batches-{name}";
-        TlsTopic = $"tls-{name}";
+        BatchesTopic = Topics.Batches.For($"{name}");
+        TlsTopic = Topics.Tls.For($"{name}");
         Retries = new PushRetries(name, log);
         Batches = Retrying(options.BatchRetries, TimeSpan.FromMilliseconds(20), OnBatchRetry)
             .AddCircuitBreaker(new CircuitBreakerStrategyOptions
@@ -82,10 +82,10 @@ internal sealed class PeerLink
     public NodeName Name { get; }
 
     /// <summary>The topic of the warning that the peer refuses batches.</summary>
-    public string BatchesTopic { get; }
+    public Topic BatchesTopic { get; }
 
     /// <summary>The topic of the warning that this node refuses the peer's certificate.</summary>
-    public string TlsTopic { get; }
+    public Topic TlsTopic { get; }
 
     /// <summary>Polly's pipeline for a push: retries with backoff, around a circuit breaker, around a timeout for each attempt.</summary>
     public ResiliencePipeline Batches { get; }

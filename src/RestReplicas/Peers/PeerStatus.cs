@@ -22,6 +22,9 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     /// <summary>The followers, according to the leader; empty on other nodes.</summary>
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 
+    /// <summary>Null for a node of an earlier version, and in the first moment after a start.</summary>
+    public SharedSettings? Settings { get; init; }
+
     /// <summary><c>Cluster:Name</c>; null for a node of an earlier version.</summary>
     [JsonIgnore]
     public string? ClusterName { get; init; }

@@ -7,8 +7,6 @@ namespace RestReplicas.Replication;
 /// <summary>Fetches the other nodes' addresses from the leader, and saves them. That takes time, so the node's loop cannot do it.</summary>
 internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundService
 {
-    private const string Topic = "addresses";
-
     /// <summary>The longest pause. Nothing tells a follower that a learner has left, or that an announcement has missed it.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
@@ -71,14 +69,15 @@ internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundSer
         try
         {
             node.AddressFile.Update(cluster, disk, [.. peers.LearnedAddresses]);
-            node.Warnings.Set(Topic, null);
+            node.Warnings.Set(Topics.Addresses, null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            node.Warnings.Set(
-                Topic,
-                $"This node cannot save the other nodes' addresses, and keeps trying: {e.Message.TrimEnd('.')}. After a restart, it may "
-                + "know only those in Cluster:Voters. Check the disk's free space and the data directory's permissions.");
+            var trouble = new Trouble(
+                $"This node cannot save the other nodes' addresses, and keeps trying: {e.Message.TrimEnd('.')}.",
+                "After a restart, it may know only those in Cluster:Voters. "
+                + "Check the disk's free space and the data directory's permissions.");
+            node.Warnings.Set(Topics.Addresses, trouble);
         }
     }
 }

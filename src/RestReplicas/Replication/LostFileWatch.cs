@@ -7,8 +7,6 @@ namespace RestReplicas.Replication;
 /// <summary>Takes a node out of its cluster if its database or WAL is deleted (PROTOCOL.md, Disks that fail).</summary>
 internal sealed class LostFileWatch(Node node, DataDirectory directory) : PollingService(TimeSpan.FromSeconds(1))
 {
-    private const string Topic = "files";
-
     private volatile bool _isWalCopied;
 
     protected internal override async Task Poll(CancellationToken stopping)
@@ -25,10 +23,11 @@ internal sealed class LostFileWatch(Node node, DataDirectory directory) : Pollin
         }
 
         var status = node.Status;
-        node.Warnings.Set(
-            Topic,
-            $"'{file}' was deleted, moved or replaced, so this node saves no more writes. {Advise(status)} "
-            + "See 'Deleted files' in docs/operate/troubleshooting.md.");
+        var trouble = new Trouble(
+            $"'{file}' was deleted, moved or replaced, so this node saves no more writes.",
+            $"{Advise(status)} See 'Deleted files' in docs/operate/troubleshooting.md.",
+            Severity.Critical);
+        node.Warnings.Set(Topics.Files, trouble);
         if (!status.IsSoleVoter)
         {
             await node.Transfer(to: null, CancellationToken.None);

@@ -14,6 +14,8 @@ public sealed partial class Node
         LostFile = LostFile,
         Findings = ListFindings(),
         Reach = Reach,
+        Space = Space,
+        Settings = SharedSettings,
         AwaitsVote = AwaitsVote(Status) ? true : null,
         KnownPeers = KnownPeers,
         Folder = DescribeFolder?.Invoke(),
@@ -26,6 +28,10 @@ public sealed partial class Node
         [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
 
     internal PeerReach Reach { get; set; } = new(Reached: [], Blocked: []);
+
+    internal NodeReport.DiskSpace? Space { get; set; }
+
+    internal SharedSettings? SharedSettings { get; set; }
 
     /// <summary>Returns the part of the report that describes the node's folder. Set before the start.</summary>
     internal Func<FolderStatus?>? DescribeFolder { get; set; }
@@ -85,9 +91,10 @@ public sealed partial class Node
     private List<Finding> ListFindings()
     {
         var findings = Warnings.Findings.ToList();
-        if (_lease is { IsConnected: false } && !findings.Exists(finding => finding.Topic.StartsWith("lease", StringComparison.Ordinal)))
+        var hasRedisWarning = findings.Exists(finding => finding.Check == Check.Redis.Name && finding.State == CheckStates.Warning);
+        if (_lease is { IsConnected: false } && !hasRedisWarning)
         {
-            findings.Add(new Finding("lease-connection", CheckStates.Pending, "The node is connecting to Redis."));
+            findings.Add(new Trouble("The node is connecting to Redis.", Severity: Severity.Pending).Under(Topics.LeaseConnection));
         }
 
         return findings;

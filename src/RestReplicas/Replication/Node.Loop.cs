@@ -103,7 +103,7 @@ public sealed partial class Node
         var progress = _store?.Connection.Progress ?? 0;
         Step(new Tick(_now.Clock - _tickAt) { HasStoreAdvanced = progress != _storeProgress, FetchProgress = _fetcher.Progress });
         _storeProgress = progress;
-        Warnings.Set("space", _store is { IsRoomForCopiesScarce: true } && !View.Low ? ViewWarnings.ScarceSpace : null);
+        Warnings.Set(Topics.Space, _store is { IsRoomForCopiesScarce: true } && !View.Low ? ViewWarnings.ScarceSpace : null);
         JoinCheckpoint(isLimited: (View.HeldWork & IoWork.ClientWrites) != IoWork.None);
     }
 

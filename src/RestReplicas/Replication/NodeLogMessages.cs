@@ -14,6 +14,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(40, LogLevel.Information, "Derived from the host name and Cluster:Voters: {Settings}")]
     public static partial void Derived(this ILogger log, DerivedSettings settings);
 
+    [LoggerMessage(42, LogLevel.Information, "{Node} has created the new, empty cluster {Cluster}, with the voters {Voters}")]
+    public static partial void Created(this ILogger log, NodeName node, ClusterId cluster, string voters);
+
     [LoggerMessage(2, LogLevel.Information, "Stopped")]
     public static partial void Stopped(this ILogger log);
 
@@ -99,8 +102,11 @@ internal static partial class NodeLogMessages
     [LoggerMessage(18, LogLevel.Error, "Refused {Peer}: it belongs to another cluster")]
     public static partial void OtherClusterRefused(this ILogger log, NodeName peer);
 
-    [LoggerMessage(35, LogLevel.Warning, "{Sentence}")]
-    public static partial void Warned(this ILogger log, string sentence);
+    [LoggerMessage(35, LogLevel.Warning, "[{Topic}] {Sentence}")]
+    public static partial void Warned(this ILogger log, string topic, string sentence);
+
+    [LoggerMessage(41, LogLevel.Information, "[{Topic}] The warning has ended")]
+    public static partial void WarningEnded(this ILogger log, string topic);
 
     [LoggerMessage(
         36,

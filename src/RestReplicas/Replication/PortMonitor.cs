@@ -23,6 +23,9 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     private readonly ConcurrentDictionary<string, Voter> _voters = [];
     private TimeSpan _dueAt;
 
+    /// <summary>The statuses of the other voters that answered the last check.</summary>
+    internal IEnumerable<PeerStatus> Replies => _voters.Values.Select(voter => voter.Status).OfType<PeerStatus>();
+
     /// <summary>Records that another node has checked this node's port.</summary>
     internal void RecordCall(string caller)
     {
@@ -92,31 +95,32 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     private void Report(Voter voter)
     {
         var own = node.Status.Name;
-        var blocked = $"{own} cannot reach the peer port of {voter.Name}, although that node runs: {voter.Failure}. An election or a "
-            + $"write may need that connection. Let {own} through the firewall of {voter.Name}, or correct the address or credentials.";
-        node.Warnings.Set($"peer-port-{voter.Name}", HasLasted(voter.BlockedSince) ? blocked : null);
-        var (state, sentence) = JudgePublicPort(voter, own);
-        node.Warnings.Report($"public-port-{voter.Name}", state, sentence);
+        var blocked = new Trouble(
+            $"{own} cannot reach the peer port of {voter.Name}, although that node runs: {voter.Failure}.",
+            $"An election or a write may need that connection. Let {own} through the firewall of {voter.Name}, "
+            + "or correct the address or credentials.");
+        node.Warnings.Set(Topics.PeerPort.For(voter.Name), HasLasted(voter.BlockedSince) ? blocked : null);
+        node.Warnings.Set(Topics.PublicPort.For(voter.Name), JudgePublicPort(voter, own));
     }
 
-    private (string State, string? Sentence) JudgePublicPort(Voter voter, NodeName own)
+    private Trouble? JudgePublicPort(Voter voter, NodeName own)
     {
         if (voter is not { PublicClosedSince: { } since, Status: { PublicUrl: { } url, PeerUrl: { } peerUrl } })
         {
-            return (CheckStates.Ok, null);
+            return null;
         }
 
         var problem = $"{own} cannot reach the public port of {voter.Name}: {url} {SocketErrors.Describe(voter.PublicError)}.";
         if (!HasLasted(since))
         {
-            return (CheckStates.Pending, $"{problem} It tries again.");
+            return new(problem, "It tries again.", Severity.Pending);
         }
 
         // Clients may be in another network than the nodes, as with containers.
         var mustReach = writes.OnFollower == OnFollower.Forward || new Uri(url).Host == new Uri(peerUrl).Host;
         return mustReach
-            ? (CheckStates.Warning, $"{problem} Writes go there while that node leads. Open the port, or correct its Node:PublicUrl.")
-            : (CheckStates.Unknown, $"{problem} So it cannot tell whether clients can.");
+            ? new(problem, "Writes go there while that node leads. Open the port, or correct its Node:PublicUrl.")
+            : new(problem, "So it cannot tell whether clients can.", Severity.Unknown);
     }
 
     private sealed class Voter(string name)

@@ -8,8 +8,6 @@ namespace RestReplicas.Replication;
 /// <summary>Saves the revoked keys that this node has heard of, and brings them into the replicated state.</summary>
 internal sealed class RevocationKeeper(Node node, RevokedKeys revoked, PeerClient peers) : PollingService(TimeSpan.FromSeconds(0.25))
 {
-    private const string Topic = "revoked-keys";
-
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -52,11 +50,12 @@ internal sealed class RevocationKeeper(Node node, RevokedKeys revoked, PeerClien
                 revoked.MarkComplete();
             }
 
-            node.Warnings.Set(Topic, null);
+            node.Warnings.Set(Topics.RevokedKeys, null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            node.Warnings.Set(Topic, $"The revoked keys cannot be saved in the data directory, but stay revoked for now: {e.Message}");
+            var trouble = new Trouble($"The revoked keys cannot be saved in the data directory, but stay revoked for now: {e.Message}");
+            node.Warnings.Set(Topics.RevokedKeys, trouble);
         }
     }
 }

@@ -42,7 +42,7 @@ internal static class NodeMetrics
             "1 for each warning that the node has in GET /cluster.",
             unit: null,
             "topic",
-            _ => node.Warnings.Topics.Select(topic => (topic.Replace(' ', '-'), (double?)1)));
+            _ => node.Warnings.WarnedTopics.Select(topic => (topic.Replace(' ', '-'), (double?)1)));
 
         Gauge("ready", "1 if the node can serve reads, as in GET /health/ready.", status => status.WhyNotReady(node.Now) is null ? 1 : 0);
         Gauge("serving", "1 if the node leads and accepts writes.", status => status.Leads ? 1 : 0);

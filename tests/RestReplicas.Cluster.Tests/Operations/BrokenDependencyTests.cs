@@ -1,4 +1,5 @@
 using RestReplicas.Api.Cluster;
+using CheckResult = RestReplicas.Findings.CheckResult;
 
 namespace RestReplicas.Cluster.Tests.Operations;
 

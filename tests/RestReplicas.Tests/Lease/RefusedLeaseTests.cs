@@ -253,11 +253,12 @@ public sealed class RefusedLeaseTests
 
         public ValueTask DisposeAsync() => Lease.DisposeAsync();
 
-        private void Take(string topic, string? sentence)
+        private void Take(Topic topic, Trouble? trouble)
         {
-            if (topic == Topic && CurrentWarning != (sentence ?? ""))
+            var sentence = trouble?.Detail ?? "";
+            if (topic.Name == Topic && CurrentWarning != sentence)
             {
-                Warnings.Enqueue(CurrentWarning = sentence ?? "");
+                Warnings.Enqueue(CurrentWarning = sentence);
             }
         }
     }

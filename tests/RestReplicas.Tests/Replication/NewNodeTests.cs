@@ -72,7 +72,7 @@ public sealed class NewNodeTests
 
         leader.Data.Copies.FreeBytes = freeBytes;
         await learner.CatchesUpWith(leader);
-        Assert.DoesNotContain("snapshot", leader.Node.Warnings.Topics);
+        Assert.DoesNotContain("snapshot", leader.Node.Warnings.WarnedTopics);
     }
 
     private static async Task Write(WebNode leader, string prefix, int count)

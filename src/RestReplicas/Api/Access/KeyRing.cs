@@ -73,6 +73,19 @@ public sealed class KeyRing
         }
     }
 
+    /// <summary>Returns a hash that is equal for two nodes if they accept the same keys with the same rights.</summary>
+    public string Fingerprint()
+    {
+        var lines =
+            from entry in Volatile.Read(ref _entries)
+            let options = entry.Value.Options
+            from key in entry.Value.Keys
+            select $"{entry.Key} {key.Hash} {Normalize(options.Scopes?.ToLowerInvariant())} {Normalize(options.Collections)}";
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines.Order(StringComparer.Ordinal)))));
+
+        static string Normalize(string? list) => string.Join(',', KeyOptions.Split(list).Distinct().Order(StringComparer.Ordinal));
+    }
+
     private static List<string> Describe(FrozenDictionary<string, Entry> before, FrozenDictionary<string, Entry> now)
     {
         var changed = Valid(now).Intersect(Valid(before)).Where(name => !before[name].Keys.SequenceEqual(now[name].Keys));

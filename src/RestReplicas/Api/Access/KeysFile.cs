@@ -30,7 +30,7 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
     /// Reloads a changed file. A key with an empty list of collections can use none. After other errors, the old keys stay valid.
     /// </summary>
     /// <returns>The error in the file; null if there is none.</returns>
-    public string? Refresh()
+    public Trouble? Refresh()
     {
         if (_file is null)
         {
@@ -44,11 +44,11 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
 
         if (_file.Problem is { } problem)
         {
-            return $"{problem.Split(Environment.NewLine)[0]} The previous keys are still valid.";
+            return new(problem.Split(Environment.NewLine)[0], "The previous keys are still valid.");
         }
 
         var error = KeyOptions.FindWithoutCollections(_file.Value).FirstOrDefault();
-        return error is null ? null : $"{_source}: {error} Until then, the key can use no collection.";
+        return error is null ? null : new($"{_source}: {error}", "Until then, the key can use no collection.");
     }
 
     /// <summary>Parses the keys of a file. Throws <see cref="StartupException"/> with a line for each error.</summary>

@@ -63,6 +63,14 @@ public sealed record ClusterNode : NodeReport
     /// <summary>Whether the node answered the status request of the node that serves this response.</summary>
     public bool Reachable { get; init; }
 
+    /// <summary>True if the node is not reachable because it refuses the secret of the node that was asked; otherwise left out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? RefusesSecret { get; init; }
+
+    /// <summary>True for a learner that answers the leader, but not the node that was asked; otherwise left out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HeardByLeader { get; init; }
+
     /// <summary>Whether the node is a voter in the configuration in force. A node that has come back with another disk is not.</summary>
     public bool Voter { get; init; }
 

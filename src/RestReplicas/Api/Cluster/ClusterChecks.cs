@@ -1,7 +1,3 @@
-using RestReplicas.Backups.Restore;
-using RestReplicas.Lease;
-using RestReplicas.Peers;
-
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
@@ -10,14 +6,14 @@ namespace RestReplicas.Api.Cluster;
 /// </summary>
 internal static class ClusterChecks
 {
-    public const string NoBackupYet = "No node knows of a backup yet. A new cluster makes its first one now.";
-
     /// <summary>The largest acceptable lag. A healthy follower is only a heartbeat behind.</summary>
     public const double MaxLagMs = 10_000;
 
     /// <param name="more">Results that only the caller knows.</param>
     public static List<CheckResult> Run(ClusterBody cluster, params IEnumerable<CheckResult> more)
     {
+        // A learner that only the leader reaches has reported nothing, and the leader's view has its checks.
+        cluster = cluster with { Nodes = [.. cluster.Nodes.Where(node => node.HeardByLeader != true)] };
         var ofNodes = cluster.Nodes.SelectMany(node => OfNode(cluster, node));
         var found = Group([.. OfLeader(cluster), .. OfCluster(cluster), .. ofNodes, .. more]).ToLookup(result => result.Name);
         return [.. Check.All.SelectMany(check => found[check.Name].DefaultIfEmpty(WithoutFinding(check, cluster)))];
@@ -27,6 +23,12 @@ internal static class ClusterChecks
     public static IEnumerable<CheckResult> Group(IEnumerable<CheckResult> results) => results
         .GroupBy(result => (result.Name, result.State, result.Detail))
         .Select(same => same.First() with { Nodes = [.. same.SelectMany(result => result.Nodes).Distinct()] });
+
+    public static CheckResult Result(Topic topic, Trouble trouble, params string[] nodes) => trouble.Under(topic).ToResult(nodes);
+
+    private static IEnumerable<Finding> FindingsOf(ClusterNode node) => ReleasedFindings.Complete(node.Findings, node.Warnings);
+
+    private static bool HasEffect(ClusterNode node, string effect) => FindingsOf(node).Any(finding => finding.Effect == effect);
 
     private static CheckResult WithoutFinding(Check check, ClusterBody cluster)
     {
@@ -60,18 +62,21 @@ internal static class ClusterChecks
             yield break;
         }
 
-        var warnings = cluster.Nodes.SelectMany(node => node.Warnings ?? []).ToList();
-        yield return Check.Leader.Warning(cluster.Cluster switch
+        var isHeld = cluster.Nodes.Any(node => HasEffect(node, Effects.HoldsBootstrap));
+        var trouble = cluster.Cluster switch
         {
-            not null => "The cluster has no leader with a majority, so it takes no writes.",
-            _ when warnings.Exists(BootstrapGuard.IsWaiting) => "The cluster has not started, because of its backup location.",
-            _ => "The cluster has not started. For its first start, all voters must run, and reach each other's peer ports.",
-        });
+            not null => new Trouble("The cluster has no leader with a majority, so it takes no writes."),
+            _ when isHeld => new Trouble("The cluster has not started, because of its backup location."),
+            _ => new Trouble(
+                "The cluster has not started.", "For its first start, all voters must run, and reach each other's peer ports."),
+        };
+        yield return Result(Topics.Leader, trouble with { Severity = Severity.Critical });
 
         var candidates = cluster.Nodes.Where(node => node.Reachable && (node.Voter || cluster.Cluster is null)).ToList();
-        if (candidates.Count > 0 && candidates.TrueForAll(node => node.Warnings?.Any(LeaseMonitor.PreventsLeading) == true))
+        if (candidates.Count > 0 && candidates.TrueForAll(node => HasEffect(node, Effects.PreventsLeading)))
         {
-            yield return Check.Leader.Warning("Nobody can lead because of Redis. Repair it, or take Lease:OnLoss out of the settings.");
+            const string Advice = "Repair it, or take Lease:OnLoss out of the settings.";
+            yield return Result(Topics.Leader, new("Nobody can lead because of Redis.", Advice, Severity.Critical));
         }
     }
 
@@ -84,31 +89,32 @@ internal static class ClusterChecks
 
         if (cluster.Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1)
         {
-            yield return Check.Releases.Warning("The nodes have different releases. Install the same on all.");
+            yield return Result(Topics.Level, new("The nodes have different releases.", "Install the same on all."));
         }
         else if (cluster.NextLevel is not null)
         {
-            yield return Check.Releases.Warning("The upgrade is not finished: restreplicas cluster finish-upgrade");
+            const string Finish = "restreplicas cluster finish-upgrade";
+            yield return Result(Topics.Level, new("The upgrade is not finished.", $"To finish it: {Finish}") { Commands = [Finish] });
         }
 
         if (cluster.Nodes.Any(node => node.Backup is not null) && cluster.Nodes.All(node => node.Backup?.At is null))
         {
-            yield return Check.Backups.Warning(NoBackupYet);
+            yield return Result(Topics.FirstBackup, new("No node knows of a backup yet.", "A new cluster makes its first one now."));
         }
     }
 
     private static IEnumerable<CheckResult> OfNode(ClusterBody cluster, ClusterNode node)
     {
-        if (FindIllness(cluster, node) is { } illness)
+        var ofVote = NodeTroubles.OfVote(cluster, node);
+        if (ofVote is not null)
         {
-            yield return Check.Nodes.Warning(illness, node.Name);
+            yield return Result(Topics.Voters, ofVote, node.Name);
         }
 
-        if (cluster.Leader is not null && !node.Voter && (node.AwaitsVote == true || node.ConfiguredVoters?.Contains(node.Name) == true))
+        var mayBeRemoved = ofVote is not null && node is { Reachable: false, RefusesSecret: not true };
+        if (!mayBeRemoved && NodeTroubles.OfHealth(cluster, node) is { } illness)
         {
-            yield return Check.Voters.Warning(
-                "The node does not vote. A new disk gets its vote soon after it has caught up; otherwise use 'cluster promote'.",
-                node.Name);
+            yield return Result(Topics.Node, illness, node.Name);
         }
 
         var others = cluster.Nodes.Where(other => other is { Reachable: true, Voter: true } && other.Name != node.Name);
@@ -117,21 +123,11 @@ internal static class ClusterChecks
             yield return Check.PeerPorts.Result(CheckStates.Pending, "The node has not reached all other voters yet.", node.Name);
         }
 
-        var findings = node.Findings ?? node.Warnings?.Select(warning => new Finding(Topic: "", CheckStates.Warning, warning));
-        foreach (var (topic, state, detail) in findings ?? [])
+        foreach (var finding in FindingsOf(node))
         {
-            yield return Check.Of(topic).Result(state, detail, node.Name);
+            // A later release may have checks that this one lacks. Their findings still show.
+            var check = Check.All.FirstOrDefault(known => known.Name == finding.Check) ?? Check.Nodes;
+            yield return finding.ToResult(finding.About ?? node.Name) with { Name = check.Name };
         }
     }
-
-    private static string? FindIllness(ClusterBody cluster, ClusterNode node) => node switch
-    {
-        { Reachable: false } =>
-            "The node does not answer. Its log or console output may say why. For a systemd service, run: journalctl -u restreplicas",
-        { Damage: { } damage } => $"The node's state is damaged: {damage}",
-        { Draining: true } => "The node is stopping.",
-        { LagMs: not < MaxLagMs } when cluster.Leader is not null =>
-            $"The node has not caught up with the leader. {node.LastError}".TrimEnd(),
-        _ => null,
-    };
 }

@@ -18,6 +18,9 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     /// </summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>The time limit for a learner that only the leader has named. It is asked after all other nodes.</summary>
+    private static readonly TimeSpan LearnerTimeout = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private long _startedAt;
     private Task<ClusterBody>? _next;
@@ -47,9 +50,11 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     private async Task<ClusterBody> Collect()
     {
         var own = node.Status;
-        var answers = await AskAll(own);
+        var known = await AskAll(own);
+        var leader = known.Select(a => a.Status).Where(s => s?.Role == "leader").MaxBy(s => s!.Term);
+        var learners = leader?.Followers.ExceptBy(known.Select(a => a.Name), learner => learner.Name) ?? [];
+        List<Answer> answers = [.. known, .. await Task.WhenAll(learners.Select(AskLearner))];
         var reached = answers.Select(a => a.Status).OfType<PeerStatus>().ToList();
-        var leader = reached.Where(s => s.Role == "leader").MaxBy(s => s.Term);
         var voters = (leader ?? reached.Where(s => s.Voters is not null).MaxBy(s => s.Term))?.Voters ?? [];
         var committed = reached.Max(s => s.Commit);
 
@@ -68,10 +73,10 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             Voters: voters.Count,
             Quorum: voters.Count > 0 && up.Count >= majority,
             Tolerates: FaultTolerance.CountConnected(tolerates, majority, up, (from, to) => from.Reach?.Blocked.Contains(to.Name) == true),
-            Nodes: [.. answers.Select(a => Describe(a.Name, a.Status, voters, committed))])
+            Nodes: [.. answers.OrderBy(a => a.Name, StringComparer.Ordinal).Select(a => Describe(a, voters, committed))])
         {
             Name = options.Name,
-            Neighbours = neighbours.Known is { Count: > 0 } known ? known : null,
+            Neighbours = neighbours.Known is { Count: > 0 } neighbouring ? neighbouring : null,
             Level = level,
             NextLevel = readByAll > level ? readByAll : null,
             Invocation = Environment.GetEnvironmentVariable("INVOCATION_ID"),
@@ -79,8 +84,18 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         return cluster with { Checks = ClusterChecks.Run(cluster) };
     }
 
-    private Task<(string Name, PeerStatus? Status)[]> AskAll(NodeStatus own) =>
-        Task.WhenAll(Names(own).Select(async name => (name.Value, name == own.Name ? node.Report : await Ask(name))));
+    private Task<Answer[]> AskAll(NodeStatus own) =>
+        Task.WhenAll(Names(own).Select(async name => new Answer(name.Value, name == own.Name ? node.Report : await Ask(name))));
+
+    /// <summary>Followers send learners nothing, so a firewall between them is no fault.</summary>
+    private async Task<Answer> AskLearner(PeerStatus.FollowerStatus learner)
+    {
+        var isHeard = learner.LastAnswerMs < ClusterChecks.MaxLagMs;
+        var status = isHeard && Uri.TryCreate(learner.PeerUrl, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            ? await peers.GetStatus(url, LearnerTimeout, CancellationToken.None)
+            : null;
+        return new Answer(learner.Name, status?.Name == learner.Name ? status : null) { OfLeader = isHeard ? learner : null };
+    }
 
     /// <summary>
     /// A known node at a former address of this one does not take its row. An unknown node does, because its warning may be about its name.
@@ -97,13 +112,29 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         return other == node.Status.Name || peers.UrlOf(other) is not null ? null : status;
     }
 
-    private static ClusterNode Describe(
-        string name, PeerStatus? status, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed) =>
-        status is null ? new(name) { Voter = voters.Any(v => v.Name == name) } : new(status)
+    private ClusterNode Describe(Answer answer, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed)
+    {
+        var (name, status) = answer;
+        if (status is null)
+        {
+            return new(name)
+            {
+                Voter = voters.Any(v => v.Name == name),
+                RefusesSecret = peers.RefusesSecret(new NodeName(name)) ? true : null,
+                HeardByLeader = answer.OfLeader is null ? null : true,
+                PublicUrl = answer.OfLeader?.PublicUrl,
+                LagEntries = Lag(answer.OfLeader?.Match),
+            };
+        }
+
+        return new(status)
         {
             Voter = voters.Any(v => v.Name == name && v.Disk == status.Disk),
-            LagEntries = Position.TryParse(status.Applied, out var applied) ? Math.Max(0, (committed ?? 0) - applied.Index) : null,
+            LagEntries = Lag(Position.TryParse(status.Applied, out var applied) ? applied.Index : null),
         };
+
+        long? Lag(long? index) => index is { } known ? Math.Max(0, (committed ?? 0) - known) : null;
+    }
 
     private static IEnumerable<NodeName> Names(NodeStatus own) =>
         own.ConfiguredVoters
@@ -112,4 +143,11 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             .Append(own.Name)
             .Distinct()
             .OrderBy(name => name.Value, StringComparer.Ordinal);
+
+    /// <param name="Status">Null if the node has not answered.</param>
+    private sealed record Answer(string Name, PeerStatus? Status)
+    {
+        /// <summary>The leader's report of a learner that has recently answered it.</summary>
+        public PeerStatus.FollowerStatus? OfLeader { get; init; }
+    }
 }

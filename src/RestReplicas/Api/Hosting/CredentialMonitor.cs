@@ -33,20 +33,18 @@ internal sealed class CredentialMonitor(
     private void Poll()
     {
         credentials.Refresh();
-        node.Warnings.Set("revocation-list", revocations.Refresh());
-        node.Warnings.Set("keys", keys.Refresh());
+        node.Warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Trouble(ofList) : null);
+        node.Warnings.Set(Topics.Keys, keys.Refresh());
         _folder?.Refresh();
 
-        var problems = credentials.Problems.ToList();
-        var fileWarning = problems.Count > 0 ? $"{string.Join(' ', problems)} The previous content stays in use." : null;
-        node.Warnings.Set("credential-files", fileWarning);
-
-        var advice = string.Join(' ', credentials.FindAdvice());
-        node.Warnings.Set("credentials", advice.Length > 0 ? advice : null);
-        node.Warnings.Set("forwarding", credentials.ForwardingProblem);
+        var ofFiles = Trouble.Join([.. credentials.Problems.Select(problem => new Trouble(problem))]);
+        var stillInUse = $"{ofFiles?.Advice} The previous content stays in use.".TrimStart();
+        node.Warnings.Set(Topics.CredentialFiles, ofFiles is null ? null : ofFiles with { Advice = stillInUse });
+        node.Warnings.Set(Topics.Credentials, Trouble.Join([.. credentials.FindAdvice()]));
+        node.Warnings.Set(Topics.Forwarding, credentials.ForwardingProblem is { } ofForwarding ? new Trouble(ofForwarding) : null);
         foreach (var (name, expires, lifetime) in credentials.Certificates)
         {
-            node.Warnings.Set($"certificate-{name}", WarningOf(name, expires, lifetime));
+            node.Warnings.Set(Topics.Certificate.For(name), WarningOf(name, expires, lifetime));
         }
     }
 
@@ -68,7 +66,7 @@ internal sealed class CredentialMonitor(
         return left < WarnBefore && left < lifetime * WarnBeforePart;
     }
 
-    internal static string? WarningOf(string name, DateTime expires, TimeSpan lifetime)
+    internal static Trouble? WarningOf(string name, DateTime expires, TimeSpan lifetime)
     {
         var (whose, setting) = name switch
         {
@@ -82,11 +80,11 @@ internal sealed class CredentialMonitor(
         var end = CertificateErrors.At(expires);
         if (expires <= DateTime.UtcNow)
         {
-            return $"{whose} expired at {end}. Replace the file of {setting}: no restart is needed. {renewal}";
+            return new($"{whose} expired at {end}.", $"Replace the file of {setting}: no restart is needed. {renewal}");
         }
 
         return EndsSoon(expires, lifetime)
-            ? $"{whose} expires at {end}. Replace the file of {setting} by then: no restart is needed. {renewal}"
+            ? new($"{whose} expires at {end}.", $"Replace the file of {setting} by then: no restart is needed. {renewal}")
             : null;
     }
 }

@@ -8,8 +8,6 @@ namespace RestReplicas.Api.LeaderRouting;
 /// </summary>
 public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
 {
-    private const string Topic = "leader-port";
-
     /// <summary>
     /// The time before a port counts as closed. It exceeds the handover of a stopping leader, which closes its client port first.
     /// </summary>
@@ -19,12 +17,13 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
     private volatile ClosedPort? _closed;
     private bool _isWatching;
 
-    public static string Describe(string leader, string url) =>
-        $"{leader} leads, but cannot be reached at its address for clients, {url}. Open that port in the firewall, or correct its "
-        + $"Node:PublicUrl or certificate. To let another node lead now, restart {leader}: it hands over as it stops.";
+    public static Trouble Describe(string leader, string url) => new(
+        $"{leader} leads, but cannot be reached at its address for clients, {url}.",
+        "Open that port in the firewall, or correct its Node:PublicUrl or certificate. "
+        + $"To let another node lead now, restart {leader}: it hands over as it stops.");
 
     /// <summary>Returns the cause and the way out; null unless this leader's port is known to be closed.</summary>
-    public string? ObstacleOf(NodeAddress leader) => _closed is { } closed && closed.Leader == leader ? closed.Description : null;
+    public string? ObstacleOf(NodeAddress leader) => _closed is { } closed && closed.Leader == leader ? closed.Trouble.Detail : null;
 
     /// <summary>Probes the leader after a failed request, until it answers or no longer leads.</summary>
     public void Suspect(NodeAddress leader)
@@ -64,8 +63,8 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
     private void Publish(ClosedPort? closed)
     {
         _closed = closed;
-        node.Warnings.Set(Topic, closed?.Description);
+        node.Warnings.Set(Topics.LeaderPort, closed?.Trouble);
     }
 
-    private sealed record ClosedPort(NodeAddress Leader, string Description);
+    private sealed record ClosedPort(NodeAddress Leader, Trouble Trouble);
 }

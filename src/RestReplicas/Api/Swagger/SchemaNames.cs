@@ -51,6 +51,7 @@ internal static class SchemaNames
         [typeof(EventHistoryBody)] = "EventHistory",
         [typeof(EventHistoryItem)] = "EventHistoryItem",
         [typeof(FindQuery)] = "FindQuery",
+        [typeof(NodeReport.DiskSpace)] = "DiskSpace",
         [typeof(Finding)] = "Finding",
         [typeof(FolderStatus)] = "FolderStatus",
         [typeof(CopyProgress)] = "CopyProgress",

@@ -11,8 +11,6 @@ namespace RestReplicas.Backups.Archiving;
 /// </summary>
 internal sealed class LogArchiver(BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time)
 {
-    public const string Topic = "log";
-
     /// <summary>The number of <see cref="BackupOptions.LogEvery"/> periods after which a follower lists the files again.</summary>
     private const int FollowerPollEvery = 6;
 
@@ -49,14 +47,14 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
             _reporter.LostAt = _reporter.LostAt > FirstNeeded(state.Id) ? _reporter.LostAt : 0;
             _reporter.Report(state.Id, _key, new(isOwnHistory ? now - state.Staleness : null, state.Applied));
             ForgetOldFiles(state.Id);
-            node.Warn(Topic, null);
+            node.Warn(Topics.Log, null);
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested) // no failure here may stop the node
         {
             var next = isLast
                 ? "The node stops, so its last writes are only on the nodes' disks."
                 : "It tries again, and keeps the log until then, up to Storage:LogBytes.";
-            node.Warn(Topic, $"This node cannot write the log to {options.To}: {e.Message} {next}");
+            node.Warn(Topics.Log, new($"This node cannot write the log to {options.To}: {e.Message}", next));
             _reporter.WithdrawIfUnreached(state.Id, _key);
         }
 

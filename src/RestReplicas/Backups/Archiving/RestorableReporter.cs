@@ -6,8 +6,6 @@ namespace RestReplicas.Backups.Archiving;
 /// <summary>Reports up to which time a restore with this node's key has all writes, and warns of gaps in the archived log.</summary>
 internal sealed class RestorableReporter(BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time)
 {
-    private const string Topic = "log gap";
-
     /// <summary>The time in which an operator changes the key on all nodes, and they notice it and make a backup with it.</summary>
     private static readonly TimeSpan KeyChangeTime = TimeSpan.FromMinutes(15);
 
@@ -32,7 +30,7 @@ internal sealed class RestorableReporter(BackupOptions options, IBackupNode node
 
         location.GapAt = plan?.Backup.Record.Id == id && reached < location.Archived ? reached + 1 : 0;
         _keysDifferSince = IsGapOfKeys(id, key) ? _keysDifferSince ?? time.GetTimestamp() : null;
-        node.Warn(Topic, Warning());
+        node.Warn(Topics.LogGap, Warning());
     }
 
     /// <summary>After a failure, files may be known to be lost that could not be written again, or the key may be new.</summary>
@@ -57,19 +55,22 @@ internal sealed class RestorableReporter(BackupOptions options, IBackupNode node
             || location.Logs.Any(file => file.Covers(location.GapAt) && own.HasOtherKey(file, key.Fingerprint));
     }
 
-    private string? Warning()
+    private Trouble? Warning()
     {
         var isKeyChanging = _keysDifferSince is { } since && time.GetElapsedTime(since) < KeyChangeTime;
         if (location.GapAt > 0 && !isKeyChanging)
         {
-            return $"The log in {options.To} cannot be restored with this node's key from entry {location.GapAt} on: files are missing or "
-                + "damaged, or have another key. A backup within an hour ends that. Check that nothing else removes files there, and that "
-                + "all nodes have the same Backups:KeyFile.";
+            return new(
+                $"The log in {options.To} cannot be restored with this node's key from entry {location.GapAt} on: files are missing or "
+                + "damaged, or have another key.",
+                "A backup within an hour ends that. Check that nothing else removes files there, and that all nodes have the same "
+                + "Backups:KeyFile.");
         }
 
-        return LostAt == 0 ? null
-            : $"Log files have disappeared from {options.To}, from entry {LostAt} on. This node has written them again. Check that "
-                + "nothing else removes files there, such as a job that deletes *.log. This warning ends with the next backup.";
+        return LostAt == 0 ? null : new(
+            $"Log files have disappeared from {options.To}, from entry {LostAt} on.",
+            "This node has written them again. Check that nothing else removes files there, such as a job that deletes *.log. "
+            + "This warning ends with the next backup.");
     }
 }
 

@@ -12,8 +12,6 @@ namespace RestReplicas.Backups.Archiving;
 internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions cluster, Node node, RevokedKeys revoked)
     : PollingService(TimeSpan.FromSeconds(0.25))
 {
-    private const string Topic = "revoked-keys-backup";
-
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     /// <summary>The time after which the node warns, because a network disk may never respond.</summary>
@@ -61,8 +59,8 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
 
     private void Report(string? failure)
     {
-        var warning = $"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}";
-        node.Warnings.Set(Topic, failure is not null && revoked.All.Count > _archived ? warning : null);
+        var warning = new Trouble($"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}");
+        node.Warnings.Set(Topics.RevokedKeysBackup, failure is not null && revoked.All.Count > _archived ? warning : null);
     }
 
     /// <summary>Returns why it has failed; null if it has not.</summary>

@@ -12,12 +12,8 @@ namespace RestReplicas.Backups.Restore;
 /// </summary>
 internal sealed class BootstrapGuard : BackgroundService
 {
-    private const string Waits = "This node has no data, and starts no empty cluster";
-
     /// <summary>The warning until the first check has ended.</summary>
-    public const string Checks = "This node has no data, and is checking whether its backup location has any.";
-
-    private const string Topic = "bootstrap";
+    private static readonly Trouble Checking = new(ReleasedFindings.ChecksLocation) { Effect = Effects.ChecksLocation };
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
@@ -43,14 +39,12 @@ internal sealed class BootstrapGuard : BackgroundService
         node.StartsWithBootstrapHeld = options.IsGuarded;
     }
 
-    public static bool IsWaiting(string warning) => warning.StartsWith(Waits, StringComparison.Ordinal);
-
     /// <summary>Runs after the node has started, and before peers can ask for its status.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         if (_options.IsGuarded && _node.Status.View.Configuration is null)
         {
-            _node.Warnings.Set(Topic, Checks);
+            _node.Warnings.Set(Topics.Bootstrap, Checking);
         }
 
         return base.StartAsync(cancellationToken);
@@ -75,7 +69,7 @@ internal sealed class BootstrapGuard : BackgroundService
         if (_node.Status.View.Configuration is not null)
         {
             _node.HoldBootstrap(false);
-            _node.Warnings.Set(Topic, null);
+            _node.Warnings.Set(Topics.Bootstrap, null);
             _permits.Revoke();
         }
     }
@@ -104,17 +98,20 @@ internal sealed class BootstrapGuard : BackgroundService
         var isJoining = !_cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
         if (isJoining || File.Exists(_permits.StartEmpty))
         {
-            _node.Warnings.Set(Topic, null);
+            _node.Warnings.Set(Topics.Bootstrap, null);
             return !isJoining;
         }
 
         var obstacle = await FindObstacle(stop);
-        _node.Warnings.Set(Topic, obstacle is null ? null : Warning(obstacle));
-        return obstacle is null && replies.All(reply => reply?.Warnings.Any(warning => warning == Checks || IsWaiting(warning)) == false);
+        _node.Warnings.Set(Topics.Bootstrap, obstacle);
+        return obstacle is null && replies.All(reply => reply is not null && !Holds(reply));
     }
 
-    /// <summary>Returns why an empty cluster might hide data, as what follows the location's name; null if it cannot.</summary>
-    private async Task<string?> FindObstacle(CancellationToken stop)
+    private static bool Holds(PeerStatus peer) => ReleasedFindings.Complete(peer.Findings, peer.Warnings)
+        .Any(finding => finding.Effect is Effects.ChecksLocation or Effects.HoldsBootstrap);
+
+    /// <summary>Returns why an empty cluster might hide data; null if it cannot.</summary>
+    private async Task<Trouble?> FindObstacle(CancellationToken stop)
     {
         if (_listing is not { IsCompleted: false })
         {
@@ -126,19 +123,21 @@ internal sealed class BootstrapGuard : BackgroundService
             var catalog = await _listing.WaitAsync(ListingTimeout, stop);
             if (catalog.MayHaveData)
             {
-                const string OfAnother = " If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
+                const string OfAnother = "If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
                     + "location or name.";
-                return $"has backups of '{_cluster.Name}'.{(_permits.IsFirstStart ? OfAnother : "")}";
+                return Warning($"has backups of '{_cluster.Name}'.", _permits.IsFirstStart ? OfAnother : null);
             }
 
             var mayBeNew = _options.GuardBootstrap == BootstrapGuardMode.UnlessEmpty || _permits.IsFirstStart;
             return catalog.Clusters.Count > 0 || mayBeNew
                 ? null
-                : $"has no backups of '{_cluster.Name}', although this node is not new. Check the location, and that its disk is mounted.";
+                : Warning(
+                    $"has no backups of '{_cluster.Name}', although this node is not new.",
+                    "Check the location, and that its disk is mounted.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StartupException or TimeoutException)
         {
-            return $"cannot be read: {e.Message.TrimEnd('.')}. The node keeps trying.";
+            return Warning($"cannot be read: {e.Message.TrimEnd('.')}.", "The node keeps trying.");
         }
     }
 
@@ -153,9 +152,18 @@ internal sealed class BootstrapGuard : BackgroundService
             : new Catalog(await store.ListAll(_cluster.Name, stop), DateTime.UtcNow);
     }
 
-    private string Warning(string obstacle) =>
-        $"{Waits}, because {_options.To} {obstacle} If other nodes still have their data, start them. "
-        + "To restore the backups, run 'restreplicas recover' for one node: with sudo for a service, or else in the stopped node's folder, "
-        + "or in a container with its volume and settings. "
-        + $"To start empty this once, run as root or as the node's user: touch {ShellWord.Of(_permits.StartEmpty)}";
+    /// <param name="obstacle">What follows the location's name.</param>
+    private Trouble Warning(string obstacle, string? firstAdvice)
+    {
+        const string Recover = "restreplicas recover";
+        var startEmpty = $"touch {ShellWord.Of(_permits.StartEmpty)}";
+        var advice = $"{firstAdvice} If other nodes still have their data, start them. To restore the backups, run '{Recover}' for one "
+            + "node: with sudo for a service, or else in the stopped node's folder, or in a container with its volume and settings. "
+            + $"To start empty this once, run as root or as the node's user: {startEmpty}";
+        return new($"{ReleasedFindings.HoldsBootstrap}, because {_options.To} {obstacle}", advice.TrimStart(), Severity.Critical)
+        {
+            Effect = Effects.HoldsBootstrap,
+            Commands = [Recover, startEmpty],
+        };
+    }
 }

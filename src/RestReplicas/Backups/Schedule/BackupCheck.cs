@@ -12,8 +12,6 @@ namespace RestReplicas.Backups.Schedule;
 internal sealed class BackupCheck(
     BackupOptions options, IBackupNode node, LocationCache location, IBackupStore store, Catalog catalog, long archived)
 {
-    private const string Topic = "restore";
-
     private bool IsDue => options.CheckEvery > TimeSpan.Zero
         && !(node.LastCheck is { } last && last <= catalog.Now && last + options.CheckEvery > catalog.Now + options.Every);
 
@@ -35,10 +33,10 @@ internal sealed class BackupCheck(
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
             var finding = e is BackupYieldedException ? "could not check" : "cannot restore";
-            node.Warn(
-                Topic,
-                $"This node {finding} {name} from {options.To}: {e.Message} It tries again with the next backup, and removes no "
-                + "older one until then, unless Backups:CheckEvery is 0.");
+            var trouble = new Trouble(
+                $"This node {finding} {name} from {options.To}: {e.Message}",
+                "It tries again with the next backup, and removes no older one until then, unless Backups:CheckEvery is 0.");
+            node.Warn(Topics.Restore, trouble);
             return false;
         }
 
@@ -49,15 +47,15 @@ internal sealed class BackupCheck(
             if (made is not null || name == own.Backups[0].Name) // after a damaged backup, the next one is checked, too
             {
                 node.LastCheck = catalog.Now;
-                node.Warn(Topic, null);
+                node.Warn(Topics.Restore, null);
             }
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            node.Warn(
-                Topic,
-                $"This node can restore {name} from {options.To}, but not the log after {previous}: {e.Message} Check that nothing else "
-                + "changes or removes files there. It checks again with the next backup.");
+            var trouble = new Trouble(
+                $"This node can restore {name} from {options.To}, but not the log after {previous}: {e.Message}",
+                "Check that nothing else changes or removes files there. It checks again with the next backup.");
+            node.Warn(Topics.Restore, trouble);
         }
 
         return true;

@@ -11,8 +11,6 @@ namespace RestReplicas.Backups.Schedule;
 /// </summary>
 internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, LocationCache location)
 {
-    private const string Topic = "old backups";
-
     /// <summary>The longest time that writing a file can take. Older unfinished files were left by nodes that stopped.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(2);
 
@@ -47,10 +45,10 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Loc
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            node.Warn(
-                Topic,
-                $"This node cannot remove old backups from {options.To}: {e.Message} Or let the storage remove them, and "
-                + "set Backups:Keep to 10000.");
+            var trouble = new Trouble(
+                $"This node cannot remove old backups from {options.To}: {e.Message}",
+                "Or let the storage remove them, and set Backups:Keep to 10000.");
+            node.Warn(Topics.OldBackups, trouble);
             return false;
         }
     }
@@ -73,7 +71,7 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Loc
 
         await store.RemoveUnfinished(location.Name, catalog.Now - MaxDuration, stop);
         await location.Refresh(store, stop);
-        node.Warn(Topic, null);
+        node.Warn(Topics.OldBackups, null);
         return old.Count > 0;
     }
 }

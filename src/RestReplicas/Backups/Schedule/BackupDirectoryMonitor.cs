@@ -1,6 +1,5 @@
 using RestReplicas.Backups.Locations;
 using RestReplicas.Common;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Backups.Schedule;
@@ -9,8 +8,6 @@ namespace RestReplicas.Backups.Schedule;
 internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, ScheduledBackups backups)
     : PollingService(TimeSpan.FromSeconds(3))
 {
-    private const string Topic = "backup-directory";
-
     private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
 
     private DirectoryPlace? _place;
@@ -22,9 +19,10 @@ internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, S
             return;
         }
 
-        var hangs = $"'{directory}' does not respond, so this node makes no backups. Check its server, and mount its disk again.";
+        var hangs = new Trouble(
+            $"'{directory}' does not respond, so this node makes no backups.", "Check its server, and mount its disk again.");
         var looking = Task.Run(() => DirectoryPlaces.Of(directory), CancellationToken.None);
-        await using (new Timer(_ => node.Warnings.Set(Topic, hangs), null, ResponseLimit, Timeout.InfiniteTimeSpan))
+        await using (new Timer(_ => node.Warnings.Set(Topics.BackupDirectory, hangs), null, ResponseLimit, Timeout.InfiniteTimeSpan))
         {
             await ((Task)looking).WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -43,13 +41,15 @@ internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, S
         }
 
         _place = place;
-        var sentence = place switch
+        node.Warnings.Set(Topics.BackupDirectory, place switch
         {
-            DirectoryPlace.ThisMachine => $"'{directory}' is on this machine's own disk, so the backups there are lost with the machine. "
-                + "Unless you copy them elsewhere, mount a network disk there, or set Backups:To to an S3 bucket.",
-            DirectoryPlace.Unknown => $"The file system of '{directory}' does not show whether the backups survive this machine.",
+            DirectoryPlace.ThisMachine => new(
+                $"'{directory}' is on this machine's own disk, so the backups there are lost with the machine.",
+                "Unless you copy them elsewhere, mount a network disk there, or set Backups:To to an S3 bucket.",
+                Severity.Note),
+            DirectoryPlace.Unknown => new(
+                $"The file system of '{directory}' does not show whether the backups survive this machine.", Severity: Severity.Unknown),
             _ => null,
-        };
-        node.Warnings.Report(Topic, place == DirectoryPlace.ThisMachine ? CheckStates.Note : CheckStates.Unknown, sentence);
+        });
     }
 }

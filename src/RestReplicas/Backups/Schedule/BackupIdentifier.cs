@@ -7,8 +7,6 @@ namespace RestReplicas.Backups.Schedule;
 /// <summary>Opens the backups that have no record, because an earlier release made them, and writes their records.</summary>
 internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time)
 {
-    private const string Topic = "unknown backups";
-
     /// <summary>The time after which a backup is opened again, if the storage or this node's disk failed.</summary>
     private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
 
@@ -57,11 +55,18 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
         || failure.Key != key
         || (!failure.IsFinal && time.GetElapsedTime(failure.At) >= RetryAfter);
 
-    private void Warn(List<BackupName> names) => node.Warn(
-        Topic,
-        names.Count == 0 ? null
-            : $"This node cannot tell which cluster made {names.Count} of the backups in {options.To}, so it keeps them and their "
-                + $"log. {names[0]}: {_failures[names[0]].Reason} If you do not need them: {RemovalCommand.For(options, [], names)}");
+    private void Warn(List<BackupName> names) => node.Warn(Topics.UnknownBackups, names.Count == 0 ? null : Describe(names));
+
+    private Trouble Describe(List<BackupName> names)
+    {
+        var removal = RemovalCommand.For(options, [], names);
+        return new(
+            $"This node cannot tell which cluster made {names.Count} of the backups in {options.To}, so it keeps them and their log.",
+            $"{names[0]}: {_failures[names[0]].Reason} If you do not need them: {removal}")
+        {
+            Commands = [removal],
+        };
+    }
 
     private sealed record Failure(string Reason, BackupKey Key, long At, bool IsFinal);
 }

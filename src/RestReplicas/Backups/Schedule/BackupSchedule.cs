@@ -14,8 +14,6 @@ namespace RestReplicas.Backups.Schedule;
 internal sealed partial class BackupSchedule(
     BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
 {
-    public const string Topic = "backup";
-
     /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
     private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
 
@@ -112,7 +110,7 @@ internal sealed partial class BackupSchedule(
         }
         else if (_failedAt is null)
         {
-            node.Warn(Topic, null);
+            node.Warn(Topics.Backup, null);
         }
 
         await _identifier.Identify(store, key, _ => true, stop);
@@ -189,7 +187,7 @@ internal sealed partial class BackupSchedule(
             LogMade(log, made, options.To!, Now - begun);
             _dueSince = null;
             _failedAt = null;
-            node.Warn(Topic, null);
+            node.Warn(Topics.Backup, null);
             Report(state);
             _cleaner.Request(made);
         }
@@ -256,8 +254,8 @@ internal sealed partial class BackupSchedule(
     private void Fail(Exception e)
     {
         Interlocked.Increment(ref _failures);
-        var advice = e is LocationFullException && node.State is { } state ? _others.AdviceForSpace(state.Id) : "";
-        node.Warn(Topic, $"This node cannot make backups in {options.To}: {e.Message}{advice}");
+        var advice = e is LocationFullException && node.State is { } state ? _others.AdviceForSpace(state.Id) : null;
+        node.Warn(Topics.Backup, new($"This node cannot make backups in {options.To}: {e.Message}", advice));
     }
 
     private void Report(BackupNodeState state)

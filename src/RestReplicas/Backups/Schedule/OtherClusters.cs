@@ -9,8 +9,6 @@ namespace RestReplicas.Backups.Schedule;
 /// </summary>
 internal sealed class OtherClusters(BackupOptions options, IBackupNode node, LocationCache location)
 {
-    private const string Topic = "other clusters", RecordsTopic = "backup records";
-
     /// <summary>The most lost clusters that a warning names.</summary>
     private const int MaxNamed = 5;
 
@@ -59,11 +57,11 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         var catalog = location.Backups;
         var start = new EmptyStart(catalog, id);
         WarnsOfLoss = start.Lost.Any();
-        node.Warn(Topic, WarningOfLoss(start) ?? (catalog.Find(id) is { } own ? Warning(catalog, own, start) : null));
+        node.Warn(Topics.OtherClusters, WarningOfLoss(start) ?? (catalog.Find(id) is { } own ? Warning(catalog, own, start) : null));
     }
 
     /// <summary>After a restore, the parent's backups take room that <c>Backups:Keep</c> does not free.</summary>
-    public string AdviceForSpace(ClusterId id)
+    public string? AdviceForSpace(ClusterId id)
     {
         var catalog = location.Backups;
         var others = catalog.Clusters.Where(other => other.Id != id).ToList();
@@ -71,12 +69,12 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         List<BackupName> older = [.. ended.SelectMany(other => other.Backups.Skip(1)).Select(backup => backup.Name)];
         if (older.Count > 0)
         {
-            return " Backups:Keep does not count the backups of the clusters before this one. If their newest states are enough: "
+            return "Backups:Keep does not count the backups of the clusters before this one. If their newest states are enough: "
                 + RemovalCommand.For(options, [], older);
         }
 
         var count = others.Sum(other => other.Backups.Count);
-        return count == 0 ? "" : $" {count} of the backups there are other clusters', and Backups:Keep does not count them.";
+        return count == 0 ? null : $"{count} of the backups there are other clusters', and Backups:Keep does not count them.";
     }
 
     /// <summary>Lists the logs, too: all data of a young cluster may have come after its only backup.</summary>
@@ -108,7 +106,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
     }
 
-    private string? WarningOfLoss(EmptyStart start)
+    private Trouble? WarningOfLoss(EmptyStart start)
     {
         if (start.WorthRestoring.Take(MaxNamed).ToList() is not [var lost, .. var more])
         {
@@ -116,14 +114,21 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
 
         var others = more.Count == 0 ? "" : $" It also lacks the data of {string.Join(" and ", more.Select(other => other.Id))}.";
-        return $"This cluster began empty, although {options.To} {(lost.HasBackupWithData ? "has" : "may have")} data of an earlier one. "
-            + $"That is the cluster {lost.Id}, with the same Cluster:Name.{others} If the nodes have lost their disks, stop them, move "
-            + $"their data directories aside, and restore that data with 'recover --from {ShellWord.Of(options.To!)} --line {lost.Id}'. "
-            + "It lacks what was written here since. If the other cluster still runs, give this one another Backups:To. "
-            + $"To accept the loss, which deletes nothing, run on one node: touch {ShellWord.Of(node.AcceptanceFile)}";
+        var recover = $"recover --from {ShellWord.Of(options.To!)} --line {lost.Id}";
+        var accept = $"touch {ShellWord.Of(node.AcceptanceFile)}";
+        return new(
+            $"This cluster began empty, although {options.To} {(lost.HasBackupWithData ? "has" : "may have")} data of an earlier one.",
+            $"That is the cluster {lost.Id}, with the same Cluster:Name.{others} If the nodes have lost their disks, stop them, move "
+            + $"their data directories aside, and restore that data with '{recover}'. It lacks what was written here since. "
+            + "If the other cluster still runs, give this one another Backups:To. "
+            + $"To accept the loss, which deletes nothing, run on one node: {accept}",
+            Severity.Critical)
+        {
+            Commands = [$"restreplicas {recover}", accept],
+        };
     }
 
-    private string? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
+    private Trouble? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
     {
         var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
         if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault(other => !start.IsGivenUp(other)) is { } rival)
@@ -132,15 +137,23 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
             var condition = own.IsRestored || own.IsKnownToHaveDocuments ? "" : ", or when this cluster has a backup with documents";
             var advice = "If one of them is a copy, give it another Backups:To. If the other one has ended, this warning ends within "
                 + $"{Succession.InactiveBackups + 1} periods{condition}.";
-            return $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
-                + $"--line {own.Id}. {advice}";
+            return new(
+                $"{options.To} also has files of the cluster {rival.Id}, with the same Cluster:Name, so a restore of this cluster needs "
+                + $"--line {own.Id}.",
+                advice);
         }
 
-        return others.Find(other => Succession.Inactivity(own, other) >= Retention.MaxInactivity(options)) is { } inactive
-            ? $"The cluster {inactive.Id} has written nothing to {options.To} during {Retention.MaxInactivity(options)} backups of "
-                + "this one. Its newest backup and the log after it are kept, because it may be alive. If you do not need them: "
-                + Removal(inactive)
-            : null;
+        if (others.Find(other => Succession.Inactivity(own, other) >= Retention.MaxInactivity(options)) is not { } inactive)
+        {
+            return null;
+        }
+
+        return new(
+            $"The cluster {inactive.Id} has written nothing to {options.To} during {Retention.MaxInactivity(options)} backups of this one.",
+            $"Its newest backup and the log after it are kept, because it may be alive. If you do not need them: {Removal(inactive)}")
+        {
+            Commands = [Removal(inactive)],
+        };
     }
 
     private string Removal(ArchivedCluster cluster) => RemovalCommand.For(
@@ -154,11 +167,12 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         try
         {
             await write();
-            node.Warn(RecordsTopic, null);
+            node.Warn(Topics.BackupRecords, null);
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            node.Warn(RecordsTopic, $"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
+            var trouble = new Trouble($"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
+            node.Warn(Topics.BackupRecords, trouble);
         }
     }
 }

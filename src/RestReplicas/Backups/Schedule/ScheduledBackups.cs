@@ -91,14 +91,14 @@ public sealed class ScheduledBackups : BackgroundService
         await WaitForLeader();
         var backupLimit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);
         var tick = _options.Every / 10 < Tick ? _options.Every / 10 : Tick;
-        var backups = Repeat(_schedule.Poll, tick, BackupSchedule.Topic, backupLimit, stoppingToken);
+        var backups = Repeat(_schedule.Poll, tick, Topics.Backup, backupLimit, stoppingToken);
         await Task.WhenAll(backups, _archiving ?? Task.CompletedTask);
     }
 
     private async Task ArchiveLog(CancellationToken stop)
     {
         await WaitForLeader();
-        await Repeat(token => _archiver.Poll(isLast: false, token), _options.LogEvery, LogArchiver.Topic, LogLimit, stop);
+        await Repeat(token => _archiver.Poll(isLast: false, token), _options.LogEvery, Topics.Log, LogLimit, stop);
     }
 
     private async Task ArchiveLastWrites(Task archiving, CancellationToken limit)
@@ -110,8 +110,8 @@ public sealed class ScheduledBackups : BackgroundService
         }
         catch (Exception) when (limit.IsCancellationRequested)
         {
-            _node.Warnings.Set(
-                LogArchiver.Topic, $"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
+            var trouble = new Trouble($"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
+            _node.Warnings.Set(Topics.Log, trouble);
         }
     }
 
@@ -120,13 +120,14 @@ public sealed class ScheduledBackups : BackgroundService
         await _node.WaitForStatus(status => status.Leads || status.LeaderElsewhere is not null, Tick, CancellationToken.None);
 
     /// <summary>Polls until the node stops, and warns of a poll that takes too long. A network disk may never respond.</summary>
-    private async Task Repeat(Func<CancellationToken, Task> poll, TimeSpan interval, string topic, TimeSpan limit, CancellationToken stop)
+    private async Task Repeat(Func<CancellationToken, Task> poll, TimeSpan interval, Topic topic, TimeSpan limit, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval);
-        using var late = new Timer(_ => _node.Warnings.Set(
-            topic,
-            $"This node has been working on one {topic} file in {_options.To} for longer than {limit}, and starts no other until "
-            + "that one has ended. Check that this machine can reach the storage."));
+        var tooLong = new Trouble(
+            $"This node has been working on one {topic.Name} file in {_options.To} for longer than {limit}, and starts no other until "
+            + "that one has ended.",
+            "Check that this machine can reach the storage.");
+        using var late = new Timer(_ => _node.Warnings.Set(topic, tooLong));
         try
         {
             do

@@ -156,14 +156,18 @@ public sealed class NodeCredentials
     }
 
     /// <summary>Problems of the credentials in use, one sentence each.</summary>
-    internal IEnumerable<string> FindAdvice()
+    internal IEnumerable<Trouble> FindAdvice()
     {
         // Do not check files in containers, which get secrets with mode 444 and have no other users. .NET's images set this variable.
         var isInContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";
         var secrets = isInContainer ? [] : SecretFiles();
         foreach (var file in secrets.OfType<string>().Distinct().Where(FilePermissions.AreOpenToOthers))
         {
-            yield return $"'{file}' contains a secret that other users of this machine can read: chmod o= {ShellWord.Quoted(file)}";
+            var chmod = $"chmod o= {ShellWord.Quoted(file)}";
+            yield return new($"'{file}' contains a secret that other users of this machine can read.", $"To change that: {chmod}")
+            {
+                Commands = [chmod],
+            };
         }
 
         (string?, CertificateWithKey?)[] certificates = [(_tls.Certificate, _forClients?.Value), (_tls.PeerCertificate, _forPeers?.Value)];
@@ -171,9 +175,11 @@ public sealed class NodeCredentials
         {
             if (file is not null && certificate?.NotSent is { } left)
             {
-                yield return $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), "
-                    + $"because this machine trusts a root without it. Clients and nodes that trust only {left.Issuer} refuse this node. "
-                    + $"For this process, set SSL_CERT_FILE and SSL_CERT_DIR to root certificates without {left.Subject}.";
+                yield return new(
+                    $"'{file}' contains a certificate that is not sent ({left.Subject}, from {left.Issuer}), "
+                    + "because this machine trusts a root without it.",
+                    $"Clients and nodes that trust only {left.Issuer} refuse this node. "
+                    + $"For this process, set SSL_CERT_FILE and SSL_CERT_DIR to root certificates without {left.Subject}.");
             }
         }
     }

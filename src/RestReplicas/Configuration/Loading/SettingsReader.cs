@@ -77,7 +77,7 @@ public sealed class SettingsReader(IConfiguration configuration)
         // them would let everybody in; others may belong to other programs.
         foreach (var name in configuration.GetChildren().Select(c => c.Key).Where(IsMeantForAccess))
         {
-            Refuse(name, $"is not a setting. Did you mean {name.Replace("_", "__", StringComparison.Ordinal)}?");
+            Refuse(name, $"is not a setting. Did you mean {WithDoubleUnderscores(name)}?");
         }
 
         foreach (var child in configuration.GetChildren().Where(c => c.GetChildren().Any()))
@@ -90,9 +90,30 @@ public sealed class SettingsReader(IConfiguration configuration)
         }
     }
 
+    /// <summary>
+    /// Returns the environment variables that name a setting with one underscore. One in capitals, such as NODE_NAME, probably belongs to
+    /// another program, and counts only if that setting has no value.
+    /// </summary>
+    public static IEnumerable<string> FindIgnored(IConfiguration configuration) =>
+        from variable in configuration.GetChildren().Select(child => child.Key)
+        where MeantSetting(variable) is { } key && (variable.Any(char.IsLower) || !configuration.GetSection(key).Exists())
+        select variable;
+
+    public static string WithDoubleUnderscores(string variable) => variable.Replace("_", "__", StringComparison.Ordinal);
+
     private static bool IsMeantForAccess(string name) =>
-        name.Split('_') is [var section, var setting, ..] && section.Equals(nameof(Settings.Access), StringComparison.OrdinalIgnoreCase)
-        && typeof(AccessOptions).GetProperties().Any(p => p.Name.Equals(setting, StringComparison.OrdinalIgnoreCase));
+        MeantSetting(name)?.StartsWith($"{nameof(Settings.Access)}:", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the key that a variable would set with two underscores; null if it is like no setting.</summary>
+    private static string? MeantSetting(string variable)
+    {
+        const BindingFlags AnyCase = BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase;
+        return variable.Split('_') is [var first, var second, ..]
+            && typeof(Settings).GetProperty(first, AnyCase) is { } section
+            && section.PropertyType.GetProperty(second, AnyCase) is { } setting
+            ? $"{section.Name}:{setting.Name}"
+            : null;
+    }
 
     private void Bind(object options, PropertyInfo property, IConfigurationSection value, string key)
     {

@@ -58,14 +58,14 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
         ShortHistories = collections.Count;
         if (collections.Count == 0)
         {
-            node.Warnings.Set("history", null);
+            node.Warnings.Set(Topics.History, null);
             return;
         }
 
         var names = string.Join(", ", collections.Take(MaxNames)) + (collections.Count > MaxNames ? " and others" : "");
-        node.Warnings.Set(
-            "history",
-            $"The history of {names} was cut to less than a day on this node, so earlier mistakes cannot be undone here. "
-            + "Give it more disk space: set a larger History:Bytes, or free space on the nodes' disks.");
+        var trouble = new Trouble(
+            $"The history of {names} was cut to less than a day on this node, so earlier mistakes cannot be undone here.",
+            "Give it more disk space: set a larger History:Bytes, or free space on the nodes' disks.");
+        node.Warnings.Set(Topics.History, trouble);
     }
 }

@@ -11,12 +11,12 @@ internal static class VotersSetting
         var isCatchingUp = status.View is { LeaderHeard: true, Freshness: null };
         if (!isCatchingUp)
         {
-            warnings.Set("voters-setting", FindProblem(status, known));
+            warnings.Set(Topics.VotersSetting, FindProblem(status, known));
         }
     }
 
     /// <summary>Returns the warning, with the setting to use; null if the setting names another voter, or there is only one.</summary>
-    private static string? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
+    private static Trouble? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
     {
         if (status.View.Configuration?.Voters is not { Count: > 1 } voters)
         {
@@ -35,7 +35,9 @@ internal static class VotersSetting
             : "Cluster:Voters names none of the other voters, so this node might not find its cluster after losing its disk.";
         var urls = known.Append(new PeerAddress(status.Name, status.Address.PeerUrl)).ToDictionary(peer => peer.Name, peer => peer.Url);
         var settings = voters.Select(voter => $"Cluster__Voters__{voter.Name}={urls.GetValueOrDefault(voter.Name, "ITS_PEER_URL")}");
-        return $"{problem} Replace the setting with {string.Join(' ', settings.Order(StringComparer.Ordinal))} and restart the node. "
-            + "With a cluster's folder, 'restreplicas cluster deploy' does that.";
+        return new(
+            problem,
+            $"Replace the setting with {string.Join(' ', settings.Order(StringComparer.Ordinal))} and restart the node. "
+            + "With a cluster's folder, 'restreplicas cluster deploy' does that.");
     }
 }

@@ -22,12 +22,12 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
 
         if (original is not null)
         {
-            throw new StartupException(CopyOf(original));
+            throw new StartupException(CopyOf(original).Detail);
         }
     }
 
     /// <summary>Returns the problem with this node's name, and how to fix it; null if the name is correct.</summary>
-    public async Task<string?> FindProblem(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
+    public async Task<Trouble?> FindProblem(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
     {
         if (VotesAs(configuration, disk) is { } name)
         {
@@ -36,9 +36,10 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
                 return CopyOf(original);
             }
 
-            return $"The disk in '{node.DataDirectory}' votes as {name}, and this node is called {_self}{CaseHint(name.Value)}, "
-                + $"so it does not vote. Set Node:Name={name}: "
-                + "that is a setting and need not be the host's name, and addresses may change at any time.";
+            return new(
+                $"The disk in '{node.DataDirectory}' votes as {name}, and this node is called {_self}{CaseHint(name.Value)}, "
+                + "so it does not vote.",
+                $"Set Node:Name={name}: that is a setting and need not be the host's name, and addresses may change at any time.");
         }
 
         if (options.VoterNames.Contains(_self) || !options.Voters.Keys.Any(DiffersOnlyInCase))
@@ -46,8 +47,10 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
             return null;
         }
 
-        return $"Cluster:Voters names {string.Join(", ", options.VoterNames)}, and this node is called {_self}{CaseHint(node.Name)}, "
-            + "so it is none of them. Write the name in the same way in Node:Name and Cluster:Voters.";
+        return new(
+            $"Cluster:Voters names {string.Join(", ", options.VoterNames)}, and this node is called {_self}{CaseHint(node.Name)}, "
+            + "so it is none of them.",
+            "Write the name in the same way in Node:Name and Cluster:Voters.");
     }
 
     /// <summary>The URL that <c>Cluster:Voters</c> has for this node's name. Null if there is none, or if it is this node's own.</summary>
@@ -83,7 +86,7 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
 
     private string CaseHint(string name) => DiffersOnlyInCase(name) ? " (only upper and lower case differ)" : "";
 
-    private string CopyOf(PeerStatus original) =>
-        $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: "
-        + "a disk votes once. Start this node with an empty directory; it then gets the data from the leader.";
+    private Trouble CopyOf(PeerStatus original) => new(
+        $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: a disk votes once.",
+        "Start this node with an empty directory; it then gets the data from the leader.");
 }

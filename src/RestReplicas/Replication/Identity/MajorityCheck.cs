@@ -22,7 +22,7 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         $"restreplicas recover --data {data ?? "ITS_DATA_DIRECTORY"} --name {name}";
 
     /// <summary>Returns the warning; null if there is a leader, or if a majority of the voters can elect one.</summary>
-    public async Task<string?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
+    public async Task<Trouble?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
     {
         var withoutLeader = NodeClock.Elapsed - (status.LeaderKnownAt ?? _startedAt);
         if (status.View.LeaderHeard || status.Yields is not null || withoutLeader < AskAfter)
@@ -33,14 +33,22 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var inForce = status.View.Configuration?.Voters.Select(voter => voter.Name) ?? [];
         var others = status.ConfiguredVoters.Union(inForce).Where(name => name != status.Name);
         var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, Timeout, stopping)));
-        var countsAbsent = withoutLeader >= AbsentAfter;
-        return Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
+        var refusing = others.Where(peers.RefusesSecret).Select(name => name.Value).Order(StringComparer.Ordinal).ToList();
+        var countsAbsent = withoutLeader >= AbsentAfter || refusing.Count > 0;
+        var trouble = Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
+        return trouble is not null && refusing.Count > 0 ? DescribeRefusal(refusing) : trouble;
     }
+
+    /// <summary>Advises no recovery: a node that refuses the secret runs, and may have a majority and newer data.</summary>
+    private static Trouble DescribeRefusal(List<string> refusing) => new(
+        $"This node has no leader, because its Cluster:Secret is refused by {string.Join(" and ", refusing)}.",
+        "Give all nodes the same Cluster:Secret or Cluster:SecretFile. No data is lost.",
+        Severity.Critical);
 
     /// <param name="others">The replies of the other nodes.</param>
     /// <param name="urlsOf">Returns the addresses at which a node was asked.</param>
     /// <param name="countsAbsent">Whether voters that do not answer count as lost.</param>
-    internal static string? Describe(
+    internal static Trouble? Describe(
         PeerStatus own, IReadOnlyList<PeerStatus> others, Func<NodeName, IReadOnlyList<Uri>> urlsOf, string data, bool countsAbsent)
     {
         var nodes = others.Prepend(own).ToList();
@@ -64,7 +72,8 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
             + "Then move the other nodes' data directories aside, and start all.";
         if (voters.Count - lost.Count < majority)
         {
-            return $"No leader can be elected, because the disks of {Names(lost)} are lost. Unless you can put them back, {advice}";
+            var ofDisks = $"No leader can be elected, because the disks of {Names(lost)} are lost.";
+            return new(ofDisks, $"Unless you can put them back, {advice}", Severity.Critical) { Commands = [command] };
         }
 
         if (voters.Count - lost.Count - absent.Count >= majority)
@@ -81,10 +90,10 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
             : $"Start the voters that are stopped, or repair the network. If an address is missing or outdated, {UpdateVoters}";
         if (countsAbsent)
         {
-            return $"{problem} {remedy} Only if those disks are lost for good, {advice}";
+            return new(problem, $"{remedy} Only if those disks are lost for good, {advice}", Severity.Critical) { Commands = [command] };
         }
 
-        return withoutAddress > 0 ? $"{problem} {remedy}" : null;
+        return withoutAddress > 0 ? new(problem, remedy, Severity.Critical) : null;
     }
 
     /// <summary>Sorts the URLs, which take turns, because every change of a warning is logged.</summary>

@@ -76,19 +76,19 @@ internal sealed class NodeIdentity(
             for (var first = true; ; first = false)
             {
                 var yields = await Related.Check(status(), first, stopping);
-                warnings.Set("related", yields);
-                if (yields != lastReason)
+                warnings.Set(Topics.Related, yields);
+                if (yields?.Detail != lastReason)
                 {
-                    lastReason = yields;
-                    yieldChanged(yields);
+                    lastReason = yields?.Detail;
+                    yieldChanged(lastReason);
                 }
 
                 // Under a wrong name, a node would count its own disk as absent.
                 var nameProblem = await _diskName.FindProblem(status().View.Configuration, status().Disk, stopping);
-                warnings.Set("name", nameProblem);
-                warnings.Set("majority", nameProblem is null ? await _majority.FindProblem(status(), report(), stopping) : null);
+                warnings.Set(Topics.Name, nameProblem);
+                warnings.Set(Topics.Majority, nameProblem is null ? await _majority.FindProblem(status(), report(), stopping) : null);
                 await Related.LearnOrigin(status(), stopping);
-                warnings.Set("lineage", Related.WriteProblem);
+                warnings.Set(Topics.Lineage, Related.WriteProblem);
                 await Related.WaitForNextCheck(stopping);
             }
         }

@@ -32,7 +32,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     public bool Enabled => options.Yield == YieldToRelated.Automatic;
 
     /// <summary>Why the last attempt to write the lineage failed; null if it did not.</summary>
-    public string? WriteProblem { get; private set; }
+    public Trouble? WriteProblem { get; private set; }
 
     /// <summary>The recorded origin of a cluster; null if it is unknown.</summary>
     public ClusterLineage? LineageOf(ClusterId? cluster) => _lineage is { } known && known.Cluster == cluster ? known : null;
@@ -135,7 +135,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     /// <param name="first">
     /// The first check since the start. It asks all known nodes, not only those that belong to another cluster.
     /// </param>
-    public async Task<string?> Check(NodeStatus status, bool first, CancellationToken stopping)
+    public async Task<Trouble?> Check(NodeStatus status, bool first, CancellationToken stopping)
     {
         if (!Enabled || status.View.Configuration is not { } configuration)
         {
@@ -169,7 +169,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     private IReadOnlyList<NodeName> Others(ClusterConfiguration configuration) =>
         [.. configuration.Voters.Select(v => v.Name).Union(options.VoterNames).Where(name => name != self)];
 
-    private string? YieldsToRestored(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
+    private Trouble? YieldsToRestored(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
     {
         var lineage = LineageOf(configuration.Cluster);
         var restored = related.Where(s => s.Status.RestoredFrom.Contains(configuration.Cluster)).ToList();
@@ -194,12 +194,14 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         }
 
         var other = inPlace?.NameAndUrl ?? "Another node";
-        return $"{other} runs a cluster that was restored from this one's data and has taken its place. "
-            + $"To join it, stop this node, empty '{directory.Root}', and start it again. "
-            + "(Cluster:Yield=Never lets this node continue with its old data.)";
+        return new(
+            $"{other} runs a cluster that was restored from this one's data and has taken its place.",
+            $"To join it, stop this node, empty '{directory.Root}', and start it again. "
+            + "(Cluster:Yield=Never lets this node continue with its old data.)",
+            Severity.Critical);
     }
 
-    private string? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
+    private Trouble? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
     {
         var lineage = LineageOf(configuration.Cluster);
         var originals = related.Where(s => lineage?.RestoredFrom.Contains(s.Cluster) ?? false).ToList();
@@ -215,9 +217,11 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
             return null;
         }
 
-        return $"The cluster that this one was restored from still runs: {string.Join(", ", originals.Select(s => s.NameAndUrl))}. "
-            + "To let this one take its place, stop those nodes and empty their data directories. "
-            + "To run both, recover the backup again under another Cluster:Name.";
+        return new(
+            $"The cluster that this one was restored from still runs: {string.Join(", ", originals.Select(s => s.NameAndUrl))}.",
+            "To let this one take its place, stop those nodes and empty their data directories. "
+            + "To run both, recover the backup again under another Cluster:Name.",
+            Severity.Critical);
     }
 
     /// <summary>
@@ -268,8 +272,9 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            WriteProblem = $"This node cannot record in '{directory.Root}' what it knows of a restored cluster, and keeps trying: "
-                + $"{e.Message} Check the disk's free space and the directory's permissions.";
+            WriteProblem = new(
+                $"This node cannot record in '{directory.Root}' what it knows of a restored cluster, and keeps trying: {e.Message}",
+                "Check the disk's free space and the directory's permissions.");
         }
     }
 

@@ -1,69 +1,67 @@
 using System.Collections.Immutable;
-using RestReplicas.Peers;
 
 namespace RestReplicas.Replication.Status;
 
 /// <summary>
-/// Problems that an operator should fix, with one message per topic. Each new message is logged, and <c>GET /cluster</c> shows it until the
-/// problem ends. Can be used from any thread.
+/// The findings of this node, one for each topic. <c>GET /cluster</c> shows each until it ends. Warnings are logged when they begin, change
+/// and end. Can be used from any thread.
 /// </summary>
 public sealed class NodeWarnings(ILogger log)
 {
     private readonly Lock _lock = new();
-    private readonly ConcurrentDictionary<string, Finding> _remarks = [];
-    private volatile ImmutableSortedDictionary<string, string> _current = ImmutableSortedDictionary<string, string>.Empty;
-    private volatile IReadOnlyList<string> _sentences = [];
+    private volatile ImmutableSortedDictionary<string, Finding> _current = ImmutableSortedDictionary<string, Finding>.Empty;
+    private volatile IReadOnlyList<string> _messages = [];
 
-    /// <summary>Called after every change, on the thread that made it.</summary>
+    /// <summary>Called after every change of a warning, on the thread that made it.</summary>
     public Action? Changed { get; set; }
 
-    /// <summary>The current messages. The list is the same object until something changes.</summary>
-    public IReadOnlyList<string> Messages => _sentences;
+    /// <summary>The texts of the warnings, at which released tools fail. The list is the same object until a warning changes.</summary>
+    public IReadOnlyList<string> Messages => _messages;
 
-    /// <summary>The topics that have a message now.</summary>
-    public IEnumerable<string> Topics => _current.Keys;
+    /// <summary>The topics that have a warning now.</summary>
+    public IEnumerable<string> WarnedTopics => _current.Values.Where(IsWarning).Select(warning => warning.Topic);
 
-    /// <summary>The warnings, and then the remarks.</summary>
-    public IEnumerable<Finding> Findings => _current
-        .Select(warning => new Finding(warning.Key, CheckStates.Warning, warning.Value))
-        .Concat(_remarks.Values.OrderBy(remark => remark.Topic, StringComparer.Ordinal));
+    /// <summary>The warnings, and then the other findings.</summary>
+    public IEnumerable<Finding> Findings => _current.Values.OrderByDescending(IsWarning);
 
-    /// <summary>
-    /// Sets a finding in any state. Only warnings are logged and are among the <see cref="Messages"/>, at which released tools fail.
-    /// </summary>
-    public void Report(string topic, string state, string? sentence)
+    /// <param name="trouble">Replaces the topic's finding. Null ends it.</param>
+    public void Set(Topic topic, Trouble? trouble)
     {
-        Set(topic, state == CheckStates.Warning ? sentence : null);
-        if (state == CheckStates.Warning || sentence is null)
-        {
-            _remarks.TryRemove(topic, out _);
-        }
-        else
-        {
-            _remarks[topic] = new Finding(topic, state, sentence);
-        }
-    }
-
-    /// <param name="topic">A new message replaces the previous one of its topic. Topics are labels of a metric, so rename none.</param>
-    /// <param name="sentence">The problem, and the setting or command that fixes it. Null: there is no problem.</param>
-    public void Set(string topic, string? sentence)
-    {
-        if (_current.GetValueOrDefault(topic) == sentence)
+        var before = _current.GetValueOrDefault(topic.Name);
+        var finding = trouble?.Under(topic);
+        if ((before?.State, before?.Detail) == (finding?.State, finding?.Detail))
         {
             return;
         }
 
+        var concernsWarning = IsWarning(before) || IsWarning(finding);
         lock (_lock)
         {
-            _current = sentence is null ? _current.Remove(topic) : _current.SetItem(topic, sentence);
-            _sentences = [.. _current.Values];
+            _current = finding is null ? _current.Remove(topic.Name) : _current.SetItem(topic.Name, finding);
+            if (concernsWarning)
+            {
+                _messages = [.. _current.Values.Where(IsWarning).Select(warning => warning.Detail)];
+            }
         }
 
-        if (sentence is not null)
+        if (concernsWarning)
         {
-            log.Warned(sentence);
+            Log(topic, finding);
+            Changed?.Invoke();
         }
+    }
 
-        Changed?.Invoke();
+    private static bool IsWarning(Finding? finding) => finding?.State == CheckStates.Warning;
+
+    private void Log(Topic topic, Finding? finding)
+    {
+        if (IsWarning(finding))
+        {
+            log.Warned(topic.Name, finding!.Detail);
+        }
+        else
+        {
+            log.WarningEnded(topic.Name);
+        }
     }
 }

@@ -26,6 +26,11 @@ internal sealed class ViewLog(NodeName name, ILogger log)
             _loggedLease = view.Lease.State;
         }
 
+        if (before.Configuration is null && view is { Role: Role.Leader, Configuration: { } first })
+        {
+            log.Created(name, first.Cluster, string.Join(", ", first.Voters.Select(voter => voter.Name)));
+        }
+
         if (before.Role != Role.Leader && view.Role == Role.Leader)
         {
             log.Elected(name, view.Term, view.Last);
@@ -48,11 +53,15 @@ internal sealed class ViewLog(NodeName name, ILogger log)
         {
             log.Follows(name, leader, view.Term);
         }
-        else if (before.LeaderHeard && !view.LeaderHeard && before is { Role: not Role.Leader, Leader: { } silent })
+        else if (HasLostLeader(before, view) && hasReplica && before is { Role: not Role.Leader, Leader: { } silent })
         {
             log.LeaderSilent(name, silent);
         }
     }
+
+    /// <summary>A new term is a handover or an election, which have their own messages.</summary>
+    private static bool HasLostLeader(ReplicaView before, ReplicaView view) =>
+        before.LeaderHeard && !view.LeaderHeard && view.Term == before.Term;
 
     private bool TryAddReason(string reason) => _reasonsOfSeries.Count < MaxReasons && _reasonsOfSeries.Add(reason);
 }

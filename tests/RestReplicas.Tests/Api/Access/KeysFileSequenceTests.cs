@@ -48,7 +48,7 @@ public sealed class KeysFileSequenceTests : FolderTest
             {
                 Assert.Equal(
                     isBroken || next.Values.Any(entry => entry.Collections.Reaches.Length == 0),
-                    file.Refresh()?.Contains(path, StringComparison.Ordinal) ?? false);
+                    file.Refresh()?.Detail.Contains(path, StringComparison.Ordinal) ?? false);
             }
 
             foreach (var name in Names)

@@ -41,9 +41,27 @@ public sealed class ClusterCheckTests
     [Fact]
     public void Redis_is_named_if_it_keeps_all_voters_from_leading()
     {
-        var cluster = ClusterOf(node => node with { Warnings = ["Until then nobody can become leader (Lease:OnLoss is StepDown)."] });
+        var finding = new Trouble("Any words.") { Effect = Effects.PreventsLeading }.Under(Topics.Lease);
+        var cluster = ClusterOf(node => node with { Findings = [finding] });
 
         Assert.Contains("- Nobody can lead because of Redis.", Print(ClusterChecks.Run(cluster with { Leader = null })));
+    }
+
+    [Fact]
+    public void A_removed_voter_has_one_finding_with_both_remedies_whether_it_runs_or_not()
+    {
+        foreach (var runs in (bool[])[true, false])
+        {
+            var cluster = ClusterOf(node => node.Name == "n3"
+                ? node with { Voter = false, Reachable = runs, ConfiguredVoters = runs ? Names : null }
+                : node with { ConfiguredVoters = Names });
+
+            var finding = Assert.Single(ClusterChecks.Run(cluster), check => check.State == "warning");
+
+            Assert.Equal(["n3"], finding.Nodes);
+            Assert.Equal(["restreplicas cluster promote n3"], finding.Commands);
+            Assert.Contains("If you have removed it, take it out of Cluster:Voters", finding.Advice, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
@@ -83,6 +101,8 @@ public sealed class ClusterCheckTests
     [InlineData("ext4", DriveType.Fixed, "rw", "ThisMachine")]
     [InlineData("nfs4", DriveType.Network, "rw,clientaddr=10.0.0.1,addr=10.0.0.9", "Network")]
     [InlineData("nfs4", DriveType.Network, "rw,clientaddr=10.0.0.1,addr=10.0.0.1", "ThisMachine")]
+    [InlineData("nfs4", DriveType.Network, "rw,port=2049,clientaddr=127.0.0.1,addr=127.0.0.1", "ThisMachine")]
+    [InlineData("nfs4", DriveType.Network, "rw,port=20385,clientaddr=127.0.0.1,addr=127.0.0.1", "Network")] // Amazon EFS
     [InlineData("fuse.sshfs", DriveType.Ram, "rw", "Unknown")]
     public void Backups_survive_their_machine_only_on_another_ones_share(string format, DriveType type, string options, string place) =>
         Assert.Equal(place, DirectoryPlaces.Of("/mnt/backups", format, type, [$"source /mnt {format} {options} 0 0"]).ToString());

@@ -113,7 +113,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
 
             // A poll that is under way may have read entries that are trimmed by now. It must have failed before the storage is back.
             await Eventually.Holds(() => !hasGap || node.Node.Store!.Log.FirstEntry() > archived + 1);
-            node.Node.Warnings.Set(LogArchiver.Topic, null);
+            node.Node.Warnings.Set(Topics.Log, null);
 
             // Read the warnings directly, because the status has the earlier warning until the node publishes the next one.
             await Eventually.Holds(() => node.Node.Warnings.Messages.Any(warning => warning.ContainsAll("cannot write the log")));

@@ -147,7 +147,7 @@ public sealed class EmptyStartCaseTests
         Assert.All(_site.Clusters, cluster => Assert.Contains("also has files", WarningOf(cluster.Nodes[0]), StringComparison.Ordinal));
     }
 
-    private static string WarningOf(SimNode node) => node.Warnings.GetValueOrDefault("other clusters", "");
+    private static string WarningOf(SimNode node) => node.Warnings.GetValueOrDefault(Topics.OtherClusters, "");
 
     /// <param name="days">With 0, the only backup is empty, and the document is in the archived log.</param>
     private async Task<SimCluster> LoseCluster(int days)

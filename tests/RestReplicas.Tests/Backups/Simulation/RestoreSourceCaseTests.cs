@@ -188,7 +188,7 @@ public sealed class RestoreSourceCaseTests
         cluster.Start();
         await _site.Settle();
 
-        Assert.All(cluster.Nodes, node => Assert.Contains("recover --data", node.Warnings[ForkDetector.Topic], StringComparison.Ordinal));
+        Assert.All(cluster.Nodes, node => Assert.Contains("recover --data", node.Warnings[Topics.Fork], StringComparison.Ordinal));
         Assert.All(cluster.Nodes, node => Assert.Null(node.RestorableUntil));
         AssertResult(3, 1 + writes, await _site.Recover(), "two histories", "of the later history");
 

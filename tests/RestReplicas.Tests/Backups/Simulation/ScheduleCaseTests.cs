@@ -115,7 +115,7 @@ public sealed class ScheduleCaseTests
         await WriteForDays(cluster, 4);
         Location.Capacity = 3;
         await WriteForDays(cluster, 1);
-        Assert.Contains("lower Backups:Keep", cluster.Nodes[0].Warnings["backup"], StringComparison.Ordinal);
+        Assert.Contains("lower Backups:Keep", cluster.Nodes[0].Warnings[Topics.Backup], StringComparison.Ordinal);
 
         cluster.Options = cluster.Options with { Keep = 1 };
         cluster.Start();
@@ -136,7 +136,7 @@ public sealed class ScheduleCaseTests
         var child = _site.Start(await _site.Recover());
         await WriteForDays(child, 2);
 
-        var named = child.Nodes[0].Warnings["backup"].Split("rm -rf ")[1].Split(' ');
+        var named = child.Nodes[0].Warnings[Topics.Backup].Split("rm -rf ")[1].Split(' ');
         Assert.Equal(2, named.Count(Location.Files.Remove));
         await _site.Pass(TimeSpan.FromHours(1));
         Assert.Equal(Location.Now.Day, child.BackupTimes[^1].Day);
@@ -155,7 +155,7 @@ public sealed class ScheduleCaseTests
 
         node.HasRoomForCheck = false;
         await WriteForDays(cluster, 2);
-        Assert.Contains("no space", node.Warnings["restore"], StringComparison.Ordinal);
+        Assert.Contains("no space", node.Warnings[Topics.Restore], StringComparison.Ordinal);
         Assert.Equal(5, BackupDays.Count);
 
         node.HasRoomForCheck = true;
@@ -203,7 +203,7 @@ public sealed class ScheduleCaseTests
 
         await _site.PassDays(1);
         Assert.Null(cluster.Nodes[0].LastCheck);
-        Assert.Contains(reason, cluster.Nodes[0].Warnings["restore"], StringComparison.Ordinal);
+        Assert.Contains(reason, cluster.Nodes[0].Warnings[Topics.Restore], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -130,7 +130,7 @@ internal sealed class SimChecks
 
     private void WarnsOfItsOtherHistory(SimCluster cluster)
     {
-        var warning = cluster.Nodes.Count(node => node.Warnings.ContainsKey(ForkDetector.Topic));
+        var warning = cluster.Nodes.Count(node => node.Warnings.ContainsKey(Topics.Fork));
         Assert.True(warning == 0 || cluster.Undone.Count > 0, $"{cluster} has one history, and warns of another");
         if (HasTwoHistories(cluster) && (_accidents & (Accidents.Outages | Accidents.LostFiles | Accidents.EarlierRelease)) == 0)
         {
@@ -228,7 +228,7 @@ internal sealed class SimChecks
         // A node that has just started cannot tell that clocks were set back.
         var hasJustStarted = _accidents.HasFlag(Accidents.WrongClocks)
             && cluster.Started > Location.Now - (cluster.Options.Every * periods);
-        var warns = cluster.Nodes.Exists(node => node.Warnings.ContainsKey(BackupSchedule.Topic));
+        var warns = cluster.Nodes.Exists(node => node.Warnings.ContainsKey(Topics.Backup));
         Assert.True(isRecent || hasJustStarted || warns, $"{cluster} has no backup of the last period, and no warning");
     }
 

@@ -35,7 +35,7 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public LogArchiver Archiver { get; }
 
-    public Dictionary<string, string> Warnings { get; } = [];
+    public Dictionary<Topic, string> Warnings { get; } = [];
 
     public KnownBackup? Newest { get; private set; }
 
@@ -136,12 +136,12 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public void KeepLogAfter(long index) => KeepsLogAfter = index;
 
-    public void Warn(string topic, string? sentence)
+    public void Warn(Topic topic, Trouble? trouble)
     {
         Warnings.Remove(topic);
-        if (sentence is not null)
+        if (trouble is not null)
         {
-            Warnings[topic] = sentence;
+            Warnings[topic] = trouble.Detail;
         }
     }
 

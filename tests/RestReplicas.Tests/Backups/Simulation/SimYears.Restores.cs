@@ -67,7 +67,7 @@ internal sealed partial class SimYears
 
     private async Task FollowForkWarning()
     {
-        if (_used.Nodes.Exists(node => node.Warnings.ContainsKey(ForkDetector.Topic)))
+        if (_used.Nodes.Exists(node => node.Warnings.ContainsKey(Topics.Fork)))
         {
             await _used.Stop();
             await RecoverOwnDisk();

@@ -139,7 +139,7 @@ public sealed class CredentialFileTests : FolderTest
         Array.ForEach(files, file => File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead));
         var credentials = new NodeCredentials(new() { Certificate = _authority.Certificate("n1"), Key = _authority.Key("n1") }, new() { SecretFile = secret });
 
-        Assert.Equal(files.Select(file => $"chmod o= '{file}'"), credentials.FindAdvice().Select(sentence => sentence.Split(": ")[1]));
+        Assert.Equal(files.Select(file => $"chmod o= '{file}'"), credentials.FindAdvice().SelectMany(trouble => trouble.Commands!));
         Array.ForEach(files, file => File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead));
         Assert.Empty(credentials.FindAdvice());
     }
@@ -156,7 +156,7 @@ public sealed class CredentialFileTests : FolderTest
         Assert.Empty(Read().FindAdvice());
 
         File.AppendAllText(_authority.Certificate("n1"), File.ReadAllText(other.Certificate("n2")));
-        Assert.Contains("CN=n2, from CN=other intermediate", Assert.Single(Read().FindAdvice()), StringComparison.Ordinal);
+        Assert.Contains("CN=n2, from CN=other intermediate", Assert.Single(Read().FindAdvice()).Problem, StringComparison.Ordinal);
     }
 
     /// <summary>No node can be replaced before the others trust the authority that its certificate will come from.</summary>
@@ -196,8 +196,8 @@ public sealed class CredentialFileTests : FolderTest
         var (name, expires, lifetime) = Assert.Single(Read().Certificates);
 
         Assert.Equal(between.NotAfter.ToUniversalTime(), expires);
-        Assert.Contains("Tls:Certificate", CredentialMonitor.WarningOf(name, expires, lifetime), StringComparison.Ordinal);
-        Assert.Contains("cluster renew", CredentialMonitor.WarningOf(name, expires, lifetime), StringComparison.Ordinal);
+        Assert.Contains("Tls:Certificate", CredentialMonitor.WarningOf(name, expires, lifetime)?.Problem, StringComparison.Ordinal);
+        Assert.Contains("cluster renew", CredentialMonitor.WarningOf(name, expires, lifetime)?.Advice, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -48,7 +48,7 @@ public sealed class MajorityCheckTests
         var own = Node("n3", "c", "2.7");
 
         Assert.Null(MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: false));
-        var warning = MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: true)!;
+        var warning = MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: true)!.Detail;
         Assert.Contains("n1 does not answer at http://n1:1 or http://n1:2, and n2 does not", warning, StringComparison.Ordinal);
         Assert.True(warning.ContainsAll("Start the voters", "Only if", "'restreplicas recover --data /data --name n3' on n3"), warning);
     }
@@ -56,7 +56,7 @@ public sealed class MajorityCheckTests
     [Fact]
     public void A_missing_address_is_reported_without_delay_and_with_no_advice_to_start_or_recover()
     {
-        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), [], _ => [], "/data", countsAbsent: false);
+        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), [], _ => [], "/data", countsAbsent: false)!.Detail;
 
         Assert.True(warning.ContainsAll("n2 has no known address", "Cluster:Voters"), warning);
         Assert.DoesNotMatch("Start|recover", warning);
@@ -76,7 +76,7 @@ public sealed class MajorityCheckTests
     {
         PeerStatus[] others = [Node("n1", "learner", "2.9"), Node("n2", "new", "1.12")];
 
-        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), others, UrlsOf, "/data", countsAbsent: false);
+        var warning = MajorityCheck.Describe(Node("n3", "c", "2.7"), others, UrlsOf, "/data", countsAbsent: false)!.Detail;
 
         Assert.Contains("--name n1' on n1", warning, StringComparison.Ordinal);
     }
@@ -86,7 +86,7 @@ public sealed class MajorityCheckTests
     {
         PeerStatus[] others = [Node("n2", "new2", "2.7"), Node("n3", "c", "2.7")];
 
-        var warning = MajorityCheck.Describe(Node("n1", "new1", "2.7"), others, UrlsOf, "/data", countsAbsent: false);
+        var warning = MajorityCheck.Describe(Node("n1", "new1", "2.7"), others, UrlsOf, "/data", countsAbsent: false)!.Detail;
 
         Assert.Contains("--name n3' on n3", warning, StringComparison.Ordinal);
     }

@@ -1,0 +1,62 @@
+using RestReplicas.Api.Access;
+using RestReplicas.Common;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Peers;
+using RestReplicas.Replication;
+
+namespace RestReplicas.Api.Cluster;
+
+/// <summary>Reports this node's settings to its peers, and notes those that differ from theirs, or that the node has ignored.</summary>
+internal sealed class SettingsMonitor(
+    Node node, PortMonitor ports, KeyRing keys, LeaseOptions lease, BackupOptions backups, ReadOptions reads, IConfiguration configuration)
+    : PollingService(TimeSpan.FromSeconds(1))
+{
+    /// <summary>The time before a difference is noted. It exceeds the age of the peers' replies, and most deliveries of a change.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(12);
+
+    private readonly Dictionary<Topic, TimeSpan> _differsSince = [];
+    private TimeSpan _keysChangedAt;
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        node.Warnings.Set(Topics.IgnoredSettings, Trouble.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
+        return base.StartAsync(cancellationToken);
+    }
+
+    protected internal override Task Poll(CancellationToken stopping)
+    {
+        var now = NodeClock.Elapsed;
+        var fingerprint = keys.Fingerprint();
+        if (fingerprint != node.SharedSettings?.Keys)
+        {
+            _keysChangedAt = now;
+        }
+
+        var own = new SharedSettings(lease.Redis.Count > 0, backups.To is not null, reads.Current, fingerprint, now - _keysChangedAt);
+        node.SharedSettings = own;
+        var others = ports.Replies.Where(reply => reply.Settings is not null).ToDictionary(reply => reply.Name, reply => reply.Settings!);
+        foreach (var (topic, trouble) in new SettingsComparison(own, others).Run())
+        {
+            node.Warnings.Set(topic, HasLasted(topic, differs: trouble is not null, now) ? trouble : null);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private static Trouble Describe(string variable) => new(
+        $"The variable {variable} is no setting, so the node ignores it.",
+        $"Did you mean {SettingsReader.WithDoubleUnderscores(variable)}?",
+        Severity.Note);
+
+    private bool HasLasted(Topic topic, bool differs, TimeSpan now)
+    {
+        if (!differs)
+        {
+            _differsSince.Remove(topic);
+            return false;
+        }
+
+        _differsSince.TryAdd(topic, now);
+        return now - _differsSince[topic] >= Grace;
+    }
+}

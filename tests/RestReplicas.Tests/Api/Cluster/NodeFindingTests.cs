@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Configuration;
+using RestReplicas.Configuration.Loading;
+using RestReplicas.Replication;
+
+namespace RestReplicas.Tests.Api.Cluster;
+
+/// <summary>Mistakes of operators, as <c>GET /cluster</c> shows them.</summary>
+public sealed class NodeFindingTests
+{
+    [Fact, Tier(Tier.Full)]
+    public async Task A_wrong_secret_is_named_on_both_sides_and_nobody_advises_a_recovery()
+    {
+        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Cluster:Secret", "the secret of this cluster")]);
+        var leader = await cluster.Leader();
+        var name = (await cluster.Follower()).Name;
+        await cluster.Stop(name);
+
+        var odd = await cluster.Start(name, ("Cluster:Secret", "a secret of another cluster"));
+
+        await WaitForFinding(leader, $"The node runs, but refuses the Cluster:Secret of {leader.Name}.");
+        await WaitForFinding(odd, "This node has no leader, because its Cluster:Secret is refused by");
+        Assert.DoesNotMatch("recover|does not answer\\.", (await odd.Get("/cluster")).Text);
+    }
+
+    [Fact, Tier(Tier.Full)]
+    public async Task A_follower_lists_the_learners_of_the_leader()
+    {
+        await using var cluster = await WebCluster.Start(2, WebCluster.LongTimeouts);
+        var follower = await cluster.Follower();
+
+        await cluster.Start("r1");
+
+        await Eventually.Holds(async () => (await follower.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray()
+            .Any(node => node.GetProperty("name").GetString() == "r1" && node.GetProperty("reachable").GetBoolean()));
+    }
+
+    [Theory]
+    [InlineData("Backups_To", false, true)]
+    [InlineData("Backups_To", true, true)]
+    [InlineData("BACKUPS_TO", false, true)]
+    [InlineData("BACKUPS_TO", true, false)] // probably another program's, like NODE_NAME
+    [InlineData("NODE_ENV", false, false)]
+    [InlineData("Backups", false, false)]
+    public void A_variable_with_one_underscore_is_noted_if_it_resembles_a_setting(string variable, bool isSet, bool isNoted)
+    {
+        var values = new Dictionary<string, string?> { [variable] = "/backups", [isSet ? "Backups:To" : "Other"] = "/b" };
+
+        var ignored = SettingsReader.FindIgnored(new ConfigurationBuilder().AddInMemoryCollection(values).Build());
+
+        Assert.Equal(isNoted ? [variable] : [], ignored);
+    }
+
+    [Theory]
+    [InlineData("tmpfs", Severity.Note)]
+    [InlineData("ramfs", Severity.Note)]
+    [InlineData("ext4", null)]
+    [InlineData("overlay", null)]
+    public void A_data_directory_in_memory_is_noted(string format, Severity? expected) =>
+        Assert.Equal(expected, DiskMonitor.Judge(format)?.Severity);
+
+    private static Task WaitForFinding(WebNode node, string problem) => Eventually.Holds(async () =>
+        (await node.Get("/cluster")).Json.GetProperty("checks").EnumerateArray().Any(check => HasProblem(check, problem)));
+
+    private static bool HasProblem(JsonElement check, string start) =>
+        check.TryGetProperty("problem", out var problem) && problem.GetString()!.StartsWith(start, StringComparison.Ordinal);
+}
