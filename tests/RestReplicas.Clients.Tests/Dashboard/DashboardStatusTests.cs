@@ -21,9 +21,8 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await odd.WaitUntilLive();
         await Page.GotoAsync(leader.Url);
 
-        var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = odd.Name }) });
-        await Expect(card).ToContainTextAsync("does not answer");
-        await Expect(card).ToContainTextAsync(new Regex($"last said: .*{odd.Name}.*Cluster:Secret"));
+        await Expect(Page.Locator("#verdict")).ToContainTextAsync(new Regex($@"refuses the Cluster:Secret of {leader.Name}\.\s*{odd.Name}"));
+        await Expect(Page.GetByLabel("Nodes")).ToContainTextAsync("Refuses the secret");
         await Browser.SaveScreenshot(Page, "another-secret");
     }
 
@@ -78,7 +77,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
     }
 
     [Fact]
-    public async Task A_node_card_shows_the_last_backup_time_only_if_the_node_makes_backups()
+    public async Task The_last_backup_stands_once_even_if_a_node_knows_none()
     {
         var (leader, _) = await served.Roles();
         await ChangeStatus(status =>
@@ -88,10 +87,9 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         });
         await Page.GotoAsync(leader.Url);
 
-        var cards = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem);
-        await Expect(cards.Nth(0)).ToContainTextAsync(new Regex(@"Last backup\s*47 hours ago\s*Last tried restore\s*3 hours ago\s*Could be restored up to\s*5 minutes ago"));
-        await Expect(cards.Nth(1)).ToContainTextAsync(new Regex(@"Last backup\s*none is known\s*Last tried restore\s*none yet"));
-        await Expect(cards.Nth(2).GetByText("Last backup")).ToBeHiddenAsync();
+        await Expect(Page.GetByLabel("Facts of the cluster")).ToContainTextAsync(
+            new Regex(@"Last backup\s*47 hours ago\s*Restorable up to\s*5 minutes ago\s*Last tried restore\s*3 hours ago"));
+        await Expect(Page.GetByText("Last backup")).ToHaveCountAsync(1);
         await Browser.SaveScreenshot(Page, "last-backup");
         foreach (var (word, explanation) in ((string, string)[])[("leader", "A learner copies and answers too"), ("Applied up to", "a term is the time of one leader"), ("Lease", "The lease is a key in Redis.")])
         {

@@ -13,13 +13,13 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
     {
         var (leader, follower) = await Served.Roles();
         await Page.GotoAsync(follower.Url);
-        await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
+        await Expect(Leader()).ToHaveTextAsync(leader.Name);
 
         var asked = 0;
         Page.Request += (_, request) => asked += request is { Method: "POST", RedirectedFrom: null } && request.Url.Contains("/cluster/transfer", StringComparison.Ordinal) ? 1 : 0;
         await Button($"Let {follower.Name} lead").DblClickAsync();
 
-        await Expect(Verdict()).ToHaveTextAsync($"{follower.Name} leads.");
+        await Expect(Leader()).ToHaveTextAsync(follower.Name);
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync($"{follower.Name} leads, in term");
         Assert.Equal(1, asked);
         await Expect(Page.GetByText("You cannot change the leader or the voters")).ToBeHiddenAsync();
@@ -33,13 +33,13 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         var cluster = await StartCluster();
         var leader = await cluster.Leader();
         await Page.GotoAsync(leader.Url);
-        await Expect(Verdict()).ToHaveTextAsync($"{leader.Name} leads.");
+        await Expect(Leader()).ToHaveTextAsync(leader.Name);
 
         await leader.Kill();
 
         var others = string.Join('|', cluster.Nodes.Except([leader]).Select(node => node.Name));
-        await Expect(Verdict()).ToHaveTextAsync(new Regex($"^({others}) leads\\.$"));
-        await Expect(Page.GetByRole(AriaRole.Status).First).ToContainTextAsync($"{leader.Name} does not answer; if one more fails, writes stop.");
+        await Expect(Leader()).ToHaveTextAsync(new Regex($"^({others})$"));
+        await Expect(Page.GetByRole(AriaRole.Status).First).ToContainTextAsync(new Regex($@"The node does not answer\.\s*{leader.Name}"));
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync(new Regex($"({others}) leads, in term"));
         await Expect(Page.GetByText($"Events of {leader.Name} are missing")).ToBeVisibleAsync();
         await Browser.SaveScreenshot(Page, "dashboard-after-a-failover");
@@ -59,6 +59,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         var homes = Page.GetByText("Use a node's own address:");
         await Expect(homes.GetByRole(AriaRole.Link)).ToHaveTextAsync(cluster.Nodes.Select(node => node.Url));
         await Expect(Page.Locator(".actions button:visible")).ToHaveCountAsync(0);
+        await Expect(Page.GetByText("Status 403")).ToHaveCountAsync(0);
         await Browser.SaveScreenshot(Page, "dashboard-behind-haproxy");
 
         await homes.GetByRole(AriaRole.Link).First.ClickAsync();
@@ -144,5 +145,5 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
         await Expect(Page.GetByRole(AriaRole.Row)).ToHaveCountAsync(3);
     }
 
-    private ILocator Verdict() => Page.GetByRole(AriaRole.Status).First.GetByRole(AriaRole.Heading);
+    private ILocator Leader() => Page.GetByLabel("Facts of the cluster").GetByRole(AriaRole.Definition).First;
 }

@@ -1,30 +1,110 @@
 // @ts-check
-// Shows the cluster's checks: first those that need attention, and then the names of the others.
+// Shows the findings: the worst one as the headline, and the others below it. Then the names of the checks that have found nothing.
 
-import { $, fill, make } from '../shared/dom.js';
+import { $, fill, make, write } from '../shared/dom.js';
 
-/** @typedef {{ name: string, state: string, detail: string, nodes: string[] }} Check */
+/** @import { Advice, Check, Finding } from './findings.js' */
 
-const LABELS = new Map([
-  ['warning', 'Warning'], ['note', 'Note'], ['unknown', 'Could not tell'], ['pending', 'Checking'],
-]);
+const LABELS = new Map([['critical', 'Critical'], ['warning', 'Warning'], ['note', 'Note']]);
+const STATES = new Map([['off', 'not configured'], ['unknown', 'could not tell'], ['pending', 'checking']]);
+const ALL_WELL = { severity: 'good', problem: 'All is well.', nodes: [], advice: [] };
+const COPIED = 2_000; // milliseconds for which a button says so
+
+/** The problems whose advice is unfolded. They stay so when the page is updated. */
+const unfolded = new Set();
+
+/** @type {WeakMap<Element, string>} */
+const shown = new WeakMap();
+
+/** @param {Finding[]} findings The worst first. */
+export function showFindings([worst = ALL_WELL, ...others]) {
+  showHeadline(worst);
+  $('findings').hidden = others.length === 0;
+  update($('findings'), others, () => others.map(row));
+}
+
+/** @param {Finding} finding */
+function showHeadline(finding) {
+  const [title, nodes, advice] = $('verdict').children;
+  $('verdict').dataset.state = finding.severity;
+  write(title, finding.problem);
+  fill(nodes, namesOf(finding.nodes));
+  update(advice, finding, () => [adviceOf(finding)]);
+}
 
 /** @param {Check[]} checks Nodes of earlier releases send none. */
-export function showChecks(checks = []) {
-  const found = [...LABELS.keys()].flatMap(state => checks.filter(check => check.state === state));
-  const rows = Map.groupBy(found, ({ nodes, detail }) => nodes.length > 0 ? `${nodes.join(', ')}: ${detail}` : detail);
-  $('checks').hidden = checks.length === 0;
-  fill($('check-results'), [...rows].map(([text, same]) => row(text, same)));
-  fill($('check-names'), checks.filter(check => !found.includes(check)).map(({ name, state, detail }) =>
-    make('li', { 'data-state': state, title: detail }, state === 'ok' ? `✓ ${name}` : `${name}: ${state}`)));
+export function showOtherChecks(checks = []) {
+  const quiet = checks.filter(({ name }) => !checks.some(other => other.name === name && LABELS.has(other.state)));
+  const once = [...new Map(quiet.map(check => [check.name, check])).values()];
+  fill($('check-names'), once.map(({ name, state, detail }) =>
+    make('li', { 'data-state': state, title: detail }, state === 'ok' ? `✓ ${name}` : `${name}: ${STATES.get(state) ?? state}`)));
 }
 
 /**
- * @param {string} text
- * @param {Check[]} same
+ * Replaces an element's content only if its data has changed, so that a selection and the focus survive the polls.
+ * @param {Element} element
+ * @param {unknown} data
+ * @param {() => (Element | null)[]} create
  */
-function row(text, same) {
-  const state = same[0]?.state ?? '';
-  const title = `${LABELS.get(state)}: ${same.map(check => check.name).join(', ')}`;
-  return make('li', { 'data-state': state }, make('strong', {}, title), ' ', text);
+function update(element, data, create) {
+  const json = JSON.stringify(data);
+  if (shown.get(element) !== json) {
+    shown.set(element, json);
+    element.replaceChildren(...create().filter(child => child !== null));
+  }
+}
+
+/** @param {Finding} finding */
+function row(finding) {
+  return make('li', { 'data-state': finding.severity },
+    make('strong', {}, LABELS.get(finding.severity)),
+    make('div', {}, make('p', {}, finding.problem, ' ', namesOf(finding.nodes)), adviceOf(finding)));
+}
+
+/** @param {string[]} nodes */
+const namesOf = nodes => nodes.map(name => make('span', { class: 'name' }, name));
+
+/**
+ * Nodes can advise the same with their own paths. Then one node's advice is shown, and the others' unfolds from it.
+ * @param {Finding} finding
+ */
+function adviceOf({ problem, advice: [first, ...others] }) {
+  if (!first) {
+    return null;
+  }
+
+  const ofOthers = others.map(advice => fold(`${problem} ${advice.nodes}`, `As ${advice.nodes.join(', ')} says it`, describe(advice)));
+  return fold(problem, 'What to do', [...describe(first), ...ofOthers], others.length > 0 ? ` (as ${first.nodes.join(', ')} says it)` : '');
+}
+
+/**
+ * @param {string} key
+ * @param {string} label
+ * @param {Element[]} content
+ */
+function fold(key, label, content, source = '') {
+  const details = make('details', { open: unfolded.has(key) }, make('summary', {}, label, source), content);
+  details.addEventListener('toggle', () => details.hasAttribute('open') ? unfolded.add(key) : unfolded.delete(key));
+  return details;
+}
+
+/** @param {Advice} advice */
+const describe = ({ text, commands }) => [make('p', {}, text), ...commands.map(copyable)];
+
+/** @param {string} command */
+function copyable(command) {
+  const code = make('code', {}, command);
+  const button = make('button', { 'aria-label': `Copy ${command}` }, 'Copy');
+  button.addEventListener('click', async () => {
+    try {
+      await navigator.clipboard.writeText(command);
+      write(button, 'Copied');
+    } catch {
+      getSelection()?.selectAllChildren(code); // a page without TLS has no clipboard
+      write(button, 'Selected');
+    }
+
+    setTimeout(() => write(button, 'Copy'), COPIED);
+  });
+  return make('p', { class: 'command' }, code, button);
 }

@@ -4,11 +4,13 @@ import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/
 import { encoded } from '../shared/names.js';
 import { availableOrigins, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
-import { showChecks } from './checks.js';
+import { showFindings, showOtherChecks } from './checks.js';
+import { showFacts } from './facts.js';
+import { findingsOf } from './findings.js';
 import { update } from './history.js';
 import { canChange, urlForChanges } from './homes.js';
 import { showNeighbours } from './neighbours.js';
-import { ago, entries, retriesOf, time, toldOf, troublesOf, verdict } from './words.js';
+import { availability, entries, retriesOf, size, time } from './words.js';
 
 const POLL = 1_000; // milliseconds, as all times here
 const REFUSED_POLL = 30_000; // after a refusal, because the key may get more rights
@@ -40,13 +42,17 @@ async function look() {
 
 function show(found, changes) {
   const { url, at, status } = found;
-  // Try the leader first, because only the leader knows all learners.
+  // Try the leader first, because followers of earlier releases list no learners.
   learn([status.leaderUrl, url, ...status.nodes.map(node => node.publicUrl)]);
   update(status);
   last = found;
-  showVerdict(verdict(status), `${status.node}, ${url}`);
+  const findings = findingsOf(status);
+  const { takesWrites, text } = availability(status);
+  showFindings(findings);
+  showSummary(findings[0]?.severity ?? 'good', text, takesWrites, `${status.node}, ${url}`);
+  showFacts(status);
   $('api').href = `${url}/swagger`;
-  showChecks(status.checks);
+  showOtherChecks(status.checks);
   showNeighbours(status);
   $('upgrade').hidden = !changes || !status.nextLevel;
   $('upgrade').querySelector('button').onclick = () => change($('upgrade'), 'POST', 'level');
@@ -75,16 +81,18 @@ function show(found, changes) {
   }
 }
 
-function showVerdict([state, point, rest], asked, summary = point) {
-  const [title, text] = $('verdict').children;
-  $('verdict').dataset.state = state;
-  write(title, point);
-  write(text, rest);
+/** Shows why there is no status, in place of the findings. */
+function showObstacle(severity, problem, explanation) {
+  showFindings([{ severity, problem, nodes: [], advice: [] }]);
+  write($('verdict').children[1], explanation);
+}
+
+function showSummary(severity, summary, takesWrites, asked) {
   write($('asked'), `Asking ${asked}`);
   write($('summary'), summary);
   $('summary').hidden = !summary;
-  $('summary').dataset.state = state;
-  $('summary').dataset.trouble = state === 'bad' ? `${point} This page keeps trying for half a minute.` : '';
+  $('summary').dataset.state = severity;
+  $('summary').dataset.trouble = takesWrites ? '' : `${summary} This page keeps trying for half a minute.`;
   document.querySelectorAll('.trouble').forEach(element => write(element, $('summary').dataset.trouble));
   document.title = `${$('summary').textContent} RestReplicas`;
 }
@@ -123,8 +131,8 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
 
   put('a', node.name);
   put('.role', leads ? 'leader' : !node.voter ? 'learner' : node.reachable ? 'follower' : 'voter');
-  put('.troubles', troublesOf(node, nodes).join(', '));
-  put('.warnings', (node.reachable ? node.warnings : toldOf(node, nodes))?.join(' '));
+  put('.silence', !node.reachable && (node.heardByLeader ? 'Answers only the leader' : node.refusesSecret ? 'Refuses the secret' : 'No answer'));
+  element.classList.toggle('silent', !node.reachable && !node.heardByLeader);
   put('.pushes', retriesOf(nodes.find(({ name }) => name === leader)?.pushes?.find(({ follower }) => follower === node.name)));
   put('.error', node.lastError && `Last error: ${node.lastError}`);
 
@@ -133,11 +141,9 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
   put('.lag', entries(node.lagEntries ?? 0));
   put('.applied', node.applied);
   put('.version', node.version || 'earlier than the others');
-  put('.backup', node.backup?.at ? ago(node.backup.at) : 'none is known');
-  put('.tried', node.backup?.checkedAt ? ago(node.backup.checkedAt) : 'none yet');
-  put('.restorable', node.backup?.restorableUntil ? ago(node.backup.restorableUntil) : 'not known');
-  ['.backup', '.tried', '.restorable'].forEach(row => element.querySelector(row).parentElement.hidden = !node.backup); // the node makes no backups
-  put('.lease', leads ? node.lease.replace('-', ' ') : '–');
+  put('.space', node.space ? `${size(node.space.freeBytes)} of ${size(node.space.totalBytes)}` : 'not known');
+  put('.lease', node.lease?.replace('-', ' '));
+  element.querySelector('.lease').parentElement.hidden = !leads;
 
   const [lead, vote] = element.querySelectorAll('.actions button');
   lead.value = leads ? '' : encoded`?to=${node.name}`;
@@ -176,12 +182,14 @@ export async function watchCluster() {
     if (found?.status) {
       show(found, await canChange(found.status));
     } else if (found) {
-      showVerdict(['fair', found.refusal.title, found.refusal.detail], found.url, '');
+      showObstacle('warning', found.refusal.title, found.refusal.detail);
+      showSummary('warning', '', true, found.url);
       if (isOpening && isRefused && !$('cluster').hidden) {
         location.replace('#/data'); // most keys have the right to read documents
       }
     } else {
-      showVerdict(['bad', 'No node answers.', last ? `The status below is from ${last.clock}.` : 'They are asked again every second.'], knownOrigins().join(', '));
+      showObstacle('critical', 'No node answers.', last ? `The status below is from ${last.clock}.` : 'They are asked again every second.');
+      showSummary('critical', 'No node answers.', false, knownOrigins().join(', '));
     }
 
     isOpening &&= !found;

@@ -1,7 +1,7 @@
 // The events of the cluster: the merged histories of all nodes that this browser can reach.
 
 import { $, clock, make, write } from '../shared/dom.js';
-import { knownOrigins, send } from '../shared/nodes.js';
+import { knownOrigins, problemOf, send } from '../shared/nodes.js';
 import { accesses, story } from './words.js';
 
 const INTERVAL = 5_000; // the histories are read sooner if the status shows an event
@@ -24,22 +24,34 @@ export async function update(status) {
 
   isReading = true;
   const answers = await Promise.all(knownOrigins().map(readHistory));
-  const told = new Set(answers.filter(Boolean));
+  const told = new Set(answers.map(answer => answer.node));
   const missing = status.nodes.map(node => node.name).filter(name => !told.has(name));
-  write($('untold'), missing.length ? `Events of ${new Intl.ListFormat('en-GB').format(missing)} are missing: this browser cannot reach ${missing.length === 1 ? 'that node' : 'those nodes'}, or has no permission.` : '');
+  const refusal = answers.find(answer => answer.refusal)?.refusal;
+  const reason = refusal ?? `This browser cannot reach ${missing.length === 1 ? 'that node' : 'those nodes'}.`;
+  write($('untold'), missing.length ? `Events of ${new Intl.ListFormat('en-GB').format(missing)} are missing. ${reason}` : '');
   const ordered = [...events.values()].sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
   show($('events'), story(ordered));
+  $('events').closest('section').hidden &&= missing.length === 0;
   show($('accesses'), accesses(ordered)); // in a list of their own, because many refused requests would displace the other events
   [isReading, readAt, seen] = [false, performance.now(), now];
 }
 
-/** Returns the name of the node that answered. */
+/** Returns the name of the node that answered, or the reason why the address has refused the request. */
 async function readHistory(origin) {
-  const { node, items = [] } = await send(origin, `/cluster/history${known.has(origin) ? `?limit=${LATEST}` : ''}`, { timeout: TIMEOUT })
-    .then(response => response.ok ? response.json() : {}).catch(() => ({}));
-  items.forEach(event => events.set(JSON.stringify(event), event));
-  node && known.add(origin);
-  return node;
+  try {
+    const response = await send(origin, `/cluster/history${known.has(origin) ? `?limit=${LATEST}` : ''}`, { timeout: TIMEOUT });
+    if (!response.ok) {
+      const { title, detail } = await problemOf(response);
+      return { refusal: `${title} ${detail}` };
+    }
+
+    const { node, items } = await response.json();
+    items.forEach(event => events.set(JSON.stringify(event), event));
+    known.add(origin);
+    return { node };
+  } catch {
+    return {};
+  }
 }
 
 /** Adds the new items. The existing ones stay in the page, because screen readers would read replaced ones again. */

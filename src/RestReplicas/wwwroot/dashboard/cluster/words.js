@@ -16,41 +16,30 @@ const troubles = [
 ];
 
 /** Nodes with different digests for the same entry have different states, so one of them is damaged. */
-function differs({ digest }, nodes) {
+export function differs({ digest }, nodes) {
   return digest && nodes.some(({ digest: other }) =>
     other?.index === digest.index && other.version === digest.version && other.sum !== digest.sum);
 }
 
-export const troublesOf = (node, nodes) => troubles.filter(([holds]) => holds(node, nodes)).map(([, words]) => words);
+/** Says in a few words whether the cluster takes writes, for the header of every page. */
+export function availability({ cluster, leader, quorum, voters, nodes }) {
+  if (!cluster) {
+    return { takesWrites: false, text: 'The cluster does not exist yet.' };
+  }
 
-/** Returns what other nodes report about a node. It may explain why the node does not answer them: another secret or certificate. */
-export function toldOf({ name }, nodes) {
-  const told = nodes.flatMap(({ name: teller, warnings, lastError }) => [...warnings ?? [], lastError ?? ''].map(text => ({ teller, text })))
-    .filter(({ text }) => text.match(/[\w.-]*\w/g)?.includes(name));
-  return [...Map.groupBy(told, ({ text }) => text)].map(([text, tellers]) => `${and.format(tellers.map(({ teller }) => teller))} last said: ${text}`);
+  if (!quorum || !leader) {
+    return { takesWrites: false, text: quorum ? 'No leader: writes wait.' : 'No majority answers: nothing can be written.' };
+  }
+
+  const isFull = nodes.filter(node => node.voter && node.reachable && !node.storageLow).length <= voters / 2;
+  return { takesWrites: !isFull, text: isFull ? `${leader} leads, but disks are full: only deletes are accepted.` : `${leader} leads.` };
 }
 
-/** Returns the state of the cluster (good, fair or bad), a headline, and the details. */
-export function verdict({ cluster, leader, quorum, voters, tolerates, nodes, checks = [] }) {
-  const failing = new Set(checks.filter(({ state }) => state === 'warning').map(({ name }) => name));
-  const up = nodes.filter(node => node.voter && node.reachable); // a voter that restarted with another disk does not count
-  const missing = nodes.filter(node => node.voter && !node.reachable);
-  const answers = missing.length ? `${and.format(missing.map(node => node.name))} ${missing.length === 1 ? 'does' : 'do'} not answer`
-    : up.length < voters ? `${up.length} of ${voters} voting nodes answer`
-    : voters === 1 ? 'The only voting node answers' : `${voters === 2 ? 'Both' : `All ${voters}`} voting nodes answer`;
-  const others = nodes.filter(node => !missing.includes(node)).flatMap(node => troublesOf(node, nodes).map(trouble => ` ${node.name} ${trouble}.`));
-  const full = up.filter(node => !node.storageLow).length <= voters / 2;
-  const more = up.length < voters ? ' more' : '';
-  const spare = tolerates === 0 ? `if ${voters === 1 ? 'it' : `one${more}`} fails, writes stop`
-    : `writes go on if ${tolerates === 1 ? `one${more} fails` : `${tolerates}${more} fail`}`;
-  const hasCause = [...failing].some(name => name !== 'leader' && name !== 'nodes');
-  const [state, point, rest] =
-    !cluster ? ['bad', 'The cluster does not exist yet.', 'It begins when all its voters answer each other.']
-    : !quorum ? ['bad', 'No majority answers: nothing can be written.', `${answers}.`]
-    : !leader ? ['bad', 'No leader: writes wait.', `${answers}. ${hasCause ? 'The checks may say why.' : 'The next one is being elected.'}`]
-    : full ? ['bad', `${leader} leads, but disks are full: only deletes are accepted.`, `${answers}.`]
-    : [more || others.length || failing.size ? 'fair' : 'good', `${leader} leads.`, `${answers}; ${spare}.`];
-  return [state, point, rest + others.join('')];
+/** Formats a number of bytes with three digits at most, in decimal units. */
+export function size(bytes) {
+  const units = ['bytes', 'kB', 'MB', 'GB', 'TB', 'PB'];
+  const power = Math.min(Math.floor(Math.log10(Math.max(bytes, 1)) / 3), units.length - 1);
+  return `${count.format(Number((bytes / 1000 ** power).toPrecision(3)))} ${units[power]}`;
 }
 
 /**

@@ -5,6 +5,7 @@ import { askForKey, currentKey } from './key.js';
 
 const READ_TIMEOUT = 10_000; // milliseconds, as all times here
 const WRITE_TIMEOUT = 30_000;
+const MAX_FOREIGN_TEXT = 300; // characters that are shown of an error that no node has written
 const RETRY_AFTER = 30_000; // for this long after a failure, a node is asked for the cluster's status only if no other node is left
 
 /** The base URL of this page: that of a node, or of a proxy in front of the nodes, perhaps with a path. */
@@ -69,8 +70,27 @@ export async function problemOf(response) {
     return { title: 'This needs a key.', detail: 'Choose “Enter key” or “Change key” at the top of the page.' };
   }
 
-  const { title, detail, ...rest } = await response.json().catch(() => {}) ?? {};
-  return { ...rest, title: title ?? `Status ${response.status}.`, detail: detail ?? (title ? '' : response.statusText || 'The response has no explanation.') };
+  const text = await response.text().catch(() => '');
+  const { title, detail, ...rest } = parseObject(text);
+  if (title) {
+    return { ...rest, title, detail: detail ?? '' };
+  }
+
+  const isPlain = response.headers.get('Content-Type')?.startsWith('text/plain') && text.trim();
+  const cause = response.status >= 500 ? 'got no answer from a node' : 'has refused the request';
+  return {
+    ...rest,
+    title: `A load balancer or a proxy ${cause}.`,
+    detail: detail ?? (isPlain ? text.trim().slice(0, MAX_FOREIGN_TEXT) : `Its response has the status ${response.status}, and no explanation.`),
+  };
+}
+
+function parseObject(text) {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
 }
 
 /** Describes which node answered a read, and how stale the data may be. Returns an empty text for reads of the past. */
