@@ -51,7 +51,7 @@ internal static class ClusterChecks
         var needsFindings = check != Check.Leader && check != Check.Nodes && check != Check.Voters && check != Check.Releases;
         string[] silent = [.. cluster.Nodes.Where(node => node.Findings is null).Select(node => node.Name)];
         return needsFindings && silent.Length > 0
-            ? check.Result(CheckStates.Unknown, "The node does not answer, or has an earlier release without this check.", silent)
+            ? check.Result(CheckStates.Unknown, "The node gives no status, or has an earlier release without this check.", silent)
             : check.Result(CheckStates.Ok, check.Holds);
     }
 
@@ -59,6 +59,12 @@ internal static class ClusterChecks
     {
         if (cluster is { Cluster: not null, Leader: not null, Quorum: true })
         {
+            yield break;
+        }
+
+        if (cluster.Nodes.Where(node => node.RefusesSecret == true).Select(node => node.Name).ToList() is [_, ..] refusing)
+        {
+            yield return Result(Topics.Majority, RefusedSecret.WithoutLeader(refusing), cluster.Node);
             yield break;
         }
 

@@ -23,7 +23,10 @@ internal static class NodeTroubles
     /// <param name="caller">The node whose secret is refused.</param>
     public static Trouble OfSecret(string caller) => new(
         $"The node runs, but refuses the Cluster:Secret of {caller}.",
-        "Give all nodes the same Cluster:Secret or Cluster:SecretFile. With a cluster's folder, 'restreplicas cluster deploy' does that.");
+        "Give all nodes the same Cluster:Secret or Cluster:SecretFile. With a cluster's folder, 'restreplicas cluster deploy' does that.")
+    {
+        Commands = ["restreplicas cluster deploy"],
+    };
 
     /// <summary>A node cannot know whether it was removed on purpose, so the advice has both cases.</summary>
     public static Trouble? OfVote(ClusterBody cluster, ClusterNode node)

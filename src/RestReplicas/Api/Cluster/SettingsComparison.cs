@@ -12,6 +12,8 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
     /// <summary>The time without a change after which different keys are no longer taken for a delivery that is under way.</summary>
     public static readonly TimeSpan KeyDelivery = TimeSpan.FromMinutes(10);
 
+    private const string Deploy = "restreplicas cluster deploy";
+
     public IEnumerable<(Topic Topic, Trouble? Trouble)> Run() =>
     [
         (Topics.LeaseSetting, OfSwitch(each => each.HasRedis, "Lease:Redis", "A node without it campaigns without the lease.")),
@@ -39,11 +41,11 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
         }
 
         var hasSettled = others.Values.Append(own).All(each => each.KeysAge >= KeyDelivery);
-        return new(
-            $"This node accepts other API keys than {names}.",
-            "So a key can work at one node, and get 401 or 403 at the next. Give all nodes the same keys file and Access:Keys. "
-            + "With a cluster's folder, 'restreplicas cluster deploy' does that.",
-            hasSettled ? Severity.Warning : Severity.Note);
+        var (problem, consequence) = own.Keys is null
+            ? ($"This node requires no API key, unlike {names}.", "So everybody who reaches it can use it.")
+            : ($"This node accepts other API keys than {names}.", "So a key can work at one node, and get 401 or 403 at the next.");
+        var advice = $"{consequence} Give all nodes the same keys file and Access:Keys. With a cluster's folder, '{Deploy}' does that.";
+        return new(problem, advice, hasSettled ? Severity.Warning : Severity.Note) { Commands = [Deploy] };
     }
 
     /// <summary>Returns the names of the nodes with another value; null if more than half of all nodes have this node's value.</summary>
@@ -51,6 +53,6 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
     {
         var differing = others.Where(other => !Equals(valueOf(other.Value), valueOf(own))).Select(other => other.Key).ToList();
         var isInMajority = differing.Count * 2 < others.Count + 1;
-        return isInMajority ? null : string.Join(" and ", differing.Order(StringComparer.Ordinal));
+        return isInMajority ? null : string.Join(", ", differing.Order(StringComparer.Ordinal));
     }
 }

@@ -8,7 +8,14 @@ namespace RestReplicas.Api.Cluster;
 
 /// <summary>Reports this node's settings to its peers, and notes those that differ from theirs, or that the node has ignored.</summary>
 internal sealed class SettingsMonitor(
-    Node node, PortMonitor ports, KeyRing keys, LeaseOptions lease, BackupOptions backups, ReadOptions reads, IConfiguration configuration)
+    Node node,
+    PortMonitor ports,
+    KeyRing keys,
+    AccessOptions access,
+    LeaseOptions lease,
+    BackupOptions backups,
+    ReadOptions reads,
+    IConfiguration configuration)
     : PollingService(TimeSpan.FromSeconds(1))
 {
     /// <summary>The time before a difference is noted. It exceeds the age of the peers' replies, and most deliveries of a change.</summary>
@@ -26,7 +33,7 @@ internal sealed class SettingsMonitor(
     protected internal override Task Poll(CancellationToken stopping)
     {
         var now = NodeClock.Elapsed;
-        var fingerprint = keys.Fingerprint();
+        var fingerprint = access.NeedsKey ? keys.Fingerprint() : null;
         if (fingerprint != node.SharedSettings?.Keys)
         {
             _keysChangedAt = now;

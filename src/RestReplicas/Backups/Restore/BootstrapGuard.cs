@@ -102,10 +102,17 @@ internal sealed class BootstrapGuard : BackgroundService
             return !isJoining;
         }
 
-        var obstacle = await FindObstacle(stop);
+        var refusing = others.Where(_peers.RefusesSecret).Select(name => name.Value).ToList();
+        var obstacle = refusing.Count > 0 ? DescribeRefusal(refusing) : await FindObstacle(stop);
         _node.Warnings.Set(Topics.Bootstrap, obstacle);
         return obstacle is null && replies.All(reply => reply is not null && !Holds(reply));
     }
+
+    private static Trouble DescribeRefusal(List<string> refusing) =>
+        new($"{ReleasedFindings.HoldsBootstrap}, because {RefusedSecret.Cause(refusing)}", RefusedSecret.Advice)
+        {
+            Effect = Effects.HoldsBootstrap,
+        };
 
     private static bool Holds(PeerStatus peer) => ReleasedFindings.Complete(peer.Findings, peer.Warnings)
         .Any(finding => finding.Effect is Effects.ChecksLocation or Effects.HoldsBootstrap);

@@ -33,17 +33,11 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var inForce = status.View.Configuration?.Voters.Select(voter => voter.Name) ?? [];
         var others = status.ConfiguredVoters.Union(inForce).Where(name => name != status.Name);
         var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, Timeout, stopping)));
-        var refusing = others.Where(peers.RefusesSecret).Select(name => name.Value).Order(StringComparer.Ordinal).ToList();
+        var refusing = others.Where(peers.RefusesSecret).Select(name => name.Value).ToList();
         var countsAbsent = withoutLeader >= AbsentAfter || refusing.Count > 0;
         var trouble = Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
-        return trouble is not null && refusing.Count > 0 ? DescribeRefusal(refusing) : trouble;
+        return trouble is not null && refusing.Count > 0 ? RefusedSecret.WithoutLeader(refusing) : trouble;
     }
-
-    /// <summary>Advises no recovery: a node that refuses the secret runs, and may have a majority and newer data.</summary>
-    private static Trouble DescribeRefusal(List<string> refusing) => new(
-        $"This node has no leader, because its Cluster:Secret is refused by {string.Join(" and ", refusing)}.",
-        "Give all nodes the same Cluster:Secret or Cluster:SecretFile. No data is lost.",
-        Severity.Critical);
 
     /// <param name="others">The replies of the other nodes.</param>
     /// <param name="urlsOf">Returns the addresses at which a node was asked.</param>

@@ -43,7 +43,7 @@ internal sealed class AbsentLearners(NodeWarnings warnings)
     }
 
     private static Trouble Describe(NodeName name) => new(
-        "This learner no longer answers the leader.",
+        $"The learner {name} no longer answers the leader.",
         "If it still runs, it serves data that gets older: check its network and its Cluster:Secret. If you have removed it, ignore this "
         + "note, which ends after a day, or when another node leads.",
         Severity.Note)

@@ -5,21 +5,29 @@ using RestReplicas.Replication;
 namespace RestReplicas.Tests.Api.Cluster;
 
 /// <summary>Mistakes of operators, as <c>GET /cluster</c> shows them.</summary>
-public sealed class NodeFindingTests
+public sealed class NodeFindingTests : FolderTest
 {
-    [Fact, Tier(Tier.Full)]
-    public async Task A_wrong_secret_is_named_on_both_sides_and_nobody_advises_a_recovery()
+    [Theory, Tier(Tier.Full)]
+    [InlineData(true, "This node has no leader, because its Cluster:Secret is refused by")]
+    [InlineData(false, "This node has no data, and starts no empty cluster, because its Cluster:Secret is refused by")]
+    public async Task A_wrong_secret_is_named_on_both_sides_and_nobody_advises_a_recovery(bool keepsDisk, string problem)
     {
         await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Cluster:Secret", "the secret of this cluster")]);
         var leader = await cluster.Leader();
         var name = (await cluster.Follower()).Name;
         await cluster.Stop(name);
+        if (!keepsDisk)
+        {
+            Directory.Delete(Path.Combine(cluster.Folder, name), recursive: true);
+        }
 
-        var odd = await cluster.Start(name, ("Cluster:Secret", "a secret of another cluster"));
+        var odd = await cluster.Start(
+            name, ("Cluster:Secret", "a secret of another cluster"), ("Backups:To", Folder), ("Backups:GuardBootstrap", "true"));
 
         await WaitForFinding(leader, $"The node runs, but refuses the Cluster:Secret of {leader.Name}.");
-        await WaitForFinding(odd, "This node has no leader, because its Cluster:Secret is refused by");
-        Assert.DoesNotMatch("recover|does not answer\\.", (await odd.Get("/cluster")).Text);
+        await WaitForFinding(odd, problem);
+        Assert.DoesNotMatch("recover", (await odd.Get("/cluster")).Text);
+        await Eventually.Holds(async () => !(await odd.Get("/cluster")).Text.Contains("critical", StringComparison.Ordinal));
     }
 
     [Fact, Tier(Tier.Full)]

@@ -16,9 +16,9 @@ public sealed class SettingsComparisonTests
 
         string[] expected =
         [
-            "This node lacks Lease:Redis, unlike n2 and n3.",
-            "This node lacks Backups:To, unlike n2 and n3.",
-            "This node has Reads:Current, unlike n2 and n3.",
+            "This node lacks Lease:Redis, unlike n2, n3.",
+            "This node lacks Backups:To, unlike n2, n3.",
+            "This node has Reads:Current, unlike n2, n3.",
         ];
         Assert.Equal(expected, troubles.Select(trouble => trouble.Problem));
         Assert.All(troubles, trouble => Assert.Equal(Severity.Note, trouble.Severity));
@@ -30,6 +30,10 @@ public sealed class SettingsComparisonTests
 
     [Fact]
     public void A_node_without_comparable_peers_has_no_finding() => Assert.Empty(Compare(Usual));
+
+    [Fact]
+    public void A_node_without_keys_is_named_as_open() =>
+        Assert.Equal("This node requires no API key, unlike n2, n3.", Compare(Usual with { Keys = null }, Usual, Usual).Single().Problem);
 
     [Theory]
     [InlineData(10, 10, Severity.Warning)]

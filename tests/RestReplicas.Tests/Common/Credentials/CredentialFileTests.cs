@@ -196,7 +196,7 @@ public sealed class CredentialFileTests : FolderTest
         var (name, expires, lifetime) = Assert.Single(Read().Certificates);
 
         Assert.Equal(between.NotAfter.ToUniversalTime(), expires);
-        Assert.Contains("Tls:Certificate", CredentialMonitor.WarningOf(name, expires, lifetime)?.Problem, StringComparison.Ordinal);
+        Assert.Contains("Tls:Certificate", CredentialMonitor.WarningOf(name, expires, lifetime)?.Advice, StringComparison.Ordinal);
         Assert.Contains("cluster renew", CredentialMonitor.WarningOf(name, expires, lifetime)?.Advice, StringComparison.Ordinal);
     }
 

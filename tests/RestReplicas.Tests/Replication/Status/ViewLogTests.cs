@@ -26,4 +26,18 @@ public sealed class ViewLogTests
         string[] once = ["Lease: None → Held", "Lease: Held → None", "n1 was not elected: reason 0", "n1 was not elected: reason 1"];
         Assert.Equal([.. once, .. once], lines.Text.Split('\n', StringSplitOptions.TrimEntries));
     }
+
+    [Theory]
+    [InlineData(1, true, true)]
+    [InlineData(2, true, false)] // a handover
+    [InlineData(1, false, false)] // this node stops
+    public void A_leader_is_called_silent_only_while_its_term_lasts_and_this_node_runs(long term, bool hasReplica, bool warns)
+    {
+        var before = Views.Following(term: 1, saved: 1) with { Leader = new NodeName("n2"), LeaderHeard = true };
+        var lines = new RecordingLogger();
+
+        new ViewLog(Views.Self, lines).Write(before, before with { LeaderHeard = false, Term = new(term) }, hasReplica);
+
+        Assert.Equal(warns, lines.Text.Contains("no longer receives messages from n2", StringComparison.Ordinal));
+    }
 }

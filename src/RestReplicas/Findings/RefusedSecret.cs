@@ -1,0 +1,15 @@
+namespace RestReplicas.Findings;
+
+/// <summary>
+/// What a node says if others refuse its secret. It advises no recovery, and does not say that writes have stopped: those nodes run, and
+/// may have a leader and newer data.
+/// </summary>
+internal static class RefusedSecret
+{
+    public const string Advice = "Give all nodes the same Cluster:Secret or Cluster:SecretFile. No data is lost.";
+
+    public static string Cause(IEnumerable<string> refusing) =>
+        $"its Cluster:Secret is refused by {string.Join(", ", refusing.Order(StringComparer.Ordinal))}.";
+
+    public static Trouble WithoutLeader(IEnumerable<string> refusing) => new($"This node has no leader, because {Cause(refusing)}", Advice);
+}
