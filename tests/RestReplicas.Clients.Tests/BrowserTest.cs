@@ -32,6 +32,9 @@ public abstract class BrowserTest : ClusterTest
 
     private protected ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
+    /// <summary>A busy machine can add warnings of its own, so a finding may be the dashboard's headline or stand below it.</summary>
+    private protected ILocator FindingWith(string problem) => Page.Locator("#verdict, #findings > li").Filter(new() { HasText = problem });
+
     /// <summary>Enters an API key in Swagger UI.</summary>
     private protected async Task Authorize(string key)
     {

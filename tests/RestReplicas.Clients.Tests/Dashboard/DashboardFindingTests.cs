@@ -12,9 +12,6 @@ public sealed class DashboardFindingTests : BrowserTest
     /// <summary>Nodes wait for up to half a minute before they report some findings.</summary>
     private static readonly LocatorAssertionsToBeVisibleOptions Patiently = new() { Timeout = 90_000 };
 
-    /// <summary>A busy machine can add warnings of its own, so a finding may be the headline or stand below it.</summary>
-    private ILocator Findings => Page.Locator("#verdict, #findings > li");
-
     [Fact]
     public async Task A_healthy_cluster_then_a_follower_down_then_no_majority()
     {
@@ -81,7 +78,7 @@ public sealed class DashboardFindingTests : BrowserTest
 
         await leader.WaitUntilLive();
         await Page.GotoAsync(leader.Url);
-        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync("the-key-of-admin");
+        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync(KeyOf("admin"));
         await Page.Keyboard.PressAsync("Enter");
 
         var finding = await WaitForOne("This node accepts other API keys");
@@ -91,9 +88,11 @@ public sealed class DashboardFindingTests : BrowserTest
         await Expect(finding).ToHaveCountAsync(0);
     }
 
+    private static string KeyOf(string name) => $"rr_{name}_{new string('a', 43)}";
+
     private static string KeysOf(params string[] names) => JsonSerializer.Serialize(names.ToDictionary(
         name => name,
-        name => new { Hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"the-key-of-{name}"))), Scopes = "admin" }));
+        name => new { Hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(KeyOf(name)))), Scopes = "admin" }));
 
     private async Task<DateTime?> RestorableUntil()
     {
@@ -104,7 +103,7 @@ public sealed class DashboardFindingTests : BrowserTest
     /// <summary>Fails if the page has the problem twice.</summary>
     private async Task<ILocator> WaitForOne(string problem)
     {
-        var finding = Findings.Filter(new() { HasText = problem });
+        var finding = FindingWith(problem);
         await Expect(finding).ToBeVisibleAsync(Patiently);
         return finding;
     }

@@ -21,7 +21,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await odd.WaitUntilLive();
         await Page.GotoAsync(leader.Url);
 
-        await Expect(Page.Locator("#verdict")).ToContainTextAsync(new Regex($@"refuses the Cluster:Secret of {leader.Name}\.\s*{odd.Name}"));
+        await Expect(FindingWith($"refuses the Cluster:Secret of {leader.Name}.").Locator(".name")).ToHaveTextAsync([odd.Name]);
         await Expect(Page.GetByLabel("Nodes")).ToContainTextAsync("Refuses the secret");
         await Browser.SaveScreenshot(Page, "another-secret");
     }

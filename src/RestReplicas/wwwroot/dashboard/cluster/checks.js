@@ -6,7 +6,7 @@ import { $, fill, make, write } from '../shared/dom.js';
 /** @import { Advice, Check, Finding } from './findings.js' */
 
 const LABELS = new Map([['critical', 'Critical'], ['warning', 'Warning'], ['note', 'Note']]);
-const STATES = new Map([['off', 'not configured'], ['unknown', 'could not tell'], ['pending', 'checking']]);
+const STATES = new Map([['off', 'Not configured'], ['unknown', 'Could not tell'], ['pending', 'Checking']]);
 const ALL_WELL = { severity: 'good', problem: 'All is well.', nodes: [], advice: [] };
 const COPIED = 2_000; // milliseconds for which a button says so
 
@@ -27,8 +27,9 @@ export function showFindings([worst = ALL_WELL, ...others]) {
 function showHeadline(finding) {
   const [title, nodes, advice] = $('verdict').children;
   $('verdict').dataset.state = finding.severity;
-  write(title, finding.problem);
-  fill(nodes, namesOf(finding.nodes));
+  const isOfOne = finding.nodes.length === 1; // then the sentence is about that node, and its name comes first
+  fill(title, isOfOne ? [...namesOf(finding.nodes), ' ', finding.problem] : [finding.problem]);
+  fill(nodes, isOfOne ? [] : namesOf(finding.nodes));
   update(advice, finding, () => [adviceOf(finding)]);
 }
 
@@ -36,8 +37,13 @@ function showHeadline(finding) {
 export function showOtherChecks(checks = []) {
   const quiet = checks.filter(({ name }) => !checks.some(other => other.name === name && LABELS.has(other.state)));
   const once = [...new Map(quiet.map(check => [check.name, check])).values()];
-  fill($('check-names'), once.map(({ name, state, detail }) =>
-    make('li', { 'data-state': state, title: detail }, state === 'ok' ? `✓ ${name}` : `${name}: ${STATES.get(state) ?? state}`)));
+  const holding = once.filter(({ state }) => state === 'ok')
+    .map(({ name, detail }) => make('li', { 'data-state': 'ok', title: detail }, `✓ ${name}`));
+  const others = [...STATES].flatMap(([state, label]) => {
+    const names = once.filter(check => check.state === state).map(({ name }) => name);
+    return names.length > 0 ? [make('li', {}, `${label}: ${names.join(', ')}`)] : [];
+  });
+  fill($('check-names'), [...holding, ...others]);
 }
 
 /**

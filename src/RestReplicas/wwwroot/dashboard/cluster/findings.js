@@ -41,7 +41,8 @@ export function findingsOf(status) {
   /** @type {Map<string, Finding>} */
   const byProblem = new Map();
   for (const check of [...status.checks ?? checksOfEarlierRelease(status), ...checksOfPage(status)]) {
-    const severity = check.critical || (check.name === 'leader' && check.state === 'warning') ? 'critical' : check.state;
+    const isCritical = check.problem ? check.critical : check.critical || (check.name === 'leader' && check.state === 'warning');
+    const severity = isCritical ? 'critical' : check.state;
     if (!SEVERITIES.includes(severity)) {
       continue;
     }

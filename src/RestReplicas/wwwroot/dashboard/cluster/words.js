@@ -23,6 +23,10 @@ export function differs({ digest }, nodes) {
 
 /** Says in a few words whether the cluster takes writes, for the header of every page. */
 export function availability({ cluster, leader, quorum, voters, nodes }) {
+  if (!leader && nodes.some(node => node.refusesSecret)) {
+    return { takesWrites: false, text: 'Other nodes refuse the secret of this one: it takes no writes.' };
+  }
+
   if (!cluster) {
     return { takesWrites: false, text: 'The cluster does not exist yet.' };
   }
