@@ -9,4 +9,5 @@ upgrade_from $released
 grow_with $released
 replay_with $released
 send_snapshots_with $released
+guard_with $released
 hand_over_backups $released

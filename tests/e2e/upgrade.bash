@@ -46,6 +46,13 @@ send_snapshots_with() {
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests'
 }
 
+# guard_with RELEASE
+guard_with() {
+    step "$1 and today's build obey each other's bootstrap guard"
+    RESTREPLICAS_EARLIER=$(program "$1") \
+        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedGuardTests'
+}
+
 url=http://127.0.0.1:8081
 
 # serve RELEASE DATA SETTING...: starts the only node of a cluster, and sets "node" to its process.
