@@ -58,19 +58,6 @@ step "The version is the one of this commit, and the user has a number"
 [[ $(docker inspect --format '{{.Config.Healthcheck}}' restreplicas) == '<nil>' ]]
 [[ $(docker run --rm --entrypoint ls restreplicas -ldn /secured) == 'drwx------ '*' 1654 1654 '* ]]
 
-step "The image builds without .git, for another processor"
-mkdir /tmp/archive && git archive HEAD | tar -x -C /tmp/archive
-other=arm64 && [[ $(uname -m) != aarch64 ]] || other=amd64
-runtime=mcr.microsoft.com/dotnet/aspnet:10.0
-docker tag $runtime own-runtime
-tar -c --files-from /dev/null | docker import --platform "linux/$other" --change 'ENV APP_UID=1654' - $runtime # it can run no command
-# The command of docker.io has BuildKit built in; later ones need a plugin.
-DOCKER_BUILDKIT=1 /usr/bin/docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
-docker tag own-runtime $runtime
-[[ $(docker inspect --format '{{.Architecture}}' foreign) == "$other" ]]
-docker cp "$(docker create foreign):/app" /tmp/foreign
-[[ $(dotnet /tmp/foreign/RestReplicas.dll --version) == 1.0.7 && -e /tmp/foreign/runtimes/linux-arm64/native/libe_sqlite3.so ]]
-
 step "Without keys, nobody finds the secured documents"
 here() { in_background; }
 page docs/operate/containers.md 'Without keys and TLS' 1
@@ -296,3 +283,14 @@ echo 'not a real secret key' >s3-secret
 page docs/operate/containers.md 'Backups in a bucket' 1
 tries_bucket() { [[ $(curl -s "http://$(address 0):8081/cluster" -H "X-Api-Key: $key") == *'s3://YOUR-BUCKET/restreplicas'* ]]; }
 until_true 120 tries_bucket
+
+step "The image builds without .git, for another processor"
+mkdir /tmp/archive && git archive HEAD | tar -x -C /tmp/archive
+other=arm64 && [[ $(uname -m) != aarch64 ]] || other=amd64
+runtime=mcr.microsoft.com/dotnet/aspnet:10.0
+empty_image $runtime $other # it can run no command
+# The command of docker.io has BuildKit built in; later ones need a plugin.
+DOCKER_BUILDKIT=1 /usr/bin/docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
+[[ $(docker inspect --format '{{.Architecture}}' foreign) == "$other" ]]
+docker cp "$(docker create foreign):/app" /tmp/foreign
+[[ $(dotnet /tmp/foreign/RestReplicas.dll --version) == 1.0.7 && -e /tmp/foreign/runtimes/linux-arm64/native/libe_sqlite3.so ]]

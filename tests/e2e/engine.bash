@@ -19,6 +19,16 @@ copy_programs() {
 # image NAME LINE...: one more, with these lines of a Dockerfile.
 image() { printf '%s\n' 'FROM base' "${@:2}" | command docker build --quiet --tag "$1" -; }
 
+# empty_image NAME ARCHITECTURE: one without files. "docker import" would give it this machine's architecture.
+empty_image() (
+    cd "$(mktemp -d)" || exit
+    tar -c --files-from /dev/null >layer.tar
+    printf '{"architecture":"%s","os":"linux","config":{"Env":["APP_UID=1654"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+        "$2" "$(sha256sum layer.tar | cut -c -64)" >config.json
+    printf '[{"Config":"config.json","RepoTags":["%s"],"Layers":["layer.tar"]}]' "$1" >manifest.json
+    tar -c layer.tar config.json manifest.json | command docker load
+)
+
 # weigh_containers N: together they get the processor time of N processes. With the usual 1, a busy machine starves them until no leader stays.
 weigh_containers() {
     local version1=/sys/fs/cgroup/cpu/$control_group/cpu.shares version2=/sys/fs/cgroup/$control_group/cpu.weight
