@@ -66,8 +66,8 @@ public sealed class DashboardFindingTests : BrowserTest
         var leader = await cluster.Leader();
         var odd = cluster.Nodes.First(node => node != leader);
         var (usual, outdated) = (Path.Combine(Folder, "usual.json"), Path.Combine(Folder, "outdated.json"));
-        await File.WriteAllTextAsync(usual, KeysOf("admin", "shop"), Cancelled);
-        await File.WriteAllTextAsync(outdated, KeysOf("admin"), Cancelled);
+        await File.WriteAllTextAsync(usual, KeysOf("watcher", "shop"), Cancelled);
+        await File.WriteAllTextAsync(outdated, KeysOf("watcher"), Cancelled);
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill()));
         foreach (var node in cluster.Nodes)
         {
@@ -78,13 +78,13 @@ public sealed class DashboardFindingTests : BrowserTest
 
         await leader.WaitUntilLive();
         await Page.GotoAsync(leader.Url);
-        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync(KeyOf("admin"));
+        await Page.GetByLabel("Key", new() { Exact = true }).FillAsync(KeyOf("watcher"));
         await Page.Keyboard.PressAsync("Enter");
 
         var finding = await WaitForOne("This node accepts other API keys");
         await Expect(finding.Locator(".name")).ToHaveTextAsync([odd.Name]);
         await Browser.SaveScreenshot(Page, "differing-keys");
-        await File.WriteAllTextAsync(outdated, KeysOf("shop", "admin"), Cancelled);
+        await File.WriteAllTextAsync(outdated, KeysOf("shop", "watcher"), Cancelled);
         await Expect(finding).ToHaveCountAsync(0);
     }
 
@@ -92,7 +92,7 @@ public sealed class DashboardFindingTests : BrowserTest
 
     private static string KeysOf(params string[] names) => JsonSerializer.Serialize(names.ToDictionary(
         name => name,
-        name => new { Hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(KeyOf(name)))), Scopes = "admin" }));
+        name => new { Hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(KeyOf(name)))), Scopes = "monitor" }));
 
     private async Task<DateTime?> RestorableUntil()
     {
