@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Encodings.Web;
 
 namespace RestReplicas.Api.Queries.Requests;
@@ -5,6 +6,8 @@ namespace RestReplicas.Api.Queries.Requests;
 /// <summary>Reads a list as other programs print it: <c>{a,b}</c> by Grafana, <c>(a,b)</c> by SQL, <c>['a', 'b']</c> by Python.</summary>
 internal static partial class ForeignList
 {
+    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",\"'()[]{}");
+
     /// <summary>Whether brackets surround the whole list. In <c>(a),(b)</c> and in <c>(none)</c>, they belong to the values.</summary>
     public static bool HasBrackets(string list) =>
         (list is ['[', .., ']'] || (list is ['{', .., '}'] or ['(', .., ')'] && list.AsSpan().ContainsAny(",'")))
@@ -33,7 +36,7 @@ internal static partial class ForeignList
 
     private static string Write(string value)
     {
-        var needsQuotes = value.Length == 0 || value.AsSpan().ContainsAny(",\"'()[]{}");
+        var needsQuotes = value.Length == 0 || value.AsSpan().ContainsAny(NeedQuotes);
         var text = needsQuotes ? $"\"{JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"" : value;
         return Reserved().Replace(text, match => Uri.EscapeDataString(match.Value));
     }
