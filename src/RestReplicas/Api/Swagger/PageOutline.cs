@@ -50,7 +50,7 @@ internal static class PageOutline
         new(
             "Health checks",
             "For load balancers: 200 means yes, and 503 means no.",
-            ["checkLive", "checkReady", "checkFollower", "checkLeader"]),
+            ["checkLive", "checkReady", "checkJoined", "checkFollower", "checkLeader"]),
         new(
             "Administration",
             "Backups, voters and the leader. The last two examples really change the cluster. Ask a node directly, not a load balancer.",
