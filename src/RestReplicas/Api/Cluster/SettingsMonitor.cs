@@ -34,7 +34,7 @@ internal sealed class SettingsMonitor(
     {
         var now = NodeClock.Elapsed;
         var fingerprint = access.NeedsKey ? keys.Fingerprint() : null;
-        if (fingerprint != node.SharedSettings?.Keys)
+        if (node.SharedSettings is not { } before || fingerprint != before.Keys)
         {
             _keysChangedAt = now;
         }

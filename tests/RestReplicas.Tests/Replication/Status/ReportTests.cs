@@ -9,6 +9,7 @@ public sealed class ReportTests
     [Fact]
     public async Task The_status_report_of_each_node_matches_its_actual_state()
     {
+        var began = Stopwatch.GetTimestamp();
         await using var cluster = await WebCluster.Start(3, WebNode.KeepsLeading);
         var leader = await cluster.Leader();
         await leader.Until(status => status.View.Level == ClusterLevel.Newest); // no entry of its own follows
@@ -19,7 +20,8 @@ public sealed class ReportTests
         foreach (var node in cluster.Nodes)
         {
             var report = node.Node.Report;
-            await Eventually.Holds(() => (report = node.Node.Report) is { Reach.Reached.Count: 2, Findings: [], LeaderHeard: true });
+            await Eventually.Holds(() => (report = WithoutNoteOnMemory(node.Node.Report))
+                is { Reach.Reached.Count: 2, Findings: [], LeaderHeard: true, Space: not null, Settings: not null });
             var others = node == leader ? cluster.Nodes.Where(other => other != node) : [];
             var expected = new PeerStatus(node.Name)
             {
@@ -47,6 +49,7 @@ public sealed class ReportTests
                 KnownPeers = [.. cluster.Nodes.Except([node]).Select(peer => new PeerAddress(peer.Status.Name, cluster.Voters[peer.Name]))],
                 Pushes = node == leader ? [.. others.Select(other => new PushStatus(other.Name, 0, 0, Failing: false))] : null,
                 Findings = [],
+                Settings = new(HasRedis: false, HasBackups: false, HasCurrentReads: false, Keys: null, KeysAge: default),
                 Reach = new(Reached: [.. disks.Keys.Except([node.Name])], Blocked: []),
                 ClusterName = "restreplicas",
                 Version = ProductVersion.Version,
@@ -59,10 +62,18 @@ public sealed class ReportTests
 
             // A busy machine may have caused retries.
             told = told with { Pushes = told.Pushes?.Select(push => push with { Retries = 0, CircuitBreaks = 0 }).ToList() };
+
+            Assert.InRange(report.Space!.FreeBytes, 1, report.Space.TotalBytes);
+            Assert.InRange(report.Settings!.KeysAge, TimeSpan.Zero, Stopwatch.GetElapsedTime(began));
+            told = told with { Space = null, Settings = report.Settings with { KeysAge = default } };
             Assert.Equivalent(expected, told, strict: true);
         }
 
         PeerStatus.FollowerStatus AsFollower(WebNode node) =>
             new(node.Name, disks[node.Name], node.Url, last.Index, null, true) { PeerUrl = cluster.Voters[node.Name] };
     }
+
+    /// <summary>The machine's temporary folder may be on tmpfs.</summary>
+    private static PeerStatus WithoutNoteOnMemory(PeerStatus report) =>
+        report with { Findings = [.. report.Findings!.Where(finding => finding.Topic != Topics.StorageInMemory.Name)] };
 }
