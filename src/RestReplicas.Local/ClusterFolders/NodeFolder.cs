@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Configuration;
 using RestReplicas.Api.Access;
+using RestReplicas.Backups;
 using RestReplicas.Backups.Encryption;
-using RestReplicas.Backups.Restore;
 using RestReplicas.CommandLine;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration;

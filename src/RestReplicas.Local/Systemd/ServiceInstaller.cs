@@ -1,4 +1,4 @@
-using RestReplicas.Backups.Restore;
+using RestReplicas.Backups;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Local.ClusterFolders;

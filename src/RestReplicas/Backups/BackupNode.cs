@@ -2,7 +2,6 @@ using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Backups.Restore;
 using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Identity;

@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Files;
 
-namespace RestReplicas.Backups.Restore;
+namespace RestReplicas.Backups;
 
 /// <summary>
 /// The files that let a cluster begin empty. They are in the data directory, so a node that loses its disk loses them too.
