@@ -1,7 +1,7 @@
 namespace RestReplicas.Findings;
 
 /// <summary>
-/// What a node says if others refuse its secret. It advises no recovery, and does not say that writes have stopped: those nodes run, and
+/// The finding of a node whose secret is refused. It advises no recovery, and does not say that writes have stopped: those nodes run, and
 /// may have a leader and newer data.
 /// </summary>
 internal static class RefusedSecret

@@ -17,9 +17,9 @@ public enum Severity
     Critical,
 }
 
-/// <summary>What a monitor has found. Under a <see cref="Topic"/>, it is a <see cref="Finding"/>.</summary>
+/// <summary>A problem that a monitor has found. Under a <see cref="Topic"/>, it is a <see cref="Finding"/>.</summary>
 /// <param name="Problem">
-/// What is wrong, in one sentence, which may quote an error. It has no measured values, because each change is logged.
+/// The fault, in one sentence, which may quote an error. It has no measured values, because each change is logged.
 /// </param>
 /// <param name="Advice">The consequences, and what to do.</param>
 public sealed record Trouble(string Problem, string? Advice = null, Severity Severity = Severity.Warning)

@@ -1,6 +1,6 @@
 namespace RestReplicas.Api.Cluster;
 
-/// <summary>What is wrong with a node, as far as its row in the cluster's status shows it.</summary>
+/// <summary>The troubles that a node's row in the cluster's status shows.</summary>
 internal static class NodeTroubles
 {
     private const string Journal = "journalctl -u restreplicas";

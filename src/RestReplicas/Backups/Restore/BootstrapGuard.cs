@@ -159,7 +159,7 @@ internal sealed class BootstrapGuard : BackgroundService
             : new Catalog(await store.ListAll(_cluster.Name, stop), DateTime.UtcNow);
     }
 
-    /// <param name="obstacle">What follows the location's name.</param>
+    /// <param name="obstacle">The words that follow the location's name.</param>
     private Trouble Warning(string obstacle, string? firstAdvice)
     {
         const string Recover = "restreplicas recover";
