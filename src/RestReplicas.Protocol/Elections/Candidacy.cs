@@ -8,6 +8,7 @@ internal sealed class Candidacy(LocalState local)
 {
     private TimeSpan _nextAt;
     private TimeSpan? _withoutLeaseAt;
+    private TimeSpan? _headStartEndsAt;
     private int _logBehindCount;
 
     /// <summary>The multiple of <c>CampaignLimit</c> for the next campaign. It doubles while replies come too late.</summary>
@@ -35,6 +36,13 @@ internal sealed class Candidacy(LocalState local)
     {
         _withoutLeaseAt ??= local.Clock + local.Jitter.Next(local.Options.ElectionSilence);
         return local.Clock >= _withoutLeaseAt;
+    }
+
+    /// <summary>Whether the other voters have had their <see cref="ReplicaOptions.HeadStart"/>. The first call starts it.</summary>
+    public bool IsHeadStartOver()
+    {
+        _headStartEndsAt ??= local.Clock + local.Options.HeadStart;
+        return local.Clock >= _headStartEndsAt;
     }
 
     public void OnRedisAnswered() => _withoutLeaseAt = null;

@@ -32,15 +32,22 @@ public sealed partial class Replica
     private bool WantsToCampaign => Role == Role.Follower && !HasRecentLeader && _candidacy.IsDue && CanCampaign;
 
     /// <summary>Whether others campaign first, because this node's state is damaged or its machine was slow.</summary>
-    private bool DefersToOthers => (_local.Integrity.IsDamaged || _local.Machine.Report.StandsBack)
-        && Clock - (_contact?.HeardAt ?? _local.StartedAt) < Options.ElectionSilence * 3;
+    private bool DefersToOthers()
+    {
+        if (_local.Integrity.IsDamaged)
+        {
+            return Clock - (_contact?.HeardAt ?? _local.StartedAt) < Options.ElectionSilence * 3;
+        }
+
+        return _local.Machine.Report.StandsBack && !_candidacy.IsHeadStartOver();
+    }
 
     /// <summary>Starts a campaign if one is due, or first requests the lease if one is needed.</summary>
     private void TryStartCampaign()
     {
         RetryFailedSave();
         GiveUpEntriesWithoutSpace();
-        if (!WantsToCampaign || DefersToOthers)
+        if (!WantsToCampaign || DefersToOthers())
         {
             return;
         }

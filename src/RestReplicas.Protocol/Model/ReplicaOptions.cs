@@ -82,6 +82,11 @@ public sealed record ReplicaOptions
     /// to a limit.
     /// </summary>
     public TimeSpan StandBack { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>
+    /// How much later than the others a node that stands back campaigns. The time is short, because all voters may stand back.
+    /// </summary>
+    internal TimeSpan HeadStart => ElectionSilence / 5;
 }
 
 /// <summary>How a replica uses the Redis lease.</summary>

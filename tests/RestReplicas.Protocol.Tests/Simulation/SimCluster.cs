@@ -12,7 +12,8 @@ internal sealed class SimCluster
     private int _processes;
     private ulong _trace = 14695981039346656037;
 
-    public SimCluster(ulong seed)
+    /// <param name="adjust">Changes the settings that the seed has drawn.</param>
+    public SimCluster(ulong seed, Func<ReplicaOptions, ReplicaOptions>? adjust = null)
     {
         Random = new(seed);
         _mix = FaultMix.Draw(Random);
@@ -21,7 +22,7 @@ internal sealed class SimCluster
         Redis = new(Schedule, Random, _mix);
         int[] sizes = [1, 2, 3, 3, 3, 3, 3, 5];
         _names = [.. Enumerable.Range(1, Random.Pick(sizes)).Select(i => new NodeName($"n{i}"))];
-        Timing = DrawTiming();
+        Timing = adjust is null ? DrawTiming() : adjust(DrawTiming());
         var learners = Enumerable.Range(1, Random.Pick([0, 0, 1, 2])).Select(i => new NodeName($"l{i}"));
         Nodes = [.. _names.Concat(learners).Select(n => new SimNode(this, n, new(new(Random.Id())), Random.Between(0.9996, 1.0004)))];
         Redis.Freed += () => Nodes.ForEach(n => n.WhenUnfrozen(() => n.Step(new LeaseFreed())));
@@ -173,6 +174,24 @@ internal sealed class SimCluster
         {
             throw new ViolationException(16, $"{(alike ? "all machines are alike, but one hands over" : "the only degraded machine leads")}: {string.Join("; ", Nodes.Select(Describe))}");
         }
+    }
+
+    /// <summary>Runs the cluster and its clients until a condition holds, and returns how long that took; null after the limit.</summary>
+    public TimeSpan? RunUntil(Func<bool> condition, TimeSpan limit)
+    {
+        _clients.IsPaused = false;
+        var start = Schedule.Now;
+        while (!condition())
+        {
+            if (Schedule.Now - start > limit)
+            {
+                return null;
+            }
+
+            Schedule.RunNext();
+        }
+
+        return Schedule.Now - start;
     }
 
     public ReplicaOptions OptionsOf(SimNode node) => Releases.Of(Timing, node.MaxLevel) with
