@@ -25,6 +25,9 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>The lowest level of the cluster at which all nodes can read <see cref="Text"/>.</summary>
     public int Level => Math.Max(Paths.Level, Where.IsJson ? ClusterLevel.UniqueFilters : ClusterLevel.Constraints);
 
+    /// <summary>Whether the index has neither a filter nor a path with <c>[]</c>.</summary>
+    public bool IsPlain => Where.Text == "" && !Paths.HasEach;
+
     /// <summary>Parses <see cref="Text"/>. Returns null if it is not valid.</summary>
     public static UniqueDefinition? Parse(string text) =>
         text.Split('\n', 3) is [var first, ("" or "i" or "j" or "ij") and var flags, var last]
@@ -64,6 +67,24 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
         var elements = DifferentElements([.. values.Where(ofPath => ofPath.Count > 1)]).Take(MaxValues + 1).ToList();
         return elements.Count > MaxValues ? null : Combine(values, elements);
     }
+
+    /// <summary>Whether a document holds a value in a plain index, and the same one after a change. This computes no hash.</summary>
+    public bool KeepsValue(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
+    {
+        foreach (var path in Paths.Paths)
+        {
+            var value = ValueKey.Of(after, path);
+            if (!CanBeHeld(value) || !value.AsSpan().SequenceEqual(ValueKey.Of(before, path)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool CanBeHeld(byte[] key) =>
+        (ValueKey.Kind)key[0] is ValueKey.Kind.False or ValueKey.Kind.True or ValueKey.Kind.Number or ValueKey.Kind.String;
 
     /// <summary>Returns the positions of the elements that have a value at each path, and differ from all before them.</summary>
     /// <param name="values">The value of each element, for each path into an array with several.</param>
@@ -105,9 +126,8 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>Returns the form in which equal values have equal bytes; null if nobody can hold the value.</summary>
     private byte[]? Normalize(byte[] key) => (ValueKey.Kind)key[0] switch
     {
-        ValueKey.Kind.False or ValueKey.Kind.True or ValueKey.Kind.Number => key,
         ValueKey.Kind.String => IgnoresCase ? WithoutCase(key) : InstantKey.Of(key, InstantForms.ShortOffsets),
-        _ => null,
+        _ => CanBeHeld(key) ? key : null,
     };
 }
 

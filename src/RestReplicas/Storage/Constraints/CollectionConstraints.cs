@@ -15,6 +15,10 @@ internal sealed record CollectionConstraints(long Schema, ImmutableArray<UniqueI
     /// <summary>Whether a constraint can refuse a write.</summary>
     public bool CanRefuse => Schema != 0 || !Enforced.IsEmpty;
 
+    /// <summary>Whether there are enforced indexes, and all of them are ready and <see cref="UniqueDefinition.IsPlain"/>.</summary>
+    public bool HasOnlyPlainReadyIndexes =>
+        !Enforced.IsEmpty && Enforced.All(index => index.Row.State == ConstraintState.Ready && index.Definition.IsPlain);
+
     public UniqueIndex? Find(string name) => Indexes.FirstOrDefault(index => index.Row.Name == name);
 
     /// <summary>Returns how many values a document of this size can hold at most.</summary>

@@ -14,6 +14,9 @@ internal sealed class UniqueEntryTable(
     /// <summary>The number of rows that <see cref="ConstraintChange.RemoveUniqueEntries"/> removes. This is a rule of applying.</summary>
     private const int UniqueEntriesPerStep = 1000;
 
+    /// <summary>Whether puts that keep their values skip the table. Tests turn it off, to compare the results.</summary>
+    public bool SkipsKeptValues { get; init; } = true;
+
     public HolderFinder NewFinder() => new(connection, removals.Hidden);
 
     /// <summary>
@@ -33,6 +36,19 @@ internal sealed class UniqueEntryTable(
         var values = 0;
         for (var i = 0; i < command.Changes.Count; i++)
         {
+            if (command.Changes[i] is Change.Put put && found[i] is { } old && KeepsValues(put, old))
+            {
+                // The limit counts skipped values, too, because it is a rule of applying.
+                var indexes = constraints.Constraints[put.Collection].Enforced;
+                values += indexes.Length;
+                if (values > UniqueDefinition.MaxValuesInEntry)
+                {
+                    return new Outcome.TooManyValues(i, indexes[^1].Row.Name);
+                }
+
+                continue;
+            }
+
             if (DocumentOf(command.Changes[i]) is not { } document)
             {
                 continue;
@@ -142,6 +158,32 @@ internal sealed class UniqueEntryTable(
         (Change.Delete, _) => new IndexedDocument(change.Collection, change.Id),
         _ => null,
     };
+
+    /// <summary>
+    /// Whether a put leaves the document's one value in each index as it is. A visible document holds its values in a ready index, so the
+    /// table needs no look-up then.
+    /// </summary>
+    private bool KeepsValues(Change.Put put, DocumentRow.Header old)
+    {
+        var ofCollection = constraints.Constraints[put.Collection];
+        var isHidden = removals.Hidden.Contains(put.Collection, old.Version, old.ExpiresAt);
+        if (!SkipsKeptValues || !ofCollection.HasOnlyPlainReadyIndexes || isHidden)
+        {
+            return false;
+        }
+
+        using var finder = new RowFinder(connection, readsHistory: false);
+        var row = finder.Read(RowAddress.OfPresent(old.Number));
+        foreach (var index in ofCollection.Enforced)
+        {
+            if (!index.Definition.KeepsValue(row.Body, put.Body.Span))
+            {
+                return false;
+            }
+        }
+
+        return row.MatchesHash(put.Collection, row.ToListed(put.Id));
+    }
 
     /// <summary>Whether a document keeps its one value in each index, so that its stored row need not be read.</summary>
     private bool HasOnlyWhatItHad(IndexedDocument document, HolderFinder holders)

@@ -117,8 +117,7 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <param name="document">The result of <see cref="ToListed()"/>.</param>
     public void Verify(string collection, in ListedDocument document)
     {
-        var metadata = Meta;
-        if (RowHash.OfDocument(collection, document, metadata.ExpiresAt) == metadata.Hash)
+        if (MatchesHash(collection, document))
         {
             return;
         }
@@ -129,6 +128,13 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
         }
 
         throw DamageEvidence.Document(collection, document.Id);
+    }
+
+    /// <param name="document">The result of <see cref="ToListed()"/>.</param>
+    public bool MatchesHash(string collection, in ListedDocument document)
+    {
+        var metadata = Meta;
+        return RowHash.OfDocument(collection, document, metadata.ExpiresAt) == metadata.Hash;
     }
 
     /// <summary>Returns the document as filters, sorts and indexes see it, without a copy of its body.</summary>

@@ -35,7 +35,8 @@ internal sealed class StateMachine
     private readonly SqliteStatement _applied;
     private FileFormat _format;
 
-    public StateMachine(SqliteConnection connection, HistoryOptions? history = null)
+    /// <param name="skipsKeptValues">See <see cref="UniqueEntryTable.SkipsKeptValues"/>.</param>
+    public StateMachine(SqliteConnection connection, HistoryOptions? history = null, bool skipsKeptValues = true)
     {
         _connection = connection;
         Indexes = new(connection);
@@ -45,7 +46,7 @@ internal sealed class StateMachine
         var rows = new DocumentRow.Writer(connection);
         History = new(connection, history ?? new HistoryOptions(), rows, _removals);
         _constraints = new(connection, _digest);
-        _uniqueEntries = new(connection, _digest, _constraints, _removals);
+        _uniqueEntries = new(connection, _digest, _constraints, _removals) { SkipsKeptValues = skipsKeptValues };
         _documents = new(connection, rows, _digest, Indexes, _uniqueEntries, _removals, History, _counts, Erasures);
         _indexes = new(connection, _digest, Indexes);
         _uniqueIndexes = new(connection, _indexes, _constraints, _uniqueEntries, _removals);
