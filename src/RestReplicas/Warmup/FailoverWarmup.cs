@@ -37,10 +37,13 @@ internal static partial class FailoverWarmup
         })
         .Build();
 
-    /// <summary>Runs the warmup in the background, once a leader is known and the node is not busy.</summary>
+    /// <summary>
+    /// Runs the warmup in the background, once a leader is known and the node is not busy. With less than a processor it is skipped: it
+    /// would use up the quota, and the system would then stop all threads, also those that send heartbeats.
+    /// </summary>
     public static void Start(WebApplication app, Func<WebApplicationBuilder, WebApplication> compose)
     {
-        if (app.Services.GetRequiredService<NodeOptions>().Rehearse)
+        if (app.Services.GetRequiredService<NodeOptions>().Rehearse && !ProcessorQuota.IsFractional)
         {
             app.Lifetime.ApplicationStarted.Register(
                 () => _ = Task.Run(() => RunInBackground(app.Services, compose, app.Lifetime.ApplicationStopping)));
