@@ -23,6 +23,12 @@ internal sealed class MongoBenchmark(MongoPlan plan)
     /// <summary>The time limit for one round of a row with whole answers, including the reloading of deleted orders.</summary>
     private static readonly TimeSpan WholeRoundLimit = TimeSpan.FromMinutes(3);
 
+    /// <summary>The time in which MongoDB makes a checkpoint, and an idle node of RestReplicas begins to give back its WAL.</summary>
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(65);
+
+    /// <summary>The disk use of one member after each round of the rows that need new stores, in megabytes.</summary>
+    private readonly List<(double Ours, double Mongo)> _diskUse = [];
+
     public async Task Run(CancellationToken cancelled)
     {
         var machine = Machine.InWords;
@@ -41,7 +47,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
             CultureInfo.InvariantCulture,
             $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
             + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
-        var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n";
+        var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n{DescribeDiskUse()}";
         var file = Path.Combine(plan.Folder, "mongodb.md");
         await File.WriteAllTextAsync(file, text, cancelled);
         Console.WriteLine($"\n{text}\nWritten to {file}.");
@@ -82,7 +88,34 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         Console.WriteLine($"Preparing the stores, with {plan.Documents:N0} orders for the rows that need them");
         var json = JsonSerializer.Serialize(argument, JsonSerializerOptions.Web);
         await using var program = new ChildProcess(Needed.NodeWithMongoDriver, [Script, json]);
-        return await Follow(program, rows, cancelled);
+        var results = await Follow(program, rows, cancelled);
+        if (rows[0].NeedsNewStores)
+        {
+            await MeasureDiskUse(ours, mongo, cancelled);
+        }
+
+        return results;
+    }
+
+    /// <summary>Measures idle stores, because a busy node keeps a long WAL, which it gives back later.</summary>
+    private async Task MeasureDiskUse(Ours ours, MongoMembers mongo, CancellationToken cancelled)
+    {
+        Console.WriteLine("Waiting until the stores are idle, to measure their disk use");
+        await Task.Delay(IdleTime, cancelled);
+        await Eventually.Holds(() => ours.WalMegabytes(0) < 10, () => "the node has given back its WAL", SpareTime).WaitAsync(cancelled);
+        _diskUse.Add((ours.DiskMegabytes(0), mongo.DiskMegabytes));
+    }
+
+    private string DescribeDiskUse()
+    {
+        if (_diskUse is [])
+        {
+            return "";
+        }
+
+        var ours = Comparing.RowResult.Median(_diskUse.ConvertAll(use => use.Ours));
+        var mongo = Comparing.RowResult.Median(_diskUse.ConvertAll(use => use.Mongo));
+        return string.Create(CultureInfo.InvariantCulture, $"\nDisk use of an idle member: {ours:N0} MB; MongoDB {mongo:N0} MB.\n");
     }
 
     private Ours? CreateOtherBuild() => plan.OtherBuild is { } program

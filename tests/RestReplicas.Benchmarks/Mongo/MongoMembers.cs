@@ -11,6 +11,9 @@ internal sealed class MongoMembers(string logs, IReadOnlyList<string>? folders =
 
     public IEnumerable<string> Hosts => _ports.Select(port => $"127.0.0.1:{port}");
 
+    /// <summary>Megabytes in the first member's data directory, with its journal and its oplog.</summary>
+    public double DiskMegabytes => FolderSize.Megabytes(folders?[0] ?? Path.Combine(_data, "n1"));
+
     /// <summary>The limits of the members' memory; null for none.</summary>
     public SmallMachines? Machines { get; init; }
 

@@ -1,5 +1,6 @@
 // The first steps with a new collection, each just after the one before. So each meets what the others have left.
 import { strictEqual } from 'node:assert';
+import { createHash } from 'node:crypto';
 import { archivedOrderOf, load } from './whole-answers.mjs';
 
 /** @import { Archive } from './archives.mjs' */
@@ -12,7 +13,8 @@ const COUNTRIES = ['DE', 'FR', 'IS', 'IT'];
  */
 function shippedOrderOf(number, documents) {
   const address = { street: `Harbour Road ${number % 100}`, country: COUNTRIES[number % COUNTRIES.length] };
-  return { number, ...archivedOrderOf(number, documents), address };
+  const email = `${createHash('md5').update(String(number)).digest('hex').slice(0, 16)}@example.com`;
+  return { number, email, ...archivedOrderOf(number, documents), address };
 }
 
 /**
@@ -27,6 +29,7 @@ export async function measureNewCollection(archive, documents) {
   const steps = [
     ['index', () => archive.buildIndex(['status', 'at'], false)],
     ['unique-index', () => archive.buildIndex(['number'], true)],
+    ['unique-random', () => archive.buildIndex(['email'], true)],
     ['count-nested', () => archive.countInCountry(COUNTRIES[0]), documents / COUNTRIES.length],
     ['patch-unique', () => archive.setReminders('open', 1), documents / 50],
     ['delete-unique', () => archive.deleteSince(lastTenth), documents / 10],

@@ -18,7 +18,7 @@ internal class Ours(
     /// <summary>False for elections without a lease.</summary>
     public bool HasRedis { get; init; } = true;
 
-    public override async Task Begin(CancellationToken cancelled)
+    public override async Task StartAll()
     {
         if (HasRedis)
         {
@@ -29,7 +29,7 @@ internal class Ours(
             await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
         }
 
-        await base.Begin(cancelled);
+        await base.StartAll();
     }
 
     /// <summary>The process ids of the nodes, and of Redis if it runs.</summary>
@@ -74,8 +74,10 @@ internal class Ours(
     public void Wipe(int member) => Directory.Delete(Folder(member), recursive: true);
 
     /// <summary>Megabytes (10⁶ bytes) in a member's data directory; a file that goes meanwhile counts for nothing.</summary>
-    public double DiskMegabytes(int member) =>
-        new DirectoryInfo(Folder(member)).EnumerateFiles("*", SearchOption.AllDirectories).Sum(LengthOf) / 1e6;
+    public double DiskMegabytes(int member) => FolderSize.Megabytes(Folder(member));
+
+    /// <summary>Megabytes in a member's WAL.</summary>
+    public double WalMegabytes(int member) => FolderSize.Megabytes(Folder(member), "*-wal");
 
     /// <summary>The index up to which each member has applied the log; null where the asked node does not know.</summary>
     public async Task<IReadOnlyList<long?>> Applied(int asked)
@@ -138,17 +140,5 @@ internal class Ours(
         }
 
         return (Programs.DotNet, [Program], environment);
-    }
-
-    private static long LengthOf(FileInfo file)
-    {
-        try
-        {
-            return file.Length;
-        }
-        catch (FileNotFoundException)
-        {
-            return 0;
-        }
     }
 }

@@ -50,6 +50,13 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
 
     public virtual async Task Begin(CancellationToken cancelled)
     {
+        await StartAll();
+        await WaitUntilWhole(cancelled);
+    }
+
+    /// <summary>Starts the processes, and does not wait for the members.</summary>
+    public virtual Task StartAll()
+    {
         if (HasPeerTls)
         {
             using var authority = new TestAuthority(Data);
@@ -62,7 +69,7 @@ internal abstract class StoreCluster(Testbed testbed, string logs) : IAsyncDispo
             Start(member);
         }
 
-        await WaitUntilWhole(cancelled);
+        return Task.CompletedTask;
     }
 
     public void Start(int member)
