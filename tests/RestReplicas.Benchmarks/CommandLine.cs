@@ -12,6 +12,7 @@ using RestReplicas.Benchmarks.Growing;
 using RestReplicas.Benchmarks.Lists;
 using RestReplicas.Benchmarks.Mongo;
 using RestReplicas.Benchmarks.Neighbours;
+using RestReplicas.Benchmarks.Quotas;
 using RestReplicas.Benchmarks.Starting;
 using RestReplicas.Benchmarks.Ycsb;
 
@@ -37,7 +38,7 @@ internal static class CommandLine
         {
             CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
             FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
-            MongoCommand.Make(), FeaturesCommand.Make(), DiskCommand.Make(),
+            MongoCommand.Make(), FeaturesCommand.Make(), DiskCommand.Make(), QuotaCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {

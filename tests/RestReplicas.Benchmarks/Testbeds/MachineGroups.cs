@@ -8,9 +8,6 @@ internal sealed class MachineGroups : IDisposable
 {
     private const string Root = "/sys/fs/cgroup/cpu";
 
-    /// <summary>Microseconds. Within the usual 100 ms, a group would use its share at once, and stand still until the next.</summary>
-    private const int Period = 10_000;
-
     private readonly List<string> _folders = [];
 
     public MachineGroups(int machines)
@@ -34,12 +31,15 @@ internal sealed class MachineGroups : IDisposable
     public IReadOnlyList<string> Entering(int machine) => Entering(_folders[machine]);
 
     /// <param name="processors">That each machine has from now on.</param>
-    public void Limit(double processors)
+    /// <param name="period">
+    /// Microseconds. Containers have 100 ms, in which a group uses its share at once, and then stands still until the next period.
+    /// </param>
+    public void Limit(double processors, int period = 10_000)
     {
         foreach (var folder in _folders)
         {
-            File.WriteAllText(Path.Combine(folder, "cpu.cfs_period_us"), Period.ToString(CultureInfo.InvariantCulture));
-            File.WriteAllText(Path.Combine(folder, "cpu.cfs_quota_us"), ((int)(processors * Period)).ToString(CultureInfo.InvariantCulture));
+            File.WriteAllText(Path.Combine(folder, "cpu.cfs_period_us"), period.ToString(CultureInfo.InvariantCulture));
+            File.WriteAllText(Path.Combine(folder, "cpu.cfs_quota_us"), ((int)(processors * period)).ToString(CultureInfo.InvariantCulture));
         }
     }
 
