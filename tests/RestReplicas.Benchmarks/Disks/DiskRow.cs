@@ -16,6 +16,7 @@ internal sealed record DiskRow(string Word, string Title, int Seconds = 0, bool 
         new("idle", "none", Seconds: 10),
         Count,
         new("updates", "64 clients update random orders", Seconds: 60),
+        new("scan-updates", "the same, just after a scan on each member", Seconds: 60, HasMongo: false),
         new("import", "one client imports batches", Seconds: 30),
         new("patch", "bulk patch of a fifth", HasMongo: false),
         new("delete", "bulk delete of a fifth", HasMongo: false),

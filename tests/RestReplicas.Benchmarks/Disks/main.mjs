@@ -23,8 +23,9 @@ const store = await openStore();
 const bulk = /** @type {BulkChanges} */ (store.bulk);
 
 /**
- * `measure` returns the number of documents that it has handled.
- * @type {Record<string, { prepare?: () => unknown, measure: () => Promise<number>, undo?: () => unknown }>}
+ * `before` runs just before `measure`, which returns the number of documents that it has handled.
+ * @typedef {{ prepare?: () => unknown, before?: () => unknown, measure: () => Promise<number>, undo?: () => unknown }} Row
+ * @type {Record<string, Row>}
  */
 const rows = {
   load: {
@@ -33,7 +34,8 @@ const rows = {
   },
   idle: { measure: () => sleep(1_000 * step.seconds, 0) },
   count: { measure: async () => expect(Math.floor(step.documents * 2 / 3), await store.count('paid')) },
-  updates: { measure: () => repeat(UPDATERS, () => store.put(randomUpdate()).then(() => 1)) },
+  updates: { measure: update },
+  'scan-updates': { before: () => bulk.scanOnEachNode(), measure: update },
   import: { measure: importBatches },
   patch: { measure: async () => expect(fifth, await bulk.patchBefore(endOfFifth)) },
   delete: { measure: async () => expect(fifth, await bulk.deleteBefore(endOfFifth)), undo: () => load(0, fifth) },
@@ -47,7 +49,7 @@ const rows = {
 };
 
 try {
-  await (step.phase === 'measure' ? measure(rows[step.row].measure) : rows[step.row][step.phase]?.());
+  await (step.phase === 'measure' ? measure(rows[step.row]) : rows[step.row][step.phase]?.());
 } finally {
   await store.close();
 }
@@ -63,12 +65,13 @@ function indexRow(path, unique) {
   };
 }
 
-/** @param {() => Promise<number>} work */
-async function measure(work) {
+/** @param {Row} row */
+async function measure(row) {
+  await row.before?.();
   const before = await store.readCounters();
   const endUsers = step.row === 'load' ? async () => [0] : await startUsers();
   const start = step.row === 'expiry' ? Date.parse(step.expiresAt) : Date.now();
-  const documents = await work();
+  const documents = await row.measure();
   const seconds = (Date.now() - start) / 1_000;
   const latencies = (await endUsers()).sort((a, b) => a - b);
   const after = await store.readCounters();
@@ -110,6 +113,10 @@ async function repeat(callers, call) {
     }
   }));
   return sum;
+}
+
+function update() {
+  return repeat(UPDATERS, () => store.put(randomUpdate()).then(() => 1));
 }
 
 function importBatches() {

@@ -25,6 +25,7 @@ import { ReplicaStore } from 'restreplicas/node';
  * @property {(time: string) => Promise<number>} patchBefore Returns the number of changed orders.
  * @property {(time: string) => Promise<number>} deleteBefore Returns the number of deleted orders.
  * @property {(count: number) => Promise<void>} waitForRemovals
+ * @property {() => Promise<unknown>} scanOnEachNode Reads all orders, and so displaces the rest of the page cache.
  */
 
 /** No call gives up, and none is repeated because it is slow. */
@@ -44,6 +45,19 @@ export function ourStore(nodes) {
   async function isReady(node, name) {
     const response = await fetch(`${node}/v1/orders/_indexes/${name}`);
     return (await response.json()).state === 'ready';
+  }
+
+  /** @param {string} node */
+  async function scan(node) {
+    const url = new URL('/v1/orders?name=nobody&timeout=60000', node);
+    for (let next = ''; next !== null; url.searchParams.set('cursor', next)) {
+      const response = await fetch(url);
+      if (!response.ok) {
+        throw new Error(await response.text());
+      }
+
+      ({ next } = await response.json());
+    }
   }
 
   return {
@@ -68,6 +82,7 @@ export function ourStore(nodes) {
     },
     close: async () => {},
     bulk: {
+      scanOnEachNode: () => Promise.all(nodes.map(scan)),
       patchBefore: async time => (await orders.where({ at: lt(time) }).modify({ reminded: Date.now() })).patched,
       deleteBefore: async time => (await orders.where({ at: lt(time) }).delete()).deleted,
       async waitForRemovals(count) {
