@@ -60,6 +60,12 @@ internal sealed partial class Leader
     /// </summary>
     public bool Serving => _local.Applied >= NoopIndex && !_local.Integrity.IsDamaged && _local.IsVoter;
 
+    /// <summary>
+    /// A new leader waits twice as long until its noop is applied, because its first messages open connections and run cold code. It takes
+    /// no writes in that time.
+    /// </summary>
+    private TimeSpan QuorumTimeout => Options.QuorumTimeout * (_local.Applied >= NoopIndex ? 1 : 2);
+
     /// <summary>Whether there is nothing to send before the next heartbeats.</summary>
     public bool IsQuiet => _local.Commit == Log.LastIndex && Followers.All.All(HasCommitIndex);
 
@@ -134,9 +140,9 @@ internal sealed partial class Leader
     public string? Tick()
     {
         var heard = Followers.QuorumReading is { } reading && reading.Clock > Since ? reading.Clock : Since;
-        if (_local.Clock - heard >= Options.QuorumTimeout)
+        if (_local.Clock - heard >= QuorumTimeout)
         {
-            return $"no majority answered for {Options.QuorumTimeout.TotalMilliseconds:0} ms";
+            return $"no majority answered for {QuorumTimeout.TotalMilliseconds:0} ms";
         }
 
         if (_local.StoreHangs)

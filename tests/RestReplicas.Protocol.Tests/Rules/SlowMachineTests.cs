@@ -136,6 +136,28 @@ public sealed class SlowMachineTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_node_that_stands_back_gives_the_others_a_head_start_of_200_ms_after_its_leader_has_ended()
+    {
+        Driver = new(terms: [1], voters: 3);
+        Driver.Machines[2] = Driver.Machines[3] = new(TimeSpan.FromMilliseconds(1), default);
+        Driver.ElectAndServe();
+        Driver.TickDelay = TimeSpan.FromMilliseconds(80);
+        for (var tick = 0; tick < 1000 && Driver.View.TransferTo is null; tick++)
+        {
+            Driver.RunFor(10);
+        }
+
+        Driver.Receive(Peers.Heartbeat(2, Driver.View.Term.Value + 1));
+        Driver.Save();
+        Assert.True(Driver.View.Machine.StandsBack);
+
+        Driver.Step(new ConnectionEnded(Peers.Name(2)));
+        Assert.DoesNotContain(Driver.Step(new ConnectionRefused(Peers.Name(2))), effect => effect is LeaseCall.Acquire);
+        Assert.DoesNotContain(Driver.TickFor(190), effect => effect is LeaseCall.Acquire);
+        Assert.Contains(Driver.TickFor(10), effect => effect is LeaseCall.Acquire);
+    }
+
+    [Fact]
     public void A_slow_leader_waits_longer_before_each_transfer_when_all_voters_were_recently_slow_leaders()
     {
         SetMachine(2, "back");

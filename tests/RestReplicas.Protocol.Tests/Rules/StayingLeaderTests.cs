@@ -17,6 +17,19 @@ public sealed class StayingLeaderTests : ReplicaTestBase
     }
 
     [Fact]
+    public void A_new_leader_waits_twice_as_long_for_its_first_majority_and_does_not_serve_meanwhile()
+    {
+        Driver = new(terms: [1]);
+        Driver.Elect();
+
+        Driver.TickFor(1500);
+        Assert.Equal((Role.Leader, false), (Driver.View.Role, Driver.View.Serving));
+        Driver.TickFor(100);
+        Assert.Contains("no majority answered for 1600 ms", Driver.View.Refusal, StringComparison.Ordinal);
+        Assert.Equal(Role.Follower, Driver.View.Role);
+    }
+
+    [Fact]
     public void A_leader_of_three_voters_keeps_serving_while_one_follower_responds()
     {
         for (var i = 0; i < 50; i++)
