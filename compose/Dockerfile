@@ -1,5 +1,5 @@
 # One image for every replica. Build it from the repository's root: docker build -f compose/Dockerfile .
-# The published program runs on every processor. So it is built on the builder's own, and the last stage runs no command.
+# The program is compiled for the target on the builder's own processor, and the last stage runs no command. So no emulation is needed.
 FROM --platform=${BUILDPLATFORM:-linux} mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 # The files for dotnet restore come first, so that its layer stays cached when the code changes.
@@ -9,17 +9,21 @@ COPY src/RestReplicas.Protocol/*.csproj src/RestReplicas.Protocol/
 COPY src/RestReplicas.Client/*.csproj src/RestReplicas.Client/
 COPY src/RestReplicas/*.csproj src/RestReplicas/*.targets src/RestReplicas/
 COPY src/RestReplicas.Local/*.csproj src/RestReplicas.Local/*.targets src/RestReplicas.Local/
-RUN dotnet restore src/RestReplicas.Local
+# The program is compiled ahead, together with .NET. That takes minutes, and halves the processor time of each start.
+# Only BuildKit sets TARGETARCH. Without it, the target is the builder's processor.
+ARG TARGETARCH
+ENV TARGET="--os linux ${TARGETARCH:+--arch $TARGETARCH} -p:Configuration=Release -p:SelfContained=true -p:PublishReadyToRunComposite=true"
+RUN dotnet restore src/RestReplicas.Local $TARGET
 COPY .editorconfig* appsettings.json ./
 COPY compose compose
 COPY src src
 # The version is the number of commits, unless VERSION is given. A pattern may match nothing, but COPY needs one file that exists.
 COPY global.json .gi[t] .git/
 ARG VERSION
-RUN dotnet publish src/RestReplicas.Local --no-restore --configuration Release --output /app -p:UseAppHost=false \
-    ${VERSION:+-p:Version=$VERSION}
-# The server's own entry point finds its libraries through the tool's list of them.
+RUN dotnet publish src/RestReplicas.Local --no-restore --output /app $TARGET ${VERSION:+-p:Version=$VERSION}
+# The server's own entry point gets the tool's list of libraries and its runtime settings.
 RUN cp /app/RestReplicas.Local.deps.json /app/RestReplicas.deps.json \
+    && cp /app/RestReplicas.Local.runtimeconfig.json /app/RestReplicas.runtimeconfig.json \
     && mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
     && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
     && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \

@@ -55,7 +55,7 @@ engine() {
     trap end_engine EXIT
     until_true 60 command docker info
 
-    local root=/tmp/engine/root sdk programs
+    local root=/tmp/engine/root sdk programs architecture
     sdk=$(dirname "$(readlink -f "$(type -P dotnet)")")
     mapfile -t programs < <(type -P sh bash cat ls cp mkdir chmod chown sleep touch env openssl git redis-server haproxy prometheus && find "$sdk/shared" -name '*.so')
     copy_programs $root "${programs[@]}"
@@ -68,7 +68,10 @@ engine() {
         'CMD ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]'
 
     # Restore works without a network, from the packages that are restored here.
-    NUGET_PACKAGES=/tmp/engine/nuget dotnet restore src/RestReplicas.Local
+    for architecture in x64 arm64; do
+        NUGET_PACKAGES=/tmp/engine/nuget dotnet restore src/RestReplicas.Local --os linux --arch $architecture -p:Configuration=Release \
+            -p:SelfContained=true
+    done
     tar -c -C $root . -C / "${sdk#/}" -C /tmp/engine nuget | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \
         --change 'ENV NUGET_PACKAGES=/nuget DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1' - mcr.microsoft.com/dotnet/sdk:10.0
     tar -c -C $root . -C / "${sdk#/}"/{dotnet,host,shared} | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \

@@ -18,9 +18,11 @@ internal static class ProgramPaths
     /// <summary>Whether the program's folder has its own .NET.</summary>
     public static bool IsSelfContained => File.Exists(Path.Combine(AppContext.BaseDirectory, "System.Private.CoreLib.dll"));
 
-    /// <summary>A single file unpacks itself into another folder.</summary>
+    /// <summary>A single file unpacks itself into another folder. The image's program is self-contained, but started by dotnet.</summary>
     public static bool IsSingleFile =>
-        IsSelfContained && Path.GetDirectoryName(Environment.ProcessPath) != Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+        IsSelfContained
+        && Self is [_]
+        && Path.GetDirectoryName(Environment.ProcessPath) != Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
 
     /// <summary>The end of a <c>cluster deploy</c> command. Only a single file can deploy itself.</summary>
     public static string DeployedProgram => IsSingleFile ? "" : " --program SINGLE_FILE_FOR_LINUX";
