@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # TIER Extended
-# LIMIT 3000
+# LIMIT 4200
 source tests/e2e/lib.bash
 source tests/e2e/engine.bash
 # The containers of docs/operate/containers.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
@@ -81,6 +81,14 @@ until_true 120 healthy same_n{1,2,3}_1
 docker logs same_n2_1 2>&1 | grep 'Node:Name=n2, Node:PeerUrl=http://n2:9081, Node:PublicUrl=http://n2:8081'
 { docker exec same_n3_1 restreplicas cluster status || true; } | grep leader
 docker-compose -p same -f same.yaml down --volumes
+
+step "With a quarter of a processor, nodes stop recompiling, and take writes"
+sed 's/^  restart: unless-stopped$/&\n  cpus: 0.25\n  mem_limit: 256m/' same.yaml >small.yaml
+docker-compose -p small -f small.yaml up -d
+until_true 180 healthy small_n{1,2,3}_1
+grep --quiet --null-data '^DOTNET_TC_CallCounting=0$' "/proc/$(docker inspect --format '{{.State.Pid}}' small_n1_1)/environ"
+echo '{"id":"a"}' | docker exec --interactive small_n2_1 restreplicas import - --collection small --to http://n2:8081
+docker-compose -p small -f small.yaml down --volumes
 
 step "Logs end"
 for container in $(docker ps --quiet); do [[ $(docker inspect --format '{{.HostConfig.LogConfig.Config}}' "$container") == *max-size* ]]; done
@@ -293,4 +301,6 @@ empty_image $runtime $other # it can run no command
 DOCKER_BUILDKIT=1 /usr/bin/docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive
 [[ $(docker inspect --format '{{.Architecture}}' foreign) == "$other" ]]
 docker cp "$(docker create foreign):/app" /tmp/foreign
-[[ $(dotnet /tmp/foreign/RestReplicas.dll --version) == 1.0.7 && -e /tmp/foreign/runtimes/linux-arm64/native/libe_sqlite3.so ]]
+grep --quiet --text '1\.0\.7' /tmp/foreign/RestReplicas.dll
+grep --quiet "/linux-${other/amd64/x64}\"" /tmp/foreign/RestReplicas.deps.json
+[[ -e /tmp/foreign/RestReplicas.Local.r2r.dll && -e /tmp/foreign/libe_sqlite3.so ]]

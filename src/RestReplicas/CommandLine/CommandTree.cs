@@ -14,6 +14,7 @@ internal static class CommandTree
     /// <summary>Runs a command line of the server's own program. Without a command's name, it runs a node.</summary>
     public static int RunServer(string[] args, CommandHost host)
     {
+        SmallMachine.Adapt();
         var root = new RootCommand("Runs one node of a cluster, as 'serve' does, unless another command is named.");
         AddCommands(root, host, ServeCommand.Examples(host.Invocation));
         var namesCommand = root.Subcommands.Any(command => command.Name == args.FirstOrDefault());

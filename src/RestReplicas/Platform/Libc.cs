@@ -92,6 +92,14 @@ internal static class Libc
     [DllImport(Library, EntryPoint = "nice")]
     public static extern int Nice(int by);
 
+    /// <summary>Sets a variable for <see cref="Execute"/>. .NET's own method changes only a copy of the environment.</summary>
+    [DllImport(Library, EntryPoint = "setenv")]
+    public static extern int SetVariable(
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string name, [MarshalAs(UnmanagedType.LPUTF8Str)] string value, int overwrite);
+
+    [DllImport(Library, EntryPoint = "execv")]
+    public static extern int Execute([MarshalAs(UnmanagedType.LPUTF8Str)] string program, nint[] arguments);
+
     [DllImport(Library, EntryPoint = "poll")]
     public static extern int Poll(ref PollEntry entries, nuint count, int timeout);
 

@@ -1,0 +1,43 @@
+namespace RestReplicas.CommandLine;
+
+/// <summary>Adapts .NET to a machine or a container with at most one processor. With more processors, it changes nothing.</summary>
+internal static class SmallMachine
+{
+    /// <summary>By default, the pool begins with a thread for each processor, and one slow request would delay all heartbeats.</summary>
+    private const int MinPoolThreads = 4;
+
+    /// <summary>The switch by which the build says that nearly all code is compiled ahead (Composite.targets).</summary>
+    private const string CompositeSwitch = "RestReplicas.IsComposite";
+
+    private const string RecompilesHotCode = "DOTNET_TC_CallCounting";
+
+    /// <summary>
+    /// .NET spends idle processors on speed: it compiles hot code a second time, and lets threads spin for work. Under a quota, that time
+    /// is not idle. Once the quota is used up, the system stops all threads for the rest of a tenth of a second.
+    /// </summary>
+    private static readonly Dictionary<string, string> QuotaSettings = new()
+    {
+        [RecompilesHotCode] = "0",
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+    };
+
+    /// <summary>Must be called first, because it may restart the program.</summary>
+    public static void Adapt()
+    {
+        if (Environment.ProcessorCount > 1)
+        {
+            return;
+        }
+
+        // Other builds begin with unoptimized code, which would stay slow. The variable is set after the restart, or by the user.
+        var isComposite = AppContext.TryGetSwitch(CompositeSwitch, out var isSet) && isSet;
+        if (isComposite && ProcessorQuota.IsFractional && Environment.GetEnvironmentVariable(RecompilesHotCode) is null)
+        {
+            RuntimeRestart.TryWith(QuotaSettings);
+        }
+
+        ThreadPool.GetMinThreads(out var workers, out var completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, MinPoolThreads), completions);
+    }
+}
