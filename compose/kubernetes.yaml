@@ -70,7 +70,7 @@ spec:
         - name: restreplicas
           # Insert the release's tag before you apply this file. Without a tag, any restart of a pod may upgrade it.
           image: registry.example.org/restreplicas
-          # No limits: a node that has used its quota of the processor stops, and its peers take that for a failure.
+          # No limits: a node pauses whenever it has used its quota of the processor. docs/operate/containers.md names the smallest size.
           resources:
             requests: { cpu: 500m, memory: 512Mi }
           securityContext:
