@@ -1,4 +1,4 @@
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Writer;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Console;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Lease;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Lease;
 
 namespace RestReplicas.Warmup;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using StackExchange.Redis.Configuration;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>Resolves host names for the client library, which would block a thread of the pool for that.</summary>
 internal sealed class RedisNameResolver : Tunnel

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>Executes the replica's lease calls one by one, in order. Only <see cref="DisposeAsync"/> waits for Redis.</summary>
 [LogCategory("RestReplicas.Lease.LeaseClient")]

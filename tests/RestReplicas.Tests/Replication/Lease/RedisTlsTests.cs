@@ -1,6 +1,6 @@
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 /// <summary>A real server with TLS, whose certificate comes from a private authority.</summary>
 [Tier(Tier.Full)]

@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 // Explains failures that last, and replaces their connection.
 internal sealed partial class RedisServer

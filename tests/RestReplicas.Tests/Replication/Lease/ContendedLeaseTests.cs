@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 [Tier(Tier.Full)]
 public sealed class ContendedLeaseTests

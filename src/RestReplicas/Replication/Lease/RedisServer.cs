@@ -3,7 +3,7 @@ using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
 using StackExchange.Redis;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>
 /// One of the independent Redis servers, with the operations that RedLock.net does not have. Most are short scripts. None throws: if the

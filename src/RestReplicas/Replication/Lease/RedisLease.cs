@@ -5,7 +5,7 @@ using RestReplicas.Common.Credentials;
 using StackExchange.Redis;
 using static RestReplicas.Protocol.LeaseResponse;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>
 /// The lease (PROTOCOL.md, Two authorities): the published Redlock algorithm over N independent servers, where N may be 1.

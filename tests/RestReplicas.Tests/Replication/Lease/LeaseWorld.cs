@@ -1,6 +1,6 @@
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 /// <summary>Some real Redis servers, and nodes that contend for the lease on them.</summary>
 internal sealed class LeaseWorld : IAsyncDisposable

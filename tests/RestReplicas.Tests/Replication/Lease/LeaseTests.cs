@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 using StackExchange.Redis;
 using static RestReplicas.Protocol.LeaseResponse;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 /// <summary>The contract of the lease (PROTOCOL.md, Two authorities): the same over one real Redis and over three.</summary>
 public sealed class LeaseTests

@@ -1,6 +1,6 @@
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 /// <summary>Real servers that answer, and refuse: an operator is told why, once, and told when it is over.</summary>
 [Tier(Tier.Full)]

@@ -1,4 +1,4 @@
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>
 /// The record of the lease's holder: the token, the node, and the id of the node's cluster, if it has one. It is stored in Redis next to

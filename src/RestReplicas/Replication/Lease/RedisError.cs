@@ -1,6 +1,6 @@
 using StackExchange.Redis;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>Errors of a Redis server that responds but refuses: its message, and how to fix the problem.</summary>
 internal static class RedisError

@@ -1,7 +1,7 @@
-using RestReplicas.Lease;
+using RestReplicas.Replication.Lease;
 using static RestReplicas.Protocol.LeaseResponse;
 
-namespace RestReplicas.Tests.Lease;
+namespace RestReplicas.Tests.Replication.Lease;
 
 /// <summary>Servers that are killed, restarted empty, frozen and thawed.</summary>
 [Tier(Tier.Full)]

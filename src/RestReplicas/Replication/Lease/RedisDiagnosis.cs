@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using StackExchange.Redis;
 
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>Finds out why a server gives no answer. The client library reports nearly all causes as a failed connection.</summary>
 internal static class RedisDiagnosis

@@ -1,4 +1,4 @@
-namespace RestReplicas.Lease;
+namespace RestReplicas.Replication.Lease;
 
 /// <summary>Checks all Redis servers, so that operators learn of a server that would refuse the lease before a leader fails.</summary>
 internal sealed class LeaseMonitor : IAsyncDisposable
