@@ -1,4 +1,4 @@
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Harness;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Administration;
 

@@ -6,7 +6,7 @@ using RestReplicas.Configuration.Loading;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Administration;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Administration;
 

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Client;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Connections;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Connections;
 

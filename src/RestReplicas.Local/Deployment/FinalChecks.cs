@@ -2,7 +2,7 @@ using RestReplicas.Api.Cluster;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Connections;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Local.Deployment;
 

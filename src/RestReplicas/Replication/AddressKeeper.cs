@@ -1,6 +1,6 @@
 using System.Threading.Channels;
-using RestReplicas.Peers;
 using RestReplicas.Replication.Addresses;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Replication;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Replication;

@@ -1,4 +1,4 @@
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;

@@ -1,5 +1,5 @@
-using RestReplicas.Peers;
 using RestReplicas.Replication.Addresses;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Replication;
 

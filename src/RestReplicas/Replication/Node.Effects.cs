@@ -1,4 +1,4 @@
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
 using RestReplicas.Storage.Writer;

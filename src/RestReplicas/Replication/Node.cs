@@ -1,6 +1,6 @@
-using RestReplicas.Peers;
 using RestReplicas.Replication.Addresses;
 using RestReplicas.Replication.Identity;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;

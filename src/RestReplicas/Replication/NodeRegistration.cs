@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Reader;

@@ -2,8 +2,8 @@ using System.Diagnostics.Metrics;
 using RestReplicas.Backups.Schedule;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Documents.History;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 

@@ -1,8 +1,8 @@
 using System.Net.Http.Headers;
 using Polly;
 using Polly.Retry;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Warmup;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Http.Headers;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Benchmarks.Driving;
 

@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using RestReplicas.Client;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Benchmarks.Lists;
 

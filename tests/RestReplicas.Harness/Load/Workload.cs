@@ -1,5 +1,5 @@
 using RestReplicas.Local.Verification;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Harness.Load;
 

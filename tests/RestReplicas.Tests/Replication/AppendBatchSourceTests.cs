@@ -1,5 +1,5 @@
 using RestReplicas.Replication;
-using RestReplicas.Tests.Peers;
+using RestReplicas.Tests.Replication.Peers;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Replication;

@@ -1,5 +1,5 @@
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Cluster;

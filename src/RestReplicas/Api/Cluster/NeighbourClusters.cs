@@ -1,7 +1,7 @@
 using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.Cluster;
 

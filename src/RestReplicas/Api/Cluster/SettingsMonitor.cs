@@ -1,8 +1,8 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Common;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.Cluster;
 

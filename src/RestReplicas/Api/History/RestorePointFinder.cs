@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.History;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.Hosting;
 

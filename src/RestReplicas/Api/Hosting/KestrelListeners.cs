@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Peers;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.Hosting;
 

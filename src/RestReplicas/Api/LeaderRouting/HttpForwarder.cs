@@ -4,8 +4,8 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.LeaderRouting;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Common.Tracing;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Api.Peers;
 

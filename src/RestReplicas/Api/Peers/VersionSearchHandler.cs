@@ -2,8 +2,8 @@ using RestReplicas.Api.Erasures;
 using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Documents.Erasures;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Reader;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Backups.Restore;

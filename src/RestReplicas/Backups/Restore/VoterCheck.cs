@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Backups.Restore;
 

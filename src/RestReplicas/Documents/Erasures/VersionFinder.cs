@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;

@@ -1,4 +1,4 @@
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;

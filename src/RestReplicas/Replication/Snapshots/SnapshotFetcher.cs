@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Snapshots;

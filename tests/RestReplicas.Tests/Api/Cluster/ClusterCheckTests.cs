@@ -3,7 +3,7 @@ using RestReplicas.Backups.Locations;
 using RestReplicas.Local.Administration;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Connections;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Tests.Api.Cluster;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Cluster;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Tests.Api.Cluster;
 

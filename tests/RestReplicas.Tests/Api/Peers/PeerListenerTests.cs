@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
-using RestReplicas.Peers;
-using RestReplicas.Tests.Peers;
+using RestReplicas.Replication.Peers;
+using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Api.Peers;
 

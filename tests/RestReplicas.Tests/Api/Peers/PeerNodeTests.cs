@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Primitives;
-using RestReplicas.Peers;
 using RestReplicas.Replication;
-using RestReplicas.Tests.Peers;
+using RestReplicas.Replication.Peers;
+using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Api.Peers;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Addresses;
-using RestReplicas.Tests.Peers;
+using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Replication.Addresses;
 

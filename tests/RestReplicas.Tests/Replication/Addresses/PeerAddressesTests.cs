@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.Peers;
 using RestReplicas.Replication.Addresses;
+using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Tests.Replication.Addresses;
 

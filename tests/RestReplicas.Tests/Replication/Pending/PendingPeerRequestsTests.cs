@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Tests.Peers;
+using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Replication.Pending;
 

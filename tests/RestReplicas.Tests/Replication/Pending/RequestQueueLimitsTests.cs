@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Peers;
+using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Replication.Pending;
 

@@ -5,7 +5,7 @@ using RestReplicas.Backups.Planning;
 using RestReplicas.Local.Backups;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
-using RestReplicas.Peers;
+using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;

@@ -1,6 +1,0 @@
-namespace RestReplicas.Peers;
-
-/// <summary>A batch on a stream, with the values that a <c>POST</c> has in its headers.</summary>
-/// <param name="RestoredFrom">See <see cref="PeerStatusHeaders.RestoredFromHeader"/>.</param>
-/// <param name="Traces">See <see cref="Common.Tracing.BatchSpans.Header"/>.</param>
-internal sealed record BatchFrame(AppendRequest Request, string? RestoredFrom, string? Traces);
