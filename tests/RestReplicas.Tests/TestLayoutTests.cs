@@ -3,7 +3,8 @@ namespace RestReplicas.Tests;
 public sealed class TestLayoutTests
 {
     /// <summary>The folders that have no counterpart, with all below them. docs/contribute/testing.md says what they contain.</summary>
-    private static readonly string[] OwnFolders = ["Harness", "Manual", "Model", "Backups/Simulation", "Storage/Formats", "bin", "obj"];
+    private static readonly string[] OwnFolders =
+        ["Harness", "Manual", "ReferenceModel", "Backups/Simulation", "Storage/Formats", "bin", "obj"];
 
     [Fact]
     public void Each_folder_of_tests_mirrors_a_folder_of_the_service()

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RestReplicas.Tests.Model.Generated;
+using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Harness;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Json;
 using RestReplicas.Queries;
-using RestReplicas.Tests.Model.Generated;
+using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Json;
 

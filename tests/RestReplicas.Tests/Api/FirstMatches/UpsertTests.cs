@@ -129,7 +129,7 @@ public sealed class UpsertTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [Fact]
     public async Task A_new_document_is_stale_if_its_value_is_held_or_its_index_is_gone()
     {
-        var index = Model.ModelStore.IndexOf((await Node.DefineIndex(_tags)).Is(201).Field("version")!);
+        var index = ReferenceModel.ModelStore.IndexOf((await Node.DefineIndex(_tags)).Is(201).Field("version")!);
         var body = Encoding.UTF8.GetBytes(N(1));
         var isFree = new Condition.ValueIsFree(index, UniqueDefinition.Parse("n\n\n")!.KeysOf(body)![0].ToBytes());
 

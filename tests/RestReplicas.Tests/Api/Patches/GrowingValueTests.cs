@@ -1,7 +1,7 @@
-using RestReplicas.Tests.Model.Generated;
-using RestReplicas.Tests.Model.Naive;
-using static RestReplicas.Tests.Model.Generated.Dice;
-using static RestReplicas.Tests.Model.Generated.SampleCollection;
+using RestReplicas.Tests.ReferenceModel.Generated;
+using RestReplicas.Tests.ReferenceModel.Naive;
+using static RestReplicas.Tests.ReferenceModel.Generated.Dice;
+using static RestReplicas.Tests.ReferenceModel.Generated.SampleCollection;
 
 namespace RestReplicas.Tests.Api.Patches;
 

@@ -3,7 +3,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Queries;
 using RestReplicas.Replication.Pending;
-using RestReplicas.Tests.Model.Generated;
+using RestReplicas.Tests.ReferenceModel.Generated;
 using RestReplicas.Tests.Storage;
 
 namespace RestReplicas.Tests.Api.Queries;

@@ -1,4 +1,4 @@
-using RestReplicas.Tests.Model.Generated;
+using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Api.Queries;
 

@@ -5,8 +5,8 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Queries;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Tests.Model.Generated;
-using RestReplicas.Tests.Model.Naive;
+using RestReplicas.Tests.ReferenceModel.Generated;
+using RestReplicas.Tests.ReferenceModel.Naive;
 using RestReplicas.Tests.Storage;
 using ListPage = RestReplicas.Storage.Queries.QueryResult.Page;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RestReplicas.Replication;
-using RestReplicas.Tests.Model.Generated;
+using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Api.Queries;
 

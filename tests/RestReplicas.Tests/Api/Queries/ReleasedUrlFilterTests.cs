@@ -1,5 +1,5 @@
-using RestReplicas.Tests.Model.Generated;
-using RestReplicas.Tests.Model.Naive;
+using RestReplicas.Tests.ReferenceModel.Generated;
+using RestReplicas.Tests.ReferenceModel.Naive;
 
 namespace RestReplicas.Tests.Api.Queries;
 

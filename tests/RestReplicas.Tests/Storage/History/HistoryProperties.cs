@@ -4,8 +4,8 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
-using RestReplicas.Tests.Model.Generated;
-using RestReplicas.Tests.Model.Naive;
+using RestReplicas.Tests.ReferenceModel.Generated;
+using RestReplicas.Tests.ReferenceModel.Naive;
 
 namespace RestReplicas.Tests.Storage.History;
 

@@ -1,0 +1,36 @@
+using RestReplicas.Tests.ReferenceModel.Generated;
+
+namespace RestReplicas.Tests.ReferenceModel.Naive;
+
+/// <summary>The order that a list's <c>sort</c> names.</summary>
+internal static class NaiveOrder
+{
+    private const string Folded = "[folded]";
+
+    public static List<SampleDocument> Sort(IEnumerable<SampleDocument> documents, string sort, int level = ClusterLevel.Newest) =>
+        [.. documents.Order(Of(sort, level))];
+
+    /// <summary>Ties are ordered by id, in the direction of the last path.</summary>
+    public static Comparer<SampleDocument> Of(string sort, int level = ClusterLevel.Newest)
+    {
+        var named = sort.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        string[] paths = [.. named, named is [.., ['-', ..]] ? "-.id" : ".id"];
+        return Comparer<SampleDocument>.Create((a, b) => paths.Select(path => Compare(a, b, path)).FirstOrDefault(order => order != 0));
+
+        int Compare(SampleDocument a, SampleDocument b, string path) => path.StartsWith('-')
+            ? -Compare(a, b, path[1..])
+            : NaiveValues.CompareSorted(ValueAt(a, path), ValueAt(b, path), level);
+    }
+
+    private static JsonElement ValueAt(SampleDocument document, string path)
+    {
+        if (path == ".id")
+        {
+            return JsonSerializer.SerializeToElement(document.Id);
+        }
+
+        var value = NaiveValues.At(document.Json, path.Replace(Folded, "", StringComparison.Ordinal));
+        var isFolded = path.EndsWith(Folded, StringComparison.Ordinal) && value.ValueKind == JsonValueKind.String;
+        return isFolded ? JsonSerializer.SerializeToElement(NaiveValues.Folded(value.GetString()!)) : value;
+    }
+}
