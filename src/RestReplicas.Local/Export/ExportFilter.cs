@@ -1,7 +1,7 @@
 using RestReplicas.Client.Json;
 using RestReplicas.Documents.Json;
 using RestReplicas.Local.Common;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Local.Export;
 

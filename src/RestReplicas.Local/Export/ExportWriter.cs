@@ -1,5 +1,5 @@
 using RestReplicas.CommandLine;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Local.Export;
 

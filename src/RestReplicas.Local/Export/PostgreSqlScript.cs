@@ -1,6 +1,6 @@
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Definitions;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Local.Export;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;

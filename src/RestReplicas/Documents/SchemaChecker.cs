@@ -1,8 +1,8 @@
 using RestReplicas.Common;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
+using RestReplicas.Model.Schemas;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
-using RestReplicas.Schemas;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents;

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Scheduling;
 

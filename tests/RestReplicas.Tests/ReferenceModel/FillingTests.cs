@@ -1,4 +1,4 @@
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Tests.ReferenceModel.Generated;
 using RestReplicas.Tests.ReferenceModel.Naive;

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Sqlite;

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Scheduling;

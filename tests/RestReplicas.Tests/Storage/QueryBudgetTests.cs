@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Storage;

@@ -1,7 +1,7 @@
 using RestReplicas.Client;
-using RestReplicas.Json;
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Definitions;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Local.Import.Sending;
 

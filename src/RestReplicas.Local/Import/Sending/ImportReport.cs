@@ -1,6 +1,6 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Local.Import.Sending;
 

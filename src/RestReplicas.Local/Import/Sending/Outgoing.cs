@@ -1,5 +1,5 @@
 using RestReplicas.Client;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Local.Import.Sending;
 

@@ -3,7 +3,7 @@ using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Patches.Updates;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Batches;
 

@@ -3,7 +3,7 @@ using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Batches;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.BulkChanges;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;

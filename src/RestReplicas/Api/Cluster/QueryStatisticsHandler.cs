@@ -3,7 +3,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Configuration;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Cluster;

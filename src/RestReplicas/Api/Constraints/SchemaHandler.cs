@@ -2,7 +2,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
-using RestReplicas.Schemas;
+using RestReplicas.Model.Schemas;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Constraints;

@@ -5,8 +5,8 @@ using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Model.Schemas;
 using RestReplicas.Replication;
-using RestReplicas.Schemas;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Constraints;

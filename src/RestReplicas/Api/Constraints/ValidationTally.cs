@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Json;
-using RestReplicas.Schemas;
+using RestReplicas.Model.Json;
+using RestReplicas.Model.Schemas;
 
 namespace RestReplicas.Api.Constraints;
 

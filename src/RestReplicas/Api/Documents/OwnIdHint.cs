@@ -1,6 +1,6 @@
 using RestReplicas.Api.Http;
 using RestReplicas.Documents;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Documents;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Storage.History;
 
 namespace RestReplicas.Api.Errors;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Documents.Json;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Http;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Limits;
 using RestReplicas.Common;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Api.Http;

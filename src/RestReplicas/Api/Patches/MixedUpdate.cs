@@ -1,5 +1,5 @@
 using System.Text.Encodings.Web;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Patches;
 

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Http;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Api.Patches;
 

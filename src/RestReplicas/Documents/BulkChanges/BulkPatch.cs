@@ -1,5 +1,5 @@
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;

@@ -1,6 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;

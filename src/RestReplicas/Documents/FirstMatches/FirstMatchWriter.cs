@@ -1,4 +1,4 @@
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;

@@ -1,7 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.History;

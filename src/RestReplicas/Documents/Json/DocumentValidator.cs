@@ -1,5 +1,5 @@
 using System.Text.Unicode;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Json;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Documents.Locks;

@@ -1,4 +1,4 @@
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Encodings.Web;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Patches;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Documents.Json;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Patches;
 

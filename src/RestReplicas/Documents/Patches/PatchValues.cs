@@ -1,4 +1,4 @@
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Patches;
 

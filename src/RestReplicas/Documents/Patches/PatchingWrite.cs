@@ -1,7 +1,7 @@
 using System.Collections.ObjectModel;
 using RestReplicas.Common;
 using RestReplicas.Documents.Locks;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Rows;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Queries;

@@ -1,4 +1,4 @@
-using RestReplicas.Schemas;
+using RestReplicas.Model.Schemas;
 
 namespace RestReplicas.Storage.Constraints;
 

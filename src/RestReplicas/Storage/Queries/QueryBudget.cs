@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Queries;
 internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancelled)
 {
     /// <summary>
-    /// The work between two pauses: about a millisecond if all pages are in memory, in the units of <see cref="Json.WorkBudget"/>.
+    /// The work between two pauses: about a millisecond if all pages are in memory, in the units of <see cref="Model.Json.WorkBudget"/>.
     /// </summary>
     private const long WorkBetweenPauses = 1 << 20;
 
@@ -125,7 +125,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
         return _keysLeft >= 0 && _interruption is null;
     }
 
-    /// <param name="work">In the units of <see cref="Json.WorkBudget"/>, each of which takes about as long as searching a byte.</param>
+    /// <param name="work">In the units of <see cref="Model.Json.WorkBudget"/>. A unit takes about as long as searching a byte.</param>
     public void CountWork(long work)
     {
         _workOfPlan += work;

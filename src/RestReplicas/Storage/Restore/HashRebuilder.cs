@@ -112,7 +112,7 @@ internal static class HashRebuilder
             var constraint = ConstraintRow.ReadUnverified(rows) with { Reached = "", Holder = "", Documents = 0 };
             var isSchema = constraint.Name == ConstraintChange.SchemaId;
             object? parsed = isSchema
-                ? Schemas.CompiledSchema.Compile(constraint.Definition, out _)
+                ? Model.Schemas.CompiledSchema.Compile(constraint.Definition, out _)
                 : UniqueDefinition.Parse(Encoding.UTF8.GetString(constraint.Definition));
             if (parsed is not null)
             {

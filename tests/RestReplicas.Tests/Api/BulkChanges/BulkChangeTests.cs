@@ -3,7 +3,7 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Locks;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Consistency;
 using RestReplicas.Tests.Documents.Patches;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Tests.Api.Consistency;
 

@@ -5,7 +5,7 @@ using RestReplicas.Configuration.Loading;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.History;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Sqlite;

@@ -1,4 +1,4 @@
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Constraints;
 using RestReplicas.Tests.Api.History;

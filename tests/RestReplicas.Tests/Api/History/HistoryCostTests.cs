@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Tests.Api.History;
 

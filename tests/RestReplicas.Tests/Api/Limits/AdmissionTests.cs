@@ -8,7 +8,7 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Api.Limits;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Http;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;
 using RestReplicas.Tests.Api.Access;
 using RestReplicas.Tests.Scheduling;

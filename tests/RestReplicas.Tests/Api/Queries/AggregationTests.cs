@@ -1,7 +1,7 @@
 using System.Numerics;
 using FsCheck;
 using FsCheck.Fluent;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.ReferenceModel.Generated;
 using RestReplicas.Tests.Storage;

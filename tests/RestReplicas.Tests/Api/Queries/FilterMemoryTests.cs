@@ -1,4 +1,4 @@
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 
 namespace RestReplicas.Tests.Api.Queries;
 

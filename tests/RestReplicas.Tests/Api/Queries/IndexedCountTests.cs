@@ -1,4 +1,4 @@
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Tests.Api.Queries;

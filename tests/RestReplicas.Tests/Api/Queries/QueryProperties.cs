@@ -3,7 +3,7 @@ using FsCheck.Fluent;
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Tests.ReferenceModel.Generated;
 using RestReplicas.Tests.ReferenceModel.Naive;

@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Tests.Documents.Patches;
 

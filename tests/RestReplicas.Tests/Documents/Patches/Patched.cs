@@ -1,6 +1,6 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Tests.Documents.Patches;
 

@@ -1,8 +1,8 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Patches.Updates;
-using RestReplicas.Json;
-using RestReplicas.Queries;
+using RestReplicas.Model.Json;
+using RestReplicas.Model.Queries;
 using static RestReplicas.Tests.Documents.Patches.Patched;
 
 namespace RestReplicas.Tests.Documents.Patches;

@@ -1,5 +1,5 @@
 using Dapper;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Sqlite;

@@ -1,4 +1,4 @@
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Hashes;

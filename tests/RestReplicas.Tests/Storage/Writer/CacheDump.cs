@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Queries;
+using RestReplicas.Model.Queries;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;

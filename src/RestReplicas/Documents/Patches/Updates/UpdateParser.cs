@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Documents.Json;
-using RestReplicas.Json;
+using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Patches.Updates;
 
