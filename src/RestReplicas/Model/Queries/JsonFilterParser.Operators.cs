@@ -229,7 +229,7 @@ internal sealed partial class JsonFilterParser
     }
 
     private ValueTest.SameIgnoringCase ReadCaseless(FieldPath path, int value) =>
-        new(UniqueDefinition.WithoutCase(ValueKey.OfString(ReadText(path, "$ieq", value))));
+        new(ValueKey.WithoutCase(ValueKey.OfString(ReadText(path, "$ieq", value))));
 
     private ValueTest.InRanges ReadPrefix(FieldPath path, int value)
     {

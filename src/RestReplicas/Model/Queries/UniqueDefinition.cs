@@ -36,13 +36,6 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
             ? new(paths, IgnoresCase: flags.StartsWith('i'), where)
             : null;
 
-    /// <summary>Returns the form in which texts are equal if an index that ignores case takes them for one value.</summary>
-    /// <param name="key">The key of a string.</param>
-    public static byte[] WithoutCase(byte[] key) =>
-        Array.ConvertAll(
-            InstantKey.Of(key, InstantForms.ShortOffsets),
-            letter => letter is >= (byte)'A' and <= (byte)'Z' ? (byte)(letter - 'A' + 'a') : letter);
-
     public bool IsSameAs(UniqueDefinition other) =>
         Paths.Text == other.Paths.Text && IgnoresCase == other.IgnoresCase && Where.IsSameAs(other.Where);
 
@@ -126,7 +119,7 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>Returns the form in which equal values have equal bytes; null if nobody can hold the value.</summary>
     private byte[]? Normalize(byte[] key) => (ValueKey.Kind)key[0] switch
     {
-        ValueKey.Kind.String => IgnoresCase ? WithoutCase(key) : InstantKey.Of(key, InstantForms.ShortOffsets),
+        ValueKey.Kind.String => IgnoresCase ? ValueKey.WithoutCase(key) : InstantKey.Of(key, InstantForms.ShortOffsets),
         _ => CanBeHeld(key) ? key : null,
     };
 }

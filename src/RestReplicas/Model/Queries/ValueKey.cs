@@ -98,6 +98,13 @@ public static class ValueKey
 
     public static byte[] OfString(ReadOnlySpan<byte> utf8) => [(byte)Kind.String, .. utf8];
 
+    /// <summary>Returns the form in which texts are equal if an index that ignores case takes them for one value.</summary>
+    /// <param name="key">The key of a string.</param>
+    public static byte[] WithoutCase(byte[] key) =>
+        Array.ConvertAll(
+            InstantKey.Of(key, InstantForms.ShortOffsets),
+            letter => letter is >= (byte)'A' and <= (byte)'Z' ? (byte)(letter - 'A' + 'a') : letter);
+
     /// <summary>Versions sort by their log index, which is the order in which they were written.</summary>
     public static byte[] OfVersion(Position version)
     {

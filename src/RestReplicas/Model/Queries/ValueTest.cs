@@ -73,12 +73,12 @@ public abstract record ValueTest
     }
 
     /// <summary>A text is the same value in a unique index that ignores case.</summary>
-    /// <param name="Text">The result of <see cref="UniqueDefinition.WithoutCase"/>.</param>
+    /// <param name="Text">The result of <see cref="ValueKey.WithoutCase"/>.</param>
     public sealed record SameIgnoringCase(byte[] Text) : TextSearch(Text)
     {
         public override bool Finds(ReadOnlySpan<byte> key) =>
             (key.Length == Text.Length || InstantKey.MayBeTime(key))
-            && UniqueDefinition.WithoutCase(key.ToArray()).AsSpan().SequenceEqual(Text);
+            && ValueKey.WithoutCase(key.ToArray()).AsSpan().SequenceEqual(Text);
     }
 
     /// <summary>An array has so many elements.</summary>
