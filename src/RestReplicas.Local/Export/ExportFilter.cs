@@ -1,7 +1,8 @@
 using RestReplicas.Client.Json;
 using RestReplicas.Documents.Json;
 using RestReplicas.Local.Common;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Local.Export;
 

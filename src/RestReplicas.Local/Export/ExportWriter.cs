@@ -1,5 +1,5 @@
 using RestReplicas.CommandLine;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Local.Export;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Local.Common;
 using RestReplicas.Local.Definitions;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Local.Export;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
 using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Storage;

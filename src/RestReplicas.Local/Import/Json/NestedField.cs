@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Local.Import.Json;
 

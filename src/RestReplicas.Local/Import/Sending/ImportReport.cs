@@ -1,6 +1,6 @@
 using RestReplicas.CommandLine;
 using RestReplicas.Local.Common;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Local.Import.Sending;
 

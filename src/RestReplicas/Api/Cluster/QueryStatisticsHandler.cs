@@ -3,7 +3,8 @@ using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Configuration;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Indexes;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Cluster;

@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
 
 namespace RestReplicas.Api.Queries;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.History;
 
 namespace RestReplicas.Tests.Api.Consistency;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Indexes;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Constraints;
 using RestReplicas.Tests.Api.History;

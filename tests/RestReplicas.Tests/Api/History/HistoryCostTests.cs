@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Limits;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Api.History;
 

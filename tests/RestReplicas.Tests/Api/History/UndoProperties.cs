@@ -1,4 +1,5 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.History;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Api.History;
 

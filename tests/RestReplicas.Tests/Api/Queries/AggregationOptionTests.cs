@@ -1,4 +1,5 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Aggregations;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Api.Queries;
 

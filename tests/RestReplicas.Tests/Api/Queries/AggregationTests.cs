@@ -1,7 +1,10 @@
 using System.Numerics;
 using FsCheck;
 using FsCheck.Fluent;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Aggregations;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.ReferenceModel.Generated;
 using RestReplicas.Tests.Storage;

@@ -1,4 +1,7 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Aggregations;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Tests.Api.Queries;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Queries;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
 using RestReplicas.Tests.Api.Constraints;
 
 namespace RestReplicas.Tests.Api.Queries;

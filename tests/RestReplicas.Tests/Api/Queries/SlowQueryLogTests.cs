@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using RestReplicas.Api.Queries;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Tests.Api.Queries;

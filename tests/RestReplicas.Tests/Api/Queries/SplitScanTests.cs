@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Api.Queries;

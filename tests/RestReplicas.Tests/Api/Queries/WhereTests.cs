@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Filters;
 
 namespace RestReplicas.Tests.Api.Queries;
 

@@ -1,8 +1,8 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Patches.Updates;
+using RestReplicas.Model.Filters;
 using RestReplicas.Model.Json;
-using RestReplicas.Model.Queries;
 using static RestReplicas.Tests.Documents.Patches.Patched;
 
 namespace RestReplicas.Tests.Documents.Patches;

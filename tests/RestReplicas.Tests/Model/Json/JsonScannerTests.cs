@@ -1,5 +1,6 @@
+using RestReplicas.Model.Filters;
 using RestReplicas.Model.Json;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Values;
 using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Model.Json;

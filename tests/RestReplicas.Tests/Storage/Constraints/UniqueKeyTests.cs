@@ -1,4 +1,4 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Indexes;
 
 namespace RestReplicas.Tests.Storage.Constraints;
 

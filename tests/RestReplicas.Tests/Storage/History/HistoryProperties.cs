@@ -1,5 +1,9 @@
 using Dapper;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Aggregations;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.History;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Sqlite;

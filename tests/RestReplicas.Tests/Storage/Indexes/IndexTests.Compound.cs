@@ -1,4 +1,5 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Queries;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

@@ -1,4 +1,6 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Filters;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Queries;
 using static RestReplicas.Tests.Storage.StoreWorld;
 

@@ -1,4 +1,5 @@
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Indexes;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Sqlite;

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using Microsoft.Data.Sqlite;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Indexes;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;

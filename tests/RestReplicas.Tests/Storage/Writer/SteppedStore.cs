@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
-using RestReplicas.Model.Queries;
+using RestReplicas.Model.Lists;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Queries;

@@ -1,0 +1,75 @@
+namespace RestReplicas.Model.Filters;
+
+/// <summary>
+/// A condition on a document, as a tree. A closed set. <see cref="UrlFilter"/> and <see cref="JsonFilter"/> build it, and
+/// <see cref="FilterEvaluator"/> runs it.
+/// </summary>
+public abstract record Filter
+{
+    /// <summary>The conditions in this tree that are not made of others, also those on the elements of arrays.</summary>
+    public IEnumerable<Filter> Leaves => this switch
+    {
+        AllOf(var parts) => parts.SelectMany(part => part.Leaves),
+        AnyOf(var parts) => parts.SelectMany(part => part.Leaves),
+        Negation(var part) => part.Leaves,
+        Field { Test: ValueTest.AnyElement element } => element.Filter.Leaves.Prepend(this),
+        _ => [this],
+    };
+
+    /// <summary>The conditions that must all hold for this one to hold.</summary>
+    public IReadOnlyList<Filter> Conjuncts => this is AllOf(var parts) ? parts : [this];
+
+    /// <summary>The conditions of which one must hold for this one to hold.</summary>
+    public IReadOnlyList<Filter> Alternatives => this is AnyOf(var parts) ? parts : [this];
+
+    public static Filter All(IEnumerable<Filter> parts) => parts.SelectMany(part => part.Conjuncts).ToList() switch
+    {
+        [var only] => only,
+        var several => new AllOf(several),
+    };
+
+    public static Filter Any(IEnumerable<Filter> parts) => parts.SelectMany(part => part.Alternatives).ToList() switch
+    {
+        [var only] => only,
+        var several => new AnyOf(several),
+    };
+
+    /// <summary>The condition that an element of an array has one of some types.</summary>
+    internal static Filter ElementIs(params ValueKey.Kind[] kinds) =>
+        new Field(FieldPath.Element, new ValueTest.InRanges([.. kinds.Select(kind => KeyRange.OfType(kind))]));
+
+    /// <summary>Returns the same filter for a state that compares times as instants.</summary>
+    public Filter WithInstants(InstantForms forms) => this switch
+    {
+        AllOf(var parts) => new AllOf([.. parts.Select(part => part.WithInstants(forms))]),
+        AnyOf(var parts) => new AnyOf([.. parts.Select(part => part.WithInstants(forms))]),
+        Negation(var part) => new Negation(part.WithInstants(forms)),
+        Field { Path.IsMetadata: false } field => field with { Test = field.Test.WithInstants(forms) },
+        _ => this,
+    };
+
+    public sealed record AllOf(IReadOnlyList<Filter> Parts) : Filter;
+
+    public sealed record AnyOf(IReadOnlyList<Filter> Parts) : Filter;
+
+    public sealed record Negation(Filter Part) : Filter;
+
+    /// <summary>The document fits the schema of its collection, or there is none.</summary>
+    public sealed record FitsSchema : Filter;
+
+    /// <summary>One of the values at a path passes a test. Where the path leads nowhere, the value is "missing".</summary>
+    /// <param name="Path">It does not end with <c>[]</c>, for which there is <see cref="TriesElements"/>.</param>
+    public sealed record Field(FieldPath Path, ValueTest Test) : Filter
+    {
+        /// <summary>Whether the elements of an array at the end of the path are tested, too.</summary>
+        public bool TriesElements { get; init; }
+
+        /// <summary>Whether the path goes on in the objects of every array on its way, as in MongoDB.</summary>
+        public bool CrossesArrays { get; init; }
+
+        /// <summary>Returns a condition on the elements of an array with its path from the root of the document.</summary>
+        /// <param name="above">The names that lead to the array; none if the path begins at the root already.</param>
+        public Field Inside(IReadOnlyList<string> above) =>
+            above is [] ? this : this with { Path = FieldPath.Of([.. above, .. Path.Names]), TriesElements = true };
+    }
+}

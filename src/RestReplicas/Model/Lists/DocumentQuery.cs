@@ -1,0 +1,153 @@
+namespace RestReplicas.Model.Lists;
+
+/// <summary>A validated request for one page of a collection.</summary>
+/// <param name="Filters">A document must match all of them.</param>
+/// <param name="Order">The order of the whole list.</param>
+/// <param name="After">The last position of the previous page; null for the first page.</param>
+public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filters, QueryOrder Order, QueryPosition? After)
+{
+    /// <summary>The work that one document may take a query whose size does not limit it. A unit is about a nanosecond.</summary>
+    public const long MaxDocumentWork = 300_000_000;
+
+    public required QueryLimits Limits { get; init; }
+
+    /// <summary>Whether the history includes documents that have expired since, so that a wrong expiry can be undone.</summary>
+    public bool IncludesExpired { get; init; }
+
+    /// <summary>Whether the query filters or sorts by <see cref="FieldPath.UpdatedBy"/>.</summary>
+    public bool UsesAuthors =>
+        Leaves.Any(leaf => leaf is Filter.Field condition && condition.Path == FieldPath.UpdatedBy)
+        || Order.Paths.Any(by => by.Path == FieldPath.UpdatedBy);
+
+    /// <summary>Whether the query filters by <see cref="FieldPath.Valid"/>.</summary>
+    public bool UsesSchema => Leaves.Any(leaf => leaf is Filter.FitsSchema);
+
+    /// <summary>Checks a body, for <see cref="Filter.FitsSchema"/>; null if there is no schema.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? FitsSchema { get; init; }
+
+    /// <summary>The work that one document may take. More throws <see cref="CostlyDocumentException"/>.</summary>
+    public long DocumentWork { get; init; } = long.MaxValue;
+
+    /// <summary>Whether all documents that match are counted, too.</summary>
+    public bool IsCounted { get; init; }
+
+    /// <summary>Whether a part of an aggregation is useless, so that it needs no cursor and no order.</summary>
+    public bool MustBeWhole { get; init; }
+
+    /// <summary>The number of matches to skip.</summary>
+    public int Offset { get; init; }
+
+    /// <summary>The number of ids after the page that are returned, too, if the plan finds them anyway.</summary>
+    public int IdsAhead { get; init; }
+
+    /// <summary>The point in time to read; null for the present.</summary>
+    public PointInTime? At { get; init; }
+
+    /// <summary>If not null, the versions that this request has ended are listed. <see cref="At"/> is then its first entry.</summary>
+    public RequestName? EndedBy { get; init; }
+
+    /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
+    public string? VersionsOf { get; init; }
+
+    /// <inheritdoc cref="Filter.Leaves"/>
+    public IEnumerable<Filter> Leaves => Filters.SelectMany(filter => filter.Leaves);
+
+    /// <summary>The number of conditions and values in the filters. The time for planning grows with it.</summary>
+    public int Size =>
+        Leaves.Sum(leaf => leaf is Filter.Field { Test: ValueTest.InRanges { Ranges.Count: > 1 and var count } } ? count : 1);
+
+    /// <summary>Returns the same query for a state that compares times as instants.</summary>
+    public DocumentQuery WithInstants(InstantForms forms) =>
+        this with { Filters = [.. Filters.Select(filter => filter.WithInstants(forms))], Order = Order with { Instants = forms } };
+}
+
+/// <summary>The position of a document in a list.</summary>
+/// <param name="Keys">Keys of the values that the list is sorted by, cut to <see cref="ValueKey.MaxLength"/>.</param>
+public sealed record QueryPosition(IReadOnlyList<byte[]> Keys, string Id)
+{
+    /// <summary>Whether the position is of an order with <see cref="InstantForms.ShortOffsets"/>.</summary>
+    public bool HasShortOffsets { get; init; }
+
+    /// <summary>In the cursor of a bulk change, the position of its first step; null if the next step begins a request.</summary>
+    public Position? FirstStep { get; init; }
+}
+
+public sealed record SortPath(FieldPath Path, bool Descending);
+
+/// <summary>
+/// Sorts by the values at some paths, then by id. The id is descending if the last path is. So every order has an exact
+/// reverse, and no two documents have the same position.
+/// </summary>
+public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<QueryPosition>
+{
+    public const int MaxPaths = 4;
+
+    /// <summary>The times that are sorted as instants (<see cref="InstantKey"/>).</summary>
+    public InstantForms Instants { get; init; }
+
+    /// <summary>The paths before the id.</summary>
+    public IEnumerable<FieldPath> ValuePaths => Paths.Select(by => by.Path).TakeWhile(path => !path.Equals(FieldPath.Id));
+
+    public bool IsDescending => Paths is [.., { Descending: true }];
+
+    /// <summary>Whether the list is sorted by id, in ascending or descending order.</summary>
+    public bool IsById => Paths is [] || Paths[0].Path.Equals(FieldPath.Id);
+
+    public QueryPosition PositionOf(in ListedDocument document)
+    {
+        var keys = new byte[Paths.Count][];
+        for (var i = 0; i < keys.Length; i++)
+        {
+            keys[i] = document.SortKeyAt(Paths[i].Path, Instants);
+        }
+
+        return new(keys, document.Id) { HasShortOffsets = keys.Length > 0 && Instants == InstantForms.ShortOffsets };
+    }
+
+    /// <summary>
+    /// Whether the position belongs to this order. False if the cluster's level was raised since the previous page,
+    /// and times now sort differently.
+    /// </summary>
+    public bool Includes(QueryPosition position) =>
+        position.Keys.Zip(Paths)
+            .All(by => by.Second.Path.IsMetadata || by.Second.Path.IsFolded || IsKeyOfThisOrder(by.First, position.HasShortOffsets));
+
+    /// <summary>Whether the first value of the sort alone puts a document after a position. False if there is no position.</summary>
+    public bool IsClearlyAfter(in ListedDocument document, QueryPosition? position)
+    {
+        if (position is not { Keys: [var key, ..] })
+        {
+            return false;
+        }
+
+        var (path, isDescending) = Paths[0];
+        var comparison = document.SortKeyAt(path, Instants).AsSpan().SequenceCompareTo(key);
+        return isDescending ? comparison < 0 : comparison > 0;
+    }
+
+    public int Compare(QueryPosition? x, QueryPosition? y)
+    {
+        for (var i = 0; i < Paths.Count; i++)
+        {
+            if (x!.Keys[i].AsSpan().SequenceCompareTo(y!.Keys[i]) is not 0 and var order)
+            {
+                return Paths[i].Descending ? -order : order;
+            }
+        }
+
+        var byId = string.CompareOrdinal(x!.Id, y!.Id);
+        return IsDescending ? -byId : byId;
+    }
+
+    /// <summary>Whether a time in the key has the form by which this order sorts: converted to UTC, or as it was written.</summary>
+    private bool IsKeyOfThisOrder(byte[] key, bool hasShortOffsets)
+    {
+        if (InstantKey.MayBeInstant(key))
+        {
+            // The times with short offsets may have moved past the key.
+            return Instants == (hasShortOffsets ? InstantForms.ShortOffsets : InstantForms.Rfc3339);
+        }
+
+        return InstantKey.Of(key, Instants) == key;
+    }
+}
