@@ -85,7 +85,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
 
     private IResult AnswerTo(WriteRequest write, HttpContext context, WriteResult result, Attempts attempts)
     {
-        if (result.IsRefused && (write.MayHaveWritten || attempts.MayHaveWritten))
+        if (result is WriteResult.Refused && (write.MayHaveWritten || attempts.MayHaveWritten))
         {
             return Problems.OutcomeUnknown(
                 null, "The leader that had the write did not respond, and no other leader could report its outcome in time.");

@@ -102,7 +102,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             var write = new StepWrite(node, steps, progress, bounds);
             var stepAttempt = ofSteps with { Key = progress.StepKey, FirstStep = progress.Name?.First };
             var result = await writer.ComputeAndWrite(stepAttempt, write, reserve);
-            if (result.IsRefused || result is WriteResult.Applied { Outcome: Outcome.Stale })
+            if (result is WriteResult.Refused or WriteResult.Applied { Outcome: Outcome.Stale })
             {
                 var hasAdvanced = progress.LatestStep is not null || next != start;
                 return hasAdvanced && !IsForNextLeader(result, progress) ? ResultSoFar(progress) : result;

@@ -30,7 +30,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
 
         // A refusal says that nothing happened. So after a step, the continuation gets it.
         var hasAdvanced = erasure.LatestStep is not null || (erasure.Position != start && failure is not WriteResult.Unclear);
-        if (failure is not null && !(failure.IsRefused && hasAdvanced))
+        if (failure is not null && !(failure is WriteResult.Refused && hasAdvanced))
         {
             return failure;
         }
@@ -75,7 +75,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
     private async ValueTask<WriteResult?> WriteStep(WriteAttempt attempt, Erasure erasure, string[] ids)
     {
         var result = await writer.Write(attempt, [.. ids.Select(id => new Change.Forget(erasure.Collection, id))]);
-        if (!result.IsRefused)
+        if (result is not WriteResult.Refused)
         {
             erasure.Record(ids, result);
         }

@@ -14,15 +14,9 @@ public enum Acks
     All,
 }
 
-/// <summary>The outcome of a write, as far as it is known when the write is completed. A closed set.</summary>
+/// <summary>The outcome of a write, as far as it is known when the write is completed.</summary>
 public abstract record WriteResult
 {
-    /// <summary>Whether this attempt certainly wrote nothing.</summary>
-    public bool IsRefused =>
-        this is NotLeader or Overloaded or TooSlow or TooMuchWork or TooLarge or Unclear or StorageFull or NeedsLevel or HistoryGone
-            or NoHistory or Lost or TooCostlyToCheck or NoMatch or SearchStopped or NotReady or CannotCreate or OperationRefused
-            or FileLost;
-
     /// <summary>Returns the success of a request that needed no entry.</summary>
     public static Applied NothingWritten(Position applied) => new(applied, new Outcome.Done([], []), Acks: 0, Voters: 0);
 
@@ -36,68 +30,71 @@ public abstract record WriteResult
     /// <summary>With <c>acks=all</c>: committed, but not known to be on all disks at the timeout, or when leadership ended.</summary>
     public sealed record AcksIncomplete(Position Position, Outcome Outcome, int Acks, int Voters) : WriteResult;
 
+    /// <summary>This attempt certainly wrote nothing. The layers above add reasons of their own.</summary>
+    public abstract record Refused : WriteResult;
+
     /// <summary>Nothing was written, because the restore point is no longer stored.</summary>
     /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
-    public sealed record HistoryGone(RestorePoint? First) : WriteResult;
+    public sealed record HistoryGone(RestorePoint? First) : Refused;
 
     /// <summary>Nothing was written. <see cref="NodeStatus"/> shows the leader, if there is one.</summary>
-    public sealed record NotLeader : WriteResult;
+    public sealed record NotLeader : Refused;
 
     /// <summary>The queue is full. Nothing was queued.</summary>
-    public sealed record Overloaded : WriteResult;
+    public sealed record Overloaded : Refused;
 
     /// <summary>The timeout passed before this leader could propose the write. Nothing was written.</summary>
-    public sealed record TooSlow : WriteResult
+    public sealed record TooSlow : Refused
     {
         /// <summary>Whether the write has waited because the disks had no budget for it.</summary>
         public bool WasHeld { get; init; }
     }
 
     /// <summary>The patches take more work than allowed. Nothing was queued.</summary>
-    public sealed record TooMuchWork : WriteResult;
+    public sealed record TooMuchWork : Refused;
 
     /// <summary>Checking the documents against their schemas takes more work than allowed. Nothing was queued.</summary>
-    public sealed record TooCostlyToCheck : WriteResult;
+    public sealed record TooCostlyToCheck : Refused;
 
     /// <summary>The entry of the write is too large to be sent to followers. Nothing was queued.</summary>
     /// <param name="Most">The maximum size of an entry, in bytes (<see cref="Configuration.ReplicationOptions.MaxEntryBytes"/>).</param>
-    public sealed record TooLarge(int Bytes, int Most) : WriteResult;
+    public sealed record TooLarge(int Bytes, int Most) : Refused;
 
     /// <summary>The request does not tell clearly which documents to change. Nothing was queued.</summary>
-    public sealed record Unclear(string Filter, string Why) : WriteResult;
+    public sealed record Unclear(string Filter, string Why) : Refused;
 
     /// <summary>No document matches the filter of an update. Nothing was queued.</summary>
-    public sealed record NoMatch : WriteResult;
+    public sealed record NoMatch : Refused;
 
     /// <summary>The search for the document to update had to stop. Nothing was queued.</summary>
-    public sealed record SearchStopped(QueryStop Stop) : WriteResult;
+    public sealed record SearchStopped(QueryStop Stop) : Refused;
 
     /// <summary>An upsert's update does not fit the document that its filter describes. Nothing was queued.</summary>
-    public sealed record CannotCreate(PatchError Error) : WriteResult;
+    public sealed record CannotCreate(PatchError Error) : Refused;
 
     /// <summary>The write is valid, but not possible yet. Nothing was queued.</summary>
-    public sealed record NotReady(string Why) : WriteResult;
+    public sealed record NotReady(string Why) : Refused;
 
     /// <summary>One change of a batch was refused. Nothing was queued.</summary>
-    public sealed record OperationRefused(int Number, WriteResult Refusal) : WriteResult;
+    public sealed record OperationRefused(int Number, WriteResult Refusal) : Refused;
 
     /// <summary>The write must begin again with other locks. Nothing was queued. No client gets this result.</summary>
-    public sealed record NeedsLocks : WriteResult;
+    public sealed record NeedsLocks : Refused;
 
     /// <summary>No majority of the voters answers and has free space. Nothing was written. Deletes are still accepted.</summary>
-    public sealed record StorageFull : WriteResult;
+    public sealed record StorageFull : Refused;
 
     /// <summary>The database of the sole voter was deleted. Nothing was queued.</summary>
-    public sealed record FileLost : WriteResult;
+    public sealed record FileLost : Refused;
 
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
-    public sealed record NeedsLevel(int Level) : WriteResult;
+    public sealed record NeedsLevel(int Level) : Refused;
 
     /// <summary>Nothing was written, because the cluster is below <see cref="ClusterLevel.History"/>, and has no history to read.</summary>
-    public sealed record NoHistory : WriteResult;
+    public sealed record NoHistory : Refused;
 
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
-    public sealed record Lost(Position Position) : WriteResult;
+    public sealed record Lost(Position Position) : Refused;
 
     /// <summary>
     /// The outcome is not known, usually after a timeout. If the write's position is known, the outcome can be looked up with it.
