@@ -38,7 +38,7 @@ public sealed class DocumentWriter(
     {
         if (!await locks.WaitBeforePlainWrite(changes, attempt.Deadline, attempt.Caller.Revoked))
         {
-            return new WriteResult.Overloaded();
+            return new DocumentRefusal.Overloaded();
         }
 
         WriteResult result;
@@ -80,7 +80,7 @@ public sealed class DocumentWriter(
     public async ValueTask<WriteResult> Patch(WriteAttempt attempt, PatchingWrite write, MemoryReserver reserve)
     {
         var result = await PatchWithSameLocks(attempt, write, Reserve);
-        while (result is WriteResult.NeedsLocks)
+        while (result is DocumentRefusal.NeedsLocks)
         {
             write.ChangeLocks();
             result = attempt.Deadline.IsOver ? new WriteResult.TooSlow() : await PatchWithSameLocks(attempt, write, Reserve);
@@ -98,8 +98,8 @@ public sealed class DocumentWriter(
     internal async ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result)
     {
         var isFinal = result
-            is WriteResult.SearchStopped or WriteResult.Unclear or WriteResult.NotReady or WriteResult.OperationRefused
-            or WriteResult.TooMuchWork;
+            is DocumentRefusal.SearchStopped or DocumentRefusal.Unclear or DocumentRefusal.NotReady or DocumentRefusal.OperationRefused
+            or DocumentRefusal.TooMuchWork;
         if (!isFinal || attempt.Key is not { } key || !node.Knows(key))
         {
             return result;
@@ -136,7 +136,7 @@ public sealed class DocumentWriter(
         var revoked = attempt.Caller.Revoked;
         if (!await documentLock.Take(attempt.Deadline, revoked) || !await documentLock.WaitForQueued(attempt.Deadline, revoked))
         {
-            return new WriteResult.Overloaded();
+            return new DocumentRefusal.Overloaded();
         }
 
         WriteResult result;
@@ -157,7 +157,7 @@ public sealed class DocumentWriter(
         var revoked = attempt.Caller.Revoked;
         if (!await documentLock.Take(attempt.Deadline, revoked) || !await chains.Join(documentLock, attempt.Deadline, revoked))
         {
-            return new WriteResult.Overloaded();
+            return new DocumentRefusal.Overloaded();
         }
 
         var (changes, known) = await Prepare(attempt, (client, deadline) => write.ComputeAfter(client, deadline, chains.Bases), reserve);
@@ -210,7 +210,7 @@ public sealed class DocumentWriter(
             }
 
             var bytes = computed.Changes.OfType<Change.Put>().Sum(put => put.Body.Length);
-            return reserve(bytes) ? computed : Computation.Of(new WriteResult.Overloaded());
+            return reserve(bytes) ? computed : Computation.Of(new DocumentRefusal.Overloaded());
         }
         catch (NoTurnException)
         {
@@ -223,15 +223,15 @@ public sealed class DocumentWriter(
         }
         catch (WorkBudgetException)
         {
-            return Computation.Of(new WriteResult.TooMuchWork());
+            return Computation.Of(new DocumentRefusal.TooMuchWork());
         }
         catch (HistoryGoneException e)
         {
-            return Computation.Of(new WriteResult.HistoryGone(e.First));
+            return Computation.Of(new DocumentRefusal.HistoryGone(e.First));
         }
         catch (CostlyDocumentException e)
         {
-            return Computation.Of(new WriteResult.Unclear(e.Parameter, e.Message));
+            return Computation.Of(new DocumentRefusal.Unclear(e.Parameter, e.Message));
         }
     }
 

@@ -57,7 +57,9 @@ public sealed class ExtendedIds(Node node, DocumentReader reader, DocumentOption
 
         try
         {
-            return HasLevel && !Creates(change) ? null : new WriteResult.OperationRefused(number, new WriteResult.Unclear("id", Refusal));
+            return HasLevel && !Creates(change)
+                ? null
+                : new DocumentRefusal.OperationRefused(number, new DocumentRefusal.Unclear("id", Refusal));
         }
         catch (DamagedStateException e)
         {

@@ -41,7 +41,7 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
             return Computation.Of(new WriteResult.TooSlow());
         }
 
-        return checkedChanges is null ? Computation.Of(new WriteResult.TooCostlyToCheck()) : Computation.Of(checkedChanges);
+        return checkedChanges is null ? Computation.Of(new DocumentRefusal.TooCostlyToCheck()) : Computation.Of(checkedChanges);
     }
 
     /// <summary>Stops at the first refusal, because later changes have no effect. Returns null if a put could not be checked.</summary>

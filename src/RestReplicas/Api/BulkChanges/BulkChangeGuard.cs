@@ -1,8 +1,8 @@
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Model.Json;
-using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
@@ -21,10 +21,10 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     private bool _hasAccepted;
 
     /// <inheritdoc cref="BulkChange.CheckFilters"/>
-    public WriteResult.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall() ?? FindExcludedValue(found);
+    public DocumentRefusal.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall() ?? FindExcludedValue(found);
 
     /// <inheritdoc cref="BulkChange.JudgeFilters"/>
-    public async ValueTask<WriteResult.Unclear?> Judge(GuardSample sample)
+    public async ValueTask<DocumentRefusal.Unclear?> Judge(GuardSample sample)
     {
         if (_hasAccepted)
         {
@@ -40,11 +40,11 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         return refusal;
     }
 
-    private WriteResult.Unclear? FindCatchall() => !meansAll && list.Where?.Catchall is var (place, detail)
+    private DocumentRefusal.Unclear? FindCatchall() => !meansAll && list.Where?.Catchall is var (place, detail)
         ? new("where", $"{detail} It is at /where{place}. Nothing was changed. If you mean it, add \"all\": true.")
         : null;
 
-    private async ValueTask<WriteResult.Unclear?> FindUnfitCondition(GuardSample sample)
+    private async ValueTask<DocumentRefusal.Unclear?> FindUnfitCondition(GuardSample sample)
     {
         var patched = new PatchedValues(patch, sample.FirstMatch);
         foreach (var (parameter, condition) in meansAll ? [] : await sample.InTurn(() => ListConditions(patched)))
@@ -58,7 +58,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         return null;
     }
 
-    private async ValueTask<WriteResult.Unclear?> FindZonedBound(GuardSample sample)
+    private async ValueTask<DocumentRefusal.Unclear?> FindZonedBound(GuardSample sample)
     {
         foreach (var (parameter, bound) in meansAll ? [] : await sample.InTurn(ListZonedBounds))
         {
@@ -72,7 +72,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         return null;
     }
 
-    private async ValueTask<WriteResult.Unclear?> FindForeignList(GuardSample sample)
+    private async ValueTask<DocumentRefusal.Unclear?> FindForeignList(GuardSample sample)
     {
         foreach (var given in meansAll ? [] : list.Filters)
         {
@@ -179,13 +179,13 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         _ => """POST the filters in a body to _delete, _patch or _restore, with "filters": "…" and "all": true""",
     };
 
-    private WriteResult.Unclear? FindExcludedValue(IReadOnlyList<StoredDocument> documents) =>
+    private DocumentRefusal.Unclear? FindExcludedValue(IReadOnlyList<StoredDocument> documents) =>
         ExcludedValues.Find(list.Filters, new DocumentSample(documents)) is var (given, hint)
             ? new(given.Name, $"{hint} This request has changed nothing.")
             : null;
 
     /// <summary>Looks beyond the first page, so that a change is seldom stopped halfway.</summary>
-    private async ValueTask<WriteResult.Unclear?> FindExcludedValueAhead(GuardSample sample)
+    private async ValueTask<DocumentRefusal.Unclear?> FindExcludedValueAhead(GuardSample sample)
     {
         var inArrays = list.Filters.SelectMany(ExcludedValues.InArrays).ToList();
         if (sample.HasAllMatches || inArrays is [] || await sample.FindEarlyMatch(Filter.Any(inArrays)) is not { } found)

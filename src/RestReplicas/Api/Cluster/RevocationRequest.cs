@@ -37,16 +37,17 @@ internal sealed record RevocationRequest(
         if (hashes is [])
         {
             var which = Keys.Previous == true ? "previous key" : "key";
-            return new WriteResult.Unclear("name", $"The leader has no {which} with the name '{Keys.Name}'. Nothing was changed.");
+            return new DocumentRefusal.Unclear("name", $"The leader has no {which} with the name '{Keys.Name}'. Nothing was changed.");
         }
 
         if (hashes.Contains(Own.Hash))
         {
-            return new WriteResult.NotReady("A request cannot revoke its own key. Send it with another key that has all four scopes.");
+            return new DocumentRefusal.NotReady("A request cannot revoke its own key. Send it with another key that has all four scopes.");
         }
 
         return Revoked.Stored.Count + hashes.Count > MaxRevokedKeys
-            ? new WriteResult.NotReady($"At most {MaxRevokedKeys} keys can be revoked. Remove the key from the nodes' keys files instead.")
+            ? new DocumentRefusal.NotReady(
+                $"At most {MaxRevokedKeys} keys can be revoked. Remove the key from the nodes' keys files instead.")
             : null;
     }
 }

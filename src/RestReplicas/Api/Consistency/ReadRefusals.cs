@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
@@ -22,7 +23,7 @@ internal static class ReadRefusals
 
     /// <param name="notFinal">The reason why a restore point cannot be read.</param>
     public static Problem OfRestorePoint(WriteResult notFinal, NodeStatus status) =>
-        notFinal is WriteResult.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed(status);
+        notFinal is DocumentRefusal.Unclear(var parameter, var why) ? Problems.InvalidRequest(parameter, why) : NotConfirmed(status);
 
     private static Problem NotConfirmed(NodeStatus status) => status.LeaderUrl() is null || status.FoundLeader is not null
         ? Problems.NoLeader("No leader was found in time to confirm that this state is current. Retry later.")

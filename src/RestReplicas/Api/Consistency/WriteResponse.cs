@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Pacing;
@@ -73,9 +74,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                     ? Problems.AcksIncomplete(answer.At, acks, voters) with { Replayed = answer.Replayed }
                     : Of(write, answer);
 
-            case WriteResult.Overloaded:
-                return Problems.Overloaded();
-
             case WriteResult.TooSlow { WasHeld: true }:
                 return Problems.WaitedTooLong(
                     "The timeout expired while the write waited for the nodes' disks, which are the limit now, so nothing was written. "
@@ -87,17 +85,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                     "The timeout expired while the write waited for other requests, so nothing was written. "
                     + "Send fewer at a time, or raise timeout.");
 
-            case WriteResult.TooMuchWork:
-                return new Problem(
-                    "too-large",
-                    StatusCodes.Status413PayloadTooLarge,
-                    "The patch takes too much work.",
-                    "Its operations read, copy and search more of the document than Documents:MaxPatchWork allows, so nothing was written. "
-                    + "Send fewer, or PUT the document.");
-
-            case WriteResult.TooCostlyToCheck:
-                return Problems.TooCostlyToCheck();
-
             case WriteResult.TooLarge(var bytes, var most):
                 return new Problem(
                     "too-large",
@@ -106,23 +93,11 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                     $"Its log entry has {bytes} bytes, but the limit is {most} (Replication:MessageBytes minus Replication:BatchBytes). "
                     + "Nothing was written. Split the change.");
 
-            case WriteResult.Unclear(var filter, var why):
-                return Problems.InvalidRequest(filter, why);
-
-            case WriteResult.OperationRefused(var number, var refusal):
+            case DocumentRefusal.OperationRefused(var number, var refusal):
                 return write.Refuse((Problem)Of(write, refusal), number);
 
-            case WriteResult.NoMatch:
-                return Problems.NoMatch();
-
-            case WriteResult.SearchStopped(var stop):
-                return Problems.SearchStopped(stop);
-
-            case WriteResult.CannotCreate(var error):
-                return Problems.CannotCreate(error);
-
-            case WriteResult.NotReady(var why):
-                return Problems.Refused(why);
+            case DocumentRefusal refusal:
+                return RefusalProblems.Of(refusal);
 
             case WriteResult.StorageFull:
                 return Problems.StorageFull();
@@ -134,12 +109,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
 
             case WriteResult.NeedsLevel(var level):
                 return NeedsLevel(level);
-
-            case WriteResult.NoHistory:
-                return Problems.NoHistory();
-
-            case WriteResult.HistoryGone(var first):
-                return Problems.RestorePointGone(first);
 
             case WriteResult.Lost(var position):
                 var lost = Problems.NoLeader(

@@ -8,6 +8,7 @@ using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
+using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.History;
 using RestReplicas.Replication;
@@ -160,8 +161,8 @@ public sealed class RestoreHandler(
 
     private Problem Explain(WriteResult refusal) => refusal switch
     {
-        WriteResult.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
-        WriteResult.HistoryGone(var first) => Problems.RestorePointGone(first),
+        DocumentRefusal.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
+        DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
         WriteResult.NeedsLevel(var level) => WriteResponse.NeedsLevel(level),
         _ => ReadRefusals.OfRestorePoint(refusal, node.Status),
     };

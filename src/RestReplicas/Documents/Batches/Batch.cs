@@ -56,7 +56,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         }
         catch (WorkBudgetException)
         {
-            return new WriteResult.TooMuchWork();
+            return new DocumentRefusal.TooMuchWork();
         }
     }
 
@@ -69,7 +69,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         foreach (var (number, operation) in operations.Index())
         {
             var (computed, result) = operation.Patch is { } patch ? Patcher.Apply(patch, bases, work) : Computation.Of([operation.Change]);
-            if (result is WriteResult.NeedsLocks)
+            if (result is DocumentRefusal.NeedsLocks)
             {
                 needsLocks = true;
                 continue;
@@ -83,7 +83,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
 
             if (result is not null)
             {
-                return Computation.Of(new WriteResult.OperationRefused(number, result));
+                return Computation.Of(new DocumentRefusal.OperationRefused(number, result));
             }
 
             changes.AddRange(computed);
@@ -94,7 +94,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         }
 
         _computed = changes;
-        return needsLocks ? Computation.Of(FindRepeatedTarget() ?? (WriteResult)new WriteResult.NeedsLocks()) : Computation.Of(changes);
+        return needsLocks ? Computation.Of(FindRepeatedTarget() ?? (WriteResult)new DocumentRefusal.NeedsLocks()) : Computation.Of(changes);
     }
 
     private static Outcome Evaluate(IReadOnlyList<Change> checks, IReadOnlyList<Position?> versions)
@@ -121,11 +121,11 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         var tooLarge = new PatchError(PatchErrorKind.TooLarge, Operation: 0, Target: "");
         return patched.Condition is Condition.Unchanged { Version: not null }
             ? Computation.Of([new Change.Check(patched.Collection, patched.Id, patched.Condition, new Refusal.PatchFailed(tooLarge))])
-            : Computation.Of(new WriteResult.CannotCreate(tooLarge));
+            : Computation.Of(new DocumentRefusal.CannotCreate(tooLarge));
     }
 
     /// <summary>Finds two operations on one document, which only shows when the unique values of upserts are looked up.</summary>
-    private WriteResult.OperationRefused? FindRepeatedTarget()
+    private DocumentRefusal.OperationRefused? FindRepeatedTarget()
     {
         var numbers = new Dictionary<DocumentName, int>();
         foreach (var (number, operation) in operations.Index().Where(each => each.Item.Name.Id != TargetedPatch.UnknownId))
@@ -134,7 +134,7 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
             {
                 var why = $"The operations {numbers[operation.Name]} and {number} are for the same document, so nothing was changed. "
                     + "Combine them, or send them in separate requests.";
-                return new(number, new WriteResult.Unclear("where", why));
+                return new(number, new DocumentRefusal.Unclear("where", why));
             }
         }
 

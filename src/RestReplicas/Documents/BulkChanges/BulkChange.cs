@@ -1,4 +1,3 @@
-using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
@@ -12,13 +11,13 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
     /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
     /// with the documents of each step that has some.
     /// </summary>
-    public Func<IReadOnlyList<StoredDocument>, WriteResult.Unclear?> CheckFilters { get; init; } = _ => null;
+    public Func<IReadOnlyList<StoredDocument>, DocumentRefusal.Unclear?> CheckFilters { get; init; } = _ => null;
 
     /// <summary>
     /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before the first request changes a
     /// document or returns a cursor. It is never called later, because a change may remove the values that the filters fitted.
     /// </summary>
-    public Func<GuardSample, ValueTask<WriteResult.Unclear?>> JudgeFilters { get; init; } = _ => default;
+    public Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> JudgeFilters { get; init; } = _ => default;
 
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");

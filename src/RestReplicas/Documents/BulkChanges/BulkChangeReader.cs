@@ -100,7 +100,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
     }
 
     /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
-    private ValueTask<WriteResult.Unclear?> Judge(ClientId client, BulkChange bulkChange, StepBounds bounds, QueryResult.Page page) =>
+    private ValueTask<DocumentRefusal.Unclear?> Judge(ClientId client, BulkChange bulkChange, StepBounds bounds, QueryResult.Page page) =>
         bounds.IsFirst && page is not { Items: [], Next: null }
             ? bulkChange.JudgeFilters(new GuardSample(reader, queries, client, bulkChange.Query, page, bounds.Deadline))
             : default;

@@ -29,7 +29,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
         while (failure is null && !erasure.IsComplete && !erasure.IsFull && !lastStart.IsOver);
 
         // A refusal says that nothing happened. So after a step, the continuation gets it.
-        var hasAdvanced = erasure.LatestStep is not null || (erasure.Position != start && failure is not WriteResult.Unclear);
+        var hasAdvanced = erasure.LatestStep is not null || (erasure.Position != start && failure is not DocumentRefusal.Unclear);
         if (failure is not null && !(failure is WriteResult.Refused && hasAdvanced))
         {
             return failure;
@@ -43,7 +43,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
         try
         {
             var page = await finder.SearchAll(attempt.Caller.Client, erasure, attempt.Deadline);
-            return page.Refusal is var (parameter, why) ? new WriteResult.Unclear(parameter, why) : await Erase(attempt, erasure, page);
+            return page.Refusal is var (parameter, why) ? new DocumentRefusal.Unclear(parameter, why) : await Erase(attempt, erasure, page);
         }
         catch (NoTurnException)
         {

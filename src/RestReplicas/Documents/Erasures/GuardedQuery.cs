@@ -1,5 +1,4 @@
 using RestReplicas.Documents.BulkChanges;
-using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.Erasures;
@@ -9,5 +8,5 @@ namespace RestReplicas.Documents.Erasures;
 /// <param name="Judge">See <see cref="BulkChange.JudgeFilters"/>.</param>
 public sealed record GuardedQuery(
     DocumentQuery Query,
-    Func<IReadOnlyList<StoredDocument>, WriteResult.Unclear?> Check,
-    Func<GuardSample, ValueTask<WriteResult.Unclear?>> Judge);
+    Func<IReadOnlyList<StoredDocument>, DocumentRefusal.Unclear?> Check,
+    Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> Judge);

@@ -39,9 +39,9 @@ internal sealed class FirstMatchSearch(
         return (skipped is [] ? free : List(Query.Filters, candidates, pause)) switch
         {
             QueryResult.Page { Items: [_, ..] } all => new([.. CandidatesOf(all, hasAll: true)]),
-            { Stop: { } stop and (QueryStop.Time or QueryStop.ScanLimit) } => new([], new WriteResult.SearchStopped(stop)),
+            { Stop: { } stop and (QueryStop.Time or QueryStop.ScanLimit) } => new([], new DocumentRefusal.SearchStopped(stop)),
             { Stop: not null } => new([], new WriteResult.TooSlow()),
-            _ => new([], new WriteResult.NoMatch()),
+            _ => new([], new DocumentRefusal.NoMatch()),
         };
     }
 

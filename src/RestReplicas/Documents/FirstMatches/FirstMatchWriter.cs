@@ -26,7 +26,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
 
         var result = await FindAndWrite(attempt, update, reserve);
-        if (result is not WriteResult.NoMatch || attempt.Key is null)
+        if (result is not DocumentRefusal.NoMatch || attempt.Key is null)
         {
             return await writer.PreferEarlierOutcome(attempt, result);
         }
@@ -48,11 +48,11 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
         catch (WorkBudgetException)
         {
-            return new WriteResult.TooMuchWork();
+            return new DocumentRefusal.TooMuchWork();
         }
         catch (CostlyDocumentException e)
         {
-            return new WriteResult.Unclear(e.Parameter, e.Message);
+            return new DocumentRefusal.Unclear(e.Parameter, e.Message);
         }
         catch (DamagedStateException e)
         {
@@ -66,7 +66,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
     {
         var searched = node.Status.Applied.Index;
         var result = await WriteFirst(attempt, update, reserve);
-        if (result is not WriteResult.NoMatch)
+        if (result is not DocumentRefusal.NoMatch)
         {
             return result;
         }
@@ -144,7 +144,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         {
             try
             {
-                if (await writer.Patch(attempt, update.Try(candidate), reserve) is not WriteResult.NoMatch and var result)
+                if (await writer.Patch(attempt, update.Try(candidate), reserve) is not DocumentRefusal.NoMatch and var result)
                 {
                     return result;
                 }

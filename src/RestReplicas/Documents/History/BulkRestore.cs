@@ -62,7 +62,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         }
         catch (HistoryGoneException e)
         {
-            return new WriteResult.HistoryGone(e.First);
+            return new DocumentRefusal.HistoryGone(e.First);
         }
     }
 
@@ -154,7 +154,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     }
 
     /// <summary>Refuses a bulk change that began before the cluster recorded steps, because only a part of it would be undone.</summary>
-    private WriteResult.Unclear? RefuseUnrecorded(RequestName request) => reader.IsStepOf(request, request.First.Index)
+    private DocumentRefusal.Unclear? RefuseUnrecorded(RequestName request) => reader.IsStepOf(request, request.First.Index)
         ? null
         : new(
             scope.At.Parameter,
@@ -162,7 +162,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             + "undo its period: send its filter, its Replica-At as .at, and its Replica-Until as .until.");
 
     /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
-    private WriteResult.Unclear? RefuseBackwards(RestorePoint point)
+    private DocumentRefusal.Unclear? RefuseBackwards(RestorePoint point)
     {
         var (at, until, _) = scope;
         var isBackwards = until?.Position is { } end ? end.Index < point.Before.Index : until?.Time <= point.Time;
@@ -175,7 +175,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     /// <summary>
     /// If a position has no restore point of its own, an earlier one would be restored, and more undone than the client means.
     /// </summary>
-    private WriteResult.Unclear? RefuseOtherRestorePoint(RestorePoint point)
+    private DocumentRefusal.Unclear? RefuseOtherRestorePoint(RestorePoint point)
     {
         var at = scope.At;
         if (!IsExact || at.Position is not { } position || position.Index == point.Before.Index)
@@ -183,7 +183,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             return null;
         }
 
-        return new WriteResult.Unclear(
+        return new DocumentRefusal.Unclear(
             at.Parameter,
             $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={point.Before}, "
             + $"of {Rfc3339.Of(point.Time)}. Restoring that one also undoes the changes between the two.");

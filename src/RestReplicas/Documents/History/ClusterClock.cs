@@ -80,7 +80,7 @@ public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWrite
         var ofTrueTime = MayBeAmbiguous(converted - TimeToRepeat)
             ? AdvisePosition(bound with { Time = converted })
             : $"use {bound.Parameter}={Rfc3339.Of(converted)}";
-        return new WriteResult.Unclear(
+        return new DocumentRefusal.Unclear(
             bound.Parameter,
             $"Clocks were wrong, and the cluster's time is {TimeSpan.FromSeconds((long)view.Ahead.TotalSeconds)} ahead of the true time, "
             + $"so {Rfc3339.Of(bound.Time)} has two meanings. For the true time since the clocks were corrected, {ofTrueTime}. "

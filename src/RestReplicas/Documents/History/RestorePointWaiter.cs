@@ -20,7 +20,7 @@ public sealed class RestorePointWaiter(Node node, DocumentReader reader, Cluster
 
         if (status.View.Level < ClusterLevel.History)
         {
-            return new WriteResult.NoHistory();
+            return new DocumentRefusal.NoHistory();
         }
 
         if (bound.Position is { } position)
@@ -31,7 +31,7 @@ public sealed class RestorePointWaiter(Node node, DocumentReader reader, Cluster
         if (node.StopsTime && reader.Time < bound.Time)
         {
             var stoppedAt = Rfc3339.Of(reader.Time);
-            return new WriteResult.Unclear(
+            return new DocumentRefusal.Unclear(
                 bound.Parameter, $"This replica's time stands still at {stoppedAt}. Read that state without {bound.Parameter}.");
         }
 
@@ -45,7 +45,7 @@ public sealed class RestorePointWaiter(Node node, DocumentReader reader, Cluster
         return followsApplied ? default : WaitFor(until, deadline);
     }
 
-    private static WriteResult.Unclear NotWritten(PointInTime bound) =>
+    private static DocumentRefusal.Unclear NotWritten(PointInTime bound) =>
         new(bound.Parameter, $"Nothing was written at {bound.Position}, as far as this cluster knows.");
 
     private bool IsApplied(Position position) => reader.StateOf(position) is PositionState.Committed or PositionState.Forgotten;
@@ -57,7 +57,7 @@ public sealed class RestorePointWaiter(Node node, DocumentReader reader, Cluster
             var ahead = TimeSpan.FromMilliseconds(Math.Max(0, bound.Time - clock.Now));
             if (ahead >= deadline.Remaining)
             {
-                return new WriteResult.Unclear(
+                return new DocumentRefusal.Unclear(
                     bound.Parameter,
                     $"{Rfc3339.Of(bound.Time)} is in the future: the cluster's time is {Rfc3339.Of(clock.Now)}. "
                     + "A time without an offset is UTC.");

@@ -90,7 +90,9 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         if (patch.IsCandidate)
         {
             // Wait for a queued put, and try again: the put may still fail, and leave a document that matches.
-            return basis is { IsQueued: true } ? patch.TryAgainAt(put.Id, waitsForQueued: true) : Computation.Of(new WriteResult.NoMatch());
+            return basis is { IsQueued: true }
+                ? patch.TryAgainAt(put.Id, waitsForQueued: true)
+                : Computation.Of(new DocumentRefusal.NoMatch());
         }
 
         var isNotFound = basis is null && put.Condition is null;

@@ -1,5 +1,3 @@
-using RestReplicas.Replication.Pending;
-
 namespace RestReplicas.Documents.Patches;
 
 /// <summary>A patch, and the one document that it is for. An upsert may name that document by a unique value in place of an id.</summary>
@@ -48,7 +46,7 @@ public sealed class TargetedPatch(Change.Put put, Patch patch)
     {
         NextId = id;
         _waitsForQueued = waitsForQueued;
-        return Computation.Of(new WriteResult.NeedsLocks());
+        return Computation.Of(new DocumentRefusal.NeedsLocks());
     }
 
     internal void ChangeTarget() => Target = Target with { Id = NextId };

@@ -1,5 +1,4 @@
 using RestReplicas.Model.Json;
-using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
@@ -20,7 +19,7 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
     /// Returns a refusal if a match has an unindexed array, or if too many documents have unindexed arrays to check them all.
     /// </summary>
     /// <exception cref="WorkBudgetException">The search is too long for a quick budget.</exception>
-    public WriteResult.Unclear? Check(Filter where, WorkBudget work)
+    public DocumentRefusal.Unclear? Check(Filter where, WorkBudget work)
     {
         var candidates = index.Definition.Paths.Paths.Where(path => !path.IsEach).SelectMany(WithEachArray).ToList();
         if (candidates is [])
@@ -46,7 +45,7 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
         }
 
         var needed = candidates.First(path => FilterEvaluator.Holds([HasArray(path)], document.ToListed()));
-        return new WriteResult.Unclear(
+        return new DocumentRefusal.Unclear(
             "upsert",
             $"The document '{document.Id}' has an array in '{needed.Array}', which the unique index '{index.Row.Name}' does not look into. "
             + "So the upsert could create a second match, and nothing was changed. "

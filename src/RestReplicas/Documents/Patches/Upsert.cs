@@ -24,7 +24,7 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
     internal (byte[]? Body, WriteResult? Refusal) Create(DocumentOptions limits, WorkBudget work)
     {
         var (body, fault) = update.Create(seed, limits, work);
-        return (body, fault is null ? null : new WriteResult.CannotCreate(fault));
+        return (body, fault is null ? null : new DocumentRefusal.CannotCreate(fault));
     }
 
     /// <summary>Returns the value of the oldest unique index that the filter names and the new document has, or the refusal.</summary>
@@ -53,9 +53,9 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
     }
 
     private static (UniqueValue?, WriteResult?) Refuse(string why) =>
-        (null, new WriteResult.Unclear(Parameter, $"{why} Nothing was changed."));
+        (null, new DocumentRefusal.Unclear(Parameter, $"{why} Nothing was changed."));
 
-    private static WriteResult.NotReady? FindObstacle(ConstraintRow index, DocumentReader reader)
+    private static DocumentRefusal.NotReady? FindObstacle(ConstraintRow index, DocumentReader reader)
     {
         if (reader.Level < ClusterLevel.UniqueUpserts)
         {

@@ -1,5 +1,4 @@
 using RestReplicas.Replication.Status;
-using RestReplicas.Storage.History;
 
 namespace RestReplicas.Replication.Pending;
 
@@ -33,15 +32,8 @@ public abstract record WriteResult
     /// <summary>This attempt certainly wrote nothing. The layers above add reasons of their own.</summary>
     public abstract record Refused : WriteResult;
 
-    /// <summary>Nothing was written, because the restore point is no longer stored.</summary>
-    /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
-    public sealed record HistoryGone(RestorePoint? First) : Refused;
-
     /// <summary>Nothing was written. <see cref="NodeStatus"/> shows the leader, if there is one.</summary>
     public sealed record NotLeader : Refused;
-
-    /// <summary>The queue is full. Nothing was queued.</summary>
-    public sealed record Overloaded : Refused;
 
     /// <summary>The timeout passed before this leader could propose the write. Nothing was written.</summary>
     public sealed record TooSlow : Refused
@@ -50,36 +42,9 @@ public abstract record WriteResult
         public bool WasHeld { get; init; }
     }
 
-    /// <summary>The patches take more work than allowed. Nothing was queued.</summary>
-    public sealed record TooMuchWork : Refused;
-
-    /// <summary>Checking the documents against their schemas takes more work than allowed. Nothing was queued.</summary>
-    public sealed record TooCostlyToCheck : Refused;
-
     /// <summary>The entry of the write is too large to be sent to followers. Nothing was queued.</summary>
     /// <param name="Most">The maximum size of an entry, in bytes (<see cref="Configuration.ReplicationOptions.MaxEntryBytes"/>).</param>
     public sealed record TooLarge(int Bytes, int Most) : Refused;
-
-    /// <summary>The request does not tell clearly which documents to change. Nothing was queued.</summary>
-    public sealed record Unclear(string Filter, string Why) : Refused;
-
-    /// <summary>No document matches the filter of an update. Nothing was queued.</summary>
-    public sealed record NoMatch : Refused;
-
-    /// <summary>The search for the document to update had to stop. Nothing was queued.</summary>
-    public sealed record SearchStopped(QueryStop Stop) : Refused;
-
-    /// <summary>An upsert's update does not fit the document that its filter describes. Nothing was queued.</summary>
-    public sealed record CannotCreate(PatchError Error) : Refused;
-
-    /// <summary>The write is valid, but not possible yet. Nothing was queued.</summary>
-    public sealed record NotReady(string Why) : Refused;
-
-    /// <summary>One change of a batch was refused. Nothing was queued.</summary>
-    public sealed record OperationRefused(int Number, WriteResult Refusal) : Refused;
-
-    /// <summary>The write must begin again with other locks. Nothing was queued. No client gets this result.</summary>
-    public sealed record NeedsLocks : Refused;
 
     /// <summary>No majority of the voters answers and has free space. Nothing was written. Deletes are still accepted.</summary>
     public sealed record StorageFull : Refused;
@@ -89,9 +54,6 @@ public abstract record WriteResult
 
     /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
     public sealed record NeedsLevel(int Level) : Refused;
-
-    /// <summary>Nothing was written, because the cluster is below <see cref="ClusterLevel.History"/>, and has no history to read.</summary>
-    public sealed record NoHistory : Refused;
 
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
     public sealed record Lost(Position Position) : Refused;
