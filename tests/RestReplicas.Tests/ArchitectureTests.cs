@@ -39,11 +39,11 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void Only_DocumentWriter_uses_Command_in_the_Api_and_Documents_namespaces()
+    public void Only_DocumentWriter_and_the_maintenance_use_Command_in_the_Api_and_Documents_namespaces()
     {
         var users = AllUses.Value.Where(use => use.To == typeof(Command).FullName).Select(use => use.From.Split('.'));
         var aboveReplication = users.Where(name => name[1] is "Api" or "Documents").Select(name => name[^1]).Distinct();
-        Assert.Equal(["DocumentWriter"], aboveReplication);
+        Assert.Equal(["DocumentWriter", "HiddenDocumentRemover", "UniqueEntryKeeper"], aboveReplication.Order());
     }
 
     [Theory]

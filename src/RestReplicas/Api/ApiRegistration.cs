@@ -24,6 +24,7 @@ using RestReplicas.Documents.Erasures;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Documents.History;
 using RestReplicas.Documents.Locks;
+using RestReplicas.Documents.Maintenance;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication;
 using RestReplicas.Scheduling;
@@ -94,6 +95,8 @@ public static class ApiRegistration
             .AddSingleton<RestorePointWaiter>()
             .AddSingleton<HistoryMonitor>()
             .AddHostedService(services => services.GetRequiredService<HistoryMonitor>())
+            .AddHostedService<HiddenDocumentRemover>()
+            .AddHostedService<UniqueEntryKeeper>()
             .AddSingleton<BulkChangeReader>()
             .AddSingleton<BulkChangeWriter>();
         return builder;

@@ -34,8 +34,6 @@ public static class NodeRegistration
         services.AddSingleton<PeerClient>();
         services.AddSingleton<Node>();
         services.AddHostedService(provider => provider.GetRequiredService<Node>());
-        services.AddHostedService<HiddenDocumentRemover>();
-        services.AddHostedService<UniqueEntryKeeper>();
         services.AddHostedService<RevocationKeeper>();
         services.AddHostedService<AddressKeeper>();
         services.AddHostedService<LostFileWatch>();

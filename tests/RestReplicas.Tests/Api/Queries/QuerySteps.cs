@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using RestReplicas.Replication;
+using RestReplicas.Documents.Maintenance;
 using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Api.Queries;

@@ -1,10 +1,11 @@
+using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Reader;
 
-namespace RestReplicas.Replication;
+namespace RestReplicas.Documents.Maintenance;
 
 /// <summary>
 /// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the entries of deleted and

@@ -1,10 +1,11 @@
+using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.State;
 
-namespace RestReplicas.Replication;
+namespace RestReplicas.Documents.Maintenance;
 
 /// <summary>
 /// While this node leads, removes documents that have expired, or whose collection was emptied. Each step is a log entry, and so a change
