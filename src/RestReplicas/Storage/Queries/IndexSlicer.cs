@@ -5,7 +5,7 @@ namespace RestReplicas.Storage.Queries;
 
 /// <summary>Applies filters to the keys of indexes.</summary>
 /// <param name="instants">The times that the indexes have as instants.</param>
-internal sealed class IndexSlicer(EntryCounter counter, InstantForms instants)
+internal sealed class IndexSlicer(HasEntries hasEntries, InstantForms instants)
 {
     /// <summary>The maximum number of combinations of the values at several paths. Each one takes a search in the index.</summary>
     public const int MaxCombinations = 1024;
@@ -86,9 +86,9 @@ internal sealed class IndexSlicer(EntryCounter counter, InstantForms instants)
         }
 
         // 'contains' also allows all texts, of which an index on the members of arrays usually has none.
-        return slice with { Next = path.IsEach ? [.. ranges.Where(range => range.IsPoint || HasEntries(slice, range))] : ranges };
+        return slice with { Next = path.IsEach ? [.. ranges.Where(range => range.IsPoint || HasValues(slice, range))] : ranges };
     }
 
-    private bool HasEntries(IndexSlice slice, KeyRange values) =>
-        counter.HasEntries(slice.Number, (slice with { Next = [values] }).Ranges);
+    private bool HasValues(IndexSlice slice, KeyRange values) =>
+        hasEntries(slice.Number, (slice with { Next = [values] }).Ranges);
 }

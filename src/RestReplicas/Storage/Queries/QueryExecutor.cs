@@ -1,5 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Storage.History;
+using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
@@ -61,7 +62,7 @@ internal sealed partial class QueryExecutor : IDisposable
         _scanner = new(connection, query, _budget, siblings);
         _rows = new(connection, query.Collection, view, _scanner);
         _counter = new(connection, query.Collection, _budget);
-        _planner = new(connection, query, _counter, distrusted);
+        _planner = new(query, FactsOf(query.Collection, distrusted));
         _examiner = new(query, view, hidden, _budget);
         _page = new(query, maxPageBytes);
     }
@@ -99,6 +100,16 @@ internal sealed partial class QueryExecutor : IDisposable
     }
 
     public void Dispose() => _examiner.Dispose();
+
+    private CollectionFacts FactsOf(string collection, IReadOnlySet<long> distrusted) => new()
+    {
+        Indexes = new(() => LocalIndex.ReadAll(_connection, collection), isThreadSafe: false),
+        Distrusted = distrusted,
+        Documents = new(() => CollectionCounts.Read(_connection, collection), isThreadSafe: false),
+        Table = new(() => ScanRange.OfNumbers.OfTable(_connection, collection), isThreadSafe: false),
+        Count = _counter.Count,
+        HasEntries = _counter.HasEntries,
+    };
 
     /// <summary>
     /// Executes plans until one completes the answer, or the query must stop. A plan that has nothing to show until its end leaves half

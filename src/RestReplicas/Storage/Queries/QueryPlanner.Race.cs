@@ -98,7 +98,7 @@ internal sealed partial class QueryPlanner
     {
         foreach (var source in search.Sources)
         {
-            var entries = source is SearchSource.OfIndex { Slice.Narrowed: 0 } ? Documents : counter.Count(source, keys);
+            var entries = source is SearchSource.OfIndex { Slice.Narrowed: 0 } ? Documents : facts.Count(source, keys);
             if (entries is null || entries > keys)
             {
                 return false;

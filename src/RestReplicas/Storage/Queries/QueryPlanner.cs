@@ -1,13 +1,13 @@
 using RestReplicas.Model.Json;
 using RestReplicas.Storage.Indexes;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
-/// <summary>Chooses how to find the documents of a list: through indexes, or by reading the collection in the order of ids.</summary>
-/// <param name="distrusted">Numbers of damaged indexes, which are not used.</param>
-internal sealed partial class QueryPlanner(
-    SqliteConnection connection, DocumentQuery query, EntryCounter counter, IReadOnlySet<long> distrusted)
+/// <summary>
+/// Chooses how to find the documents of a list: through indexes, or by reading the collection in the order of ids. It reads no database,
+/// and executes no plan: the same query and facts always give the same sequence of plans.
+/// </summary>
+internal sealed partial class QueryPlanner(DocumentQuery query, CollectionFacts facts)
 {
     /// <summary>Up to this many documents are read through an index even if they are most of the collection.</summary>
     private const int FewDocuments = 10_000;
@@ -18,23 +18,25 @@ internal sealed partial class QueryPlanner(
     /// <summary>An aggregation repeats a search at most this many times, because each time it reads all keys again.</summary>
     private const int MaxSearches = 4;
 
-    private readonly IndexSlicer _slicer = new(counter, query.Order.Instants);
+    private readonly IndexSlicer _slicer = new(facts.HasEntries, query.Order.Instants);
     private readonly Filter _filter = Filter.All(query.Filters);
 
     /// <summary>The ranges of ids that the filters allow, in order; null if no filter limits them.</summary>
     private readonly IReadOnlyList<KeyRange>? _ids = AllowedKeys.OfIds(Filter.All(query.Filters), new WorkBudget(AllowedKeys.MaxWork));
 
     private List<List<IndexSlice>>? _slices;
-    private long? _documents;
+
+    /// <summary>A list of the history has no indexes, because indexes contain only present documents.</summary>
+    private List<LocalIndex> Indexes => query.At is null ? facts.Indexes.Value : [];
 
     /// <summary>The slices of each usable index (<see cref="IndexSlicer.SlicesOf"/>).</summary>
     private List<List<IndexSlice>> Slices => _slices ??=
-        [.. ReadIndexes().Where(index => index.IsUsable && !distrusted.Contains(index.Definition.Number)).Select(SlicesOf)];
+        [.. Indexes.Where(index => index.IsUsable && !facts.Distrusted.Contains(index.Definition.Number)).Select(SlicesOf)];
 
     /// <summary>The narrowest slice of each index that a filter applies to.</summary>
     private List<IndexSlice> Narrowest => [.. Slices.Select(slices => slices[^1]).Where(slice => slice.Narrowed > 0)];
 
-    private long Documents => _documents ??= CollectionCounts.Read(connection, query.Collection);
+    private long Documents => facts.Documents.Value;
 
     /// <summary>The number of documents above which scanning the collection is faster than an index.</summary>
     private long MaxLookups => Math.Max(FewDocuments, Documents / ScannedPerLookup);
@@ -97,7 +99,7 @@ internal sealed partial class QueryPlanner(
     }
 
     /// <summary>The name of the index that can sort the list once it is complete; null if there is none.</summary>
-    public string? FindUnfinishedIndex() => ReadIndexes()
+    public string? FindUnfinishedIndex() => Indexes
         .Where(index => index.State != IndexState.Complete)
         .FirstOrDefault(index => SlicesOf(index).Exists(HasOrder))?.Definition.Name;
 
@@ -116,7 +118,7 @@ internal sealed partial class QueryPlanner(
         // Scan in the direction of the sort. Many values grow with time, as row numbers do. A sort is quickest if it meets its best rows
         // first.
         var isDescending = query.Order.Paths is [{ Descending: true }, ..];
-        var table = ScanRange.OfNumbers.OfTable(connection, query.Collection, isDescending);
+        var table = facts.Table.Value with { IsDescending = isDescending };
         return 2 * Documents >= table.Length ? new QueryPlan.WholeTable(table) : PlanIds();
     }
 
@@ -195,10 +197,7 @@ internal sealed partial class QueryPlanner(
     private bool HasOrder(IndexSlice slice) => slice.FreePaths.SequenceEqual(query.Order.ValuePaths);
 
     private bool MayHaveTimesAsTexts(IndexSlice slice) =>
-        slice.Index.State == IndexState.Converting && counter.HasEntries(slice.Number, [InstantKey.Candidates]);
-
-    /// <summary>Returns no indexes for a list of the history, because indexes contain only present documents.</summary>
-    private List<LocalIndex> ReadIndexes() => query.At is null ? LocalIndex.ReadAll(connection, query.Collection) : [];
+        slice.Index.State == IndexState.Converting && facts.HasEntries(slice.Number, [InstantKey.Candidates]);
 
     /// <summary>
     /// Returns the source with the fewest entries, or the last of several; null if all have more than <paramref name="most"/>. The bound
@@ -215,7 +214,7 @@ internal sealed partial class QueryPlanner(
         (SearchSource Source, long Entries)? best = null;
         foreach (var source in sources)
         {
-            if (counter.Count(source, best?.Entries ?? most) is { } entries)
+            if (facts.Count(source, best?.Entries ?? most) is { } entries)
             {
                 best = (source, entries);
             }

@@ -65,11 +65,11 @@ internal abstract record ScanRange(string Collection)
 
         public long Length => To - From;
 
-        public static OfNumbers OfTable(SqliteConnection connection, string collection, bool isDescending)
+        public static OfNumbers OfTable(SqliteConnection connection, string collection)
         {
             using var ends = connection.Rent("SELECT (SELECT min(number) FROM documents), (SELECT max(number) FROM documents)");
             ends.Step();
-            return new(collection, From: ends.Long(0), To: ends.Long(1) + 1, isDescending);
+            return new(collection, From: ends.Long(0), To: ends.Long(1) + 1, IsDescending: false);
         }
 
         public override SqliteStatement Open(SqliteConnection connection) =>
