@@ -3,7 +3,7 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Model.Json;
-using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Queries.Planning;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;
 

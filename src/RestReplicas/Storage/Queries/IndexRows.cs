@@ -1,3 +1,4 @@
+using RestReplicas.Storage.Queries.Planning;
 using RestReplicas.Storage.Rows;
 using RestReplicas.Storage.Sqlite;
 

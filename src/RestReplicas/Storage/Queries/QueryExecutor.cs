@@ -1,6 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Storage.Queries.Planning;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;

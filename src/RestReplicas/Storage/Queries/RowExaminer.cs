@@ -1,4 +1,5 @@
 using RestReplicas.Storage.History;
+using RestReplicas.Storage.Queries.Planning;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;

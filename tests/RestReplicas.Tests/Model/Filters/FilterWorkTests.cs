@@ -1,7 +1,7 @@
 using RestReplicas.Model.Filters;
 using RestReplicas.Model.Json;
 using RestReplicas.Model.Values;
-using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Queries.Planning;
 
 namespace RestReplicas.Tests.Model.Filters;
 

@@ -4,6 +4,7 @@ using RestReplicas.Model.Lists;
 using RestReplicas.Model.Values;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Queries.Planning;
 
 namespace RestReplicas.Tests.Storage.Queries;
 

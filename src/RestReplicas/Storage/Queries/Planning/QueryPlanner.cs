@@ -1,7 +1,7 @@
 using RestReplicas.Model.Json;
 using RestReplicas.Storage.Indexes;
 
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>
 /// Chooses how to find the documents of a list: through indexes, or by reading the collection in the order of ids. It reads no database,

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 // Decides between reading in the order of the list, and reading what an index finds for a filter. Nobody knows where in that order the
 // matches are: the newest documents are all at its end. So reading in order gives way when it has cost as much as the other plan will.

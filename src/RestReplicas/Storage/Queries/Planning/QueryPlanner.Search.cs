@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 // Plans searches in the keys of indexes: for a part of a text, and for each of some alternatives.
 internal sealed partial class QueryPlanner

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>One way to find the documents of a list. A closed set.</summary>
 internal abstract record QueryPlan

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>A test of texts that is tried on the keys of an index.</summary>
 /// <param name="Part">The number of the searched path among those of the index.</param>

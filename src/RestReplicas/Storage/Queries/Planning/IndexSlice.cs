@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Indexes;
 
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>The entries of an index that the filters of a list allow.</summary>
 /// <param name="Fixed">The number of leading paths for which the filters allow only single values.</param>

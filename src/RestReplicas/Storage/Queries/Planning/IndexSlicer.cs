@@ -1,7 +1,7 @@
 using RestReplicas.Model.Json;
 using RestReplicas.Storage.Indexes;
 
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>Applies filters to the keys of indexes.</summary>
 /// <param name="instants">The times that the indexes have as instants.</param>

@@ -1,6 +1,6 @@
 using RestReplicas.Model.Json;
 
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>
 /// Translates filters into the keys of an index: each document that meets a filter has an entry whose key, at the given path, is in the

@@ -1,4 +1,4 @@
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 // Finds the keys that decide a filter without the document. Counts use them, and negations exclude them.
 internal sealed partial class AllowedKeys

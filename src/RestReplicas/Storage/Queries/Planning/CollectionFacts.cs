@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Indexes;
 
-namespace RestReplicas.Storage.Queries;
+namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>Returns the number of a source's entries; null if there are more than <paramref name="most"/>, or time is over.</summary>
 internal delegate long? CountEntries(SearchSource source, long most);
