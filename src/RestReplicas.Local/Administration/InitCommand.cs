@@ -4,7 +4,6 @@ using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Local.ClusterFolders;
 using RestReplicas.Local.Common;
-using RestReplicas.Local.LocalCluster;
 using RestReplicas.Local.Systemd;
 
 namespace RestReplicas.Local.Administration;
@@ -63,7 +62,7 @@ internal static class InitCommand
             Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
         };
         description.Settings["Documents"] = new JsonObject { ["ExtendedIds"] = true };
-        if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [StartOptions.NoRedis])
+        if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [CommandOption.NoRedis])
         {
             description.Settings["Lease"] = new JsonObject { ["Redis"] = JsonSerializer.SerializeToNode(servers) };
         }

@@ -6,6 +6,9 @@ namespace RestReplicas.Local.Common;
 /// <summary>Creates the kinds of options that several commands have.</summary>
 internal static class CommandOption
 {
+    /// <summary>The value of <c>--redis</c> for elections without a lease.</summary>
+    public const string NoRedis = "none";
+
     /// <summary>Creates an option that takes the address of a cluster or of one of its nodes, with the path that a proxy may add.</summary>
     public static Option<Uri> Url(string name, string description) => new(name)
     {

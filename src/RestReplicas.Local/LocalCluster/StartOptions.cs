@@ -1,3 +1,5 @@
+using RestReplicas.Local.Common;
+
 namespace RestReplicas.Local.LocalCluster;
 
 /// <summary>The validated options for starting clusters.</summary>
@@ -10,7 +12,7 @@ internal sealed record StartOptions(int Clusters, int Replicas, int Port, string
     public const string DefaultData = "data";
 
     public const string OwnRedis = "auto";
-    public const string NoRedis = "none";
+    public const string NoRedis = CommandOption.NoRedis;
 
     /// <summary>The difference between the ports of one cluster and those of the next: 8081 and 8181.</summary>
     private const int ClusterOffset = 100;
