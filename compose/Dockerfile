@@ -7,6 +7,7 @@ COPY global.json Directory.Build.props Directory.Build.targets Directory.Package
 COPY src/*.targets src/*.cs src/*.txt src/
 COPY src/RestReplicas.Protocol/*.csproj src/RestReplicas.Protocol/
 COPY src/RestReplicas.Client/*.csproj src/RestReplicas.Client/
+COPY src/RestReplicas.Operations/*.csproj src/RestReplicas.Operations/
 COPY src/RestReplicas/*.csproj src/RestReplicas/*.targets src/RestReplicas/
 COPY src/RestReplicas.Local/*.csproj src/RestReplicas.Local/*.targets src/RestReplicas.Local/
 # The program is compiled ahead, together with .NET. That takes minutes, and halves the processor time of each start.

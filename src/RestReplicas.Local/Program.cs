@@ -1,6 +1,6 @@
 using RestReplicas.Local;
-using RestReplicas.Local.Deployment;
 using RestReplicas.Local.LocalCluster;
+using RestReplicas.Operations.Deployment;
 
 return args switch
 {

@@ -2,15 +2,15 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using RestReplicas.Client;
 using RestReplicas.CommandLine;
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.Backups;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Deployment;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
 using RestReplicas.Local.LocalCluster;
-using RestReplicas.Local.Systemd;
-using RestReplicas.Local.Verification;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.Backups;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Deployment;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Systemd;
+using RestReplicas.Operations.Verification;
 
 namespace RestReplicas.Local;
 

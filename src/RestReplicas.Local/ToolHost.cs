@@ -2,10 +2,10 @@ using System.CommandLine;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Systemd;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.Local;
 

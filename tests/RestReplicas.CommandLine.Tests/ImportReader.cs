@@ -1,7 +1,7 @@
 using System.IO.Compression;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests;
 

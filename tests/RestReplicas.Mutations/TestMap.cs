@@ -26,7 +26,7 @@ internal static class TestMap
     {
         [_, "RestReplicas.Protocol", ..] => ["RestReplicas.Protocol.Tests"],
         [_, "RestReplicas.Client", ..] => [Clients, CommandLine],
-        [_, "RestReplicas.Local", ..] => [CommandLine, Cluster],
+        [_, "RestReplicas.Local" or "RestReplicas.Operations", ..] => [CommandLine, Cluster],
         _ => [Service, .. Processes],
     };
 

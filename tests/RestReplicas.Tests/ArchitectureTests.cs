@@ -14,6 +14,8 @@ public sealed partial class ArchitectureTests
 {
     private const string Page = "docs/contribute/development.md";
 
+    private static readonly string[] Projects = ["RestReplicas", "RestReplicas.Operations", "RestReplicas.Local"];
+
     private static readonly Dictionary<string, string[][]> Order = Line().Matches(File.ReadAllText(InRepository(Page))).ToDictionary(
         line => line.Groups["folder"].Value, line => line.Groups["order"].Value.Split(" → ").Select(group => group.Split(", ")).ToArray());
 
@@ -28,7 +30,7 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void The_layer_check_sees_the_types_of_the_tool() =>
-        Assert.Contains(("RestReplicas.Local.ToolCommand", "RestReplicas.Local.Import.ImportCommand"), CompiledUses());
+        Assert.Contains(("RestReplicas.Local.ToolCommand", "RestReplicas.Operations.Import.ImportCommand"), CompiledUses());
 
     [Fact]
     public void The_Documents_namespace_does_not_depend_on_HTTP_types()
@@ -56,9 +58,9 @@ public sealed partial class ArchitectureTests
     [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.Writer.DatabaseWriter", true)]
     [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.NodeRow", false)]
     [InlineData("RestReplicas.Replication.NodeClock", "RestReplicas.Replication.Node", true)]
-    [InlineData("RestReplicas.Local.Common.Waiting", "RestReplicas.Local.ToolCommand", true)]
-    [InlineData("RestReplicas.Local.Import.Cells.DateReader", "RestReplicas.Local.Import.Tables.Column", true)]
-    [InlineData("RestReplicas.Local.Backups.BackupCommand", "RestReplicas.Backups.Files.BackupFile", false)]
+    [InlineData("RestReplicas.Operations.Common.Waiting", "RestReplicas.Local.ToolCommand", true)]
+    [InlineData("RestReplicas.Operations.Import.Cells.DateReader", "RestReplicas.Operations.Import.Tables.Column", true)]
+    [InlineData("RestReplicas.Operations.Backups.BackupCommand", "RestReplicas.Backups.Files.BackupFile", false)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Program", true)]
     [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.New.Type", true)]
     public void The_layer_check_flags_a_dependency_on_a_higher_layer_also_between_nested_folders(
@@ -70,14 +72,14 @@ public sealed partial class ArchitectureTests
 
     /// <summary>All but constants, which are copied into the types that use them.</summary>
     private static IEnumerable<(string From, string To)> ReadUses() =>
-        from type in new ArchLoader().LoadAssemblies(typeof(Program).Assembly, Assembly.Load("RestReplicas.Local")).Build().Types
+        from type in new ArchLoader().LoadAssemblies([.. Projects.Select(Assembly.Load)]).Build().Types
         from use in type.Dependencies
         where type.FullName.StartsWith("RestReplicas.", StringComparison.Ordinal)
         select (type.FullName, use.Target.FullName);
 
     private static IEnumerable<(string From, string To)> Usings() =>
-        from project in (string[])["src/RestReplicas", "src/RestReplicas.Local"]
-        from file in Directory.EnumerateFiles(InRepository(project), "*.cs", SearchOption.AllDirectories)
+        from project in Projects
+        from file in Directory.EnumerateFiles(InRepository($"src/{project}"), "*.cs", SearchOption.AllDirectories)
         let text = File.ReadAllText(file)
         where Namespace().IsMatch(text)
         from Match used in Using().Matches(text)

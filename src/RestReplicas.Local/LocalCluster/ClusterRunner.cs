@@ -1,4 +1,4 @@
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Common;
 using Spectre.Console;
 
 namespace RestReplicas.Local.LocalCluster;

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Local.LocalCluster;
 

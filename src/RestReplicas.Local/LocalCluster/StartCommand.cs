@@ -1,6 +1,6 @@
 using System.CommandLine;
 using RestReplicas.Configuration;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Local.LocalCluster;
 

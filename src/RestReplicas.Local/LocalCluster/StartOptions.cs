@@ -1,4 +1,4 @@
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Local.LocalCluster;
 

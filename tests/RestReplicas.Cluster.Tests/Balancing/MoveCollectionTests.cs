@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using RestReplicas.Client;
-using RestReplicas.Local.Import;
+using RestReplicas.Operations.Import;
 
 namespace RestReplicas.Cluster.Tests.Balancing;
 

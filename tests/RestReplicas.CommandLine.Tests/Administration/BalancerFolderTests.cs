@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

@@ -1,6 +1,6 @@
 using RestReplicas.Common;
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.Connections;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

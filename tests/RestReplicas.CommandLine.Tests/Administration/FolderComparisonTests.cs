@@ -1,6 +1,6 @@
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Connections;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.Connections;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.CommandLine.Tests.Administration;
 

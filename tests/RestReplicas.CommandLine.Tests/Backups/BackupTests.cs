@@ -1,5 +1,5 @@
-using RestReplicas.Local.Backups;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Backups;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.CommandLine.Tests.Backups;
 

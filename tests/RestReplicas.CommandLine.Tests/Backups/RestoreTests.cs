@@ -1,4 +1,4 @@
-using RestReplicas.Local.Backups;
+using RestReplicas.Operations.Backups;
 
 namespace RestReplicas.CommandLine.Tests.Backups;
 

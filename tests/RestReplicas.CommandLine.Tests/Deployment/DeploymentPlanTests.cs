@@ -1,6 +1,6 @@
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Deployment;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Deployment;
 
 namespace RestReplicas.CommandLine.Tests.Deployment;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Deployment;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Deployment;
 
 namespace RestReplicas.CommandLine.Tests.Deployment;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Deployment;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Deployment;
 
 namespace RestReplicas.CommandLine.Tests.Deployment;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Client;
-using RestReplicas.Local.Export;
+using RestReplicas.Operations.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

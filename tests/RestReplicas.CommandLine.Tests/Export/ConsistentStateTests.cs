@@ -1,4 +1,4 @@
-using RestReplicas.Local.Export;
+using RestReplicas.Operations.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

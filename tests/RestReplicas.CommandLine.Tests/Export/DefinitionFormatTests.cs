@@ -1,6 +1,6 @@
-using RestReplicas.Local.Definitions;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Definitions;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

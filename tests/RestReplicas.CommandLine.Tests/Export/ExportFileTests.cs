@@ -1,8 +1,8 @@
 using System.IO.Enumeration;
 using System.Net.Http.Json;
-using RestReplicas.Local.Backups;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Export;
+using RestReplicas.Operations.Backups;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

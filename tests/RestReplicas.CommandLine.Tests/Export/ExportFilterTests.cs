@@ -1,6 +1,6 @@
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Connections;
-using RestReplicas.Local.Export;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Operations.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

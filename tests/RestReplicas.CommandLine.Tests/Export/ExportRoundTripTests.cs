@@ -1,9 +1,9 @@
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Definitions;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import.Input;
-using RestReplicas.Local.Import.Sending;
-using RestReplicas.Local.Import.Tables;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Definitions;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import.Input;
+using RestReplicas.Operations.Import.Sending;
+using RestReplicas.Operations.Import.Tables;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

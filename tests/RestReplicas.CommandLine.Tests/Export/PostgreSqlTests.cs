@@ -1,5 +1,5 @@
-using RestReplicas.Local.Definitions;
-using RestReplicas.Local.Export;
+using RestReplicas.Operations.Definitions;
+using RestReplicas.Operations.Export;
 
 namespace RestReplicas.CommandLine.Tests.Export;
 

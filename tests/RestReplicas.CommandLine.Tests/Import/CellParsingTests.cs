@@ -1,4 +1,4 @@
-using RestReplicas.Local.Import.Cells;
+using RestReplicas.Operations.Import.Cells;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

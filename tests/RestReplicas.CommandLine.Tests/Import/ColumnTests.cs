@@ -1,5 +1,5 @@
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

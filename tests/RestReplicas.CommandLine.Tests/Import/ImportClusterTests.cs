@@ -1,12 +1,12 @@
 using System.Net.Http.Json;
 using System.Runtime.Versioning;
 using RestReplicas.Client;
-using RestReplicas.Local.Backups;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Connections;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Verification;
+using RestReplicas.Operations.Backups;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Verification;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,9 +1,9 @@
 using System.Net.Http.Json;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Connections;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,6 +1,6 @@
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Cells;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Cells;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,6 +1,6 @@
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Input;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography.X509Certificates;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Connections;
-using RestReplicas.Local.Export;
-using RestReplicas.Local.Import;
-using RestReplicas.Local.Import.Input;
 using RestReplicas.Local.LocalCluster;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Operations.Export;
+using RestReplicas.Operations.Import;
+using RestReplicas.Operations.Import.Input;
 using Ports = RestReplicas.Harness.Networks.Ports;
 
 namespace RestReplicas.CommandLine.Tests.Import;

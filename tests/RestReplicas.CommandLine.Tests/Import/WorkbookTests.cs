@@ -1,10 +1,10 @@
 using System.IO.Compression;
 using System.Security;
 using MiniExcelLibs;
-using RestReplicas.Local.Common;
-using RestReplicas.Local.Import.Cells;
-using RestReplicas.Local.Import.Input;
-using RestReplicas.Local.Import.Tables;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Import.Cells;
+using RestReplicas.Operations.Import.Input;
+using RestReplicas.Operations.Import.Tables;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 
@@ -179,7 +179,7 @@ public sealed class WorkbookTests
         Assert.Equal(
             ["""{"A":"xA","Z":"xZ","AA":"xAA","AZ":"xAZ","BA":"xBA","ZZ":"xZZ","AAA":"xAAA"}"""],
             ImportReader.Documents("some.xlsx", Sheet(Row(1, "") + Row(2, "x")), new() { Header = 1 }));
-        Assert.Equal([1, 26, 27, 52, 53, 702, 703, 16_384], columns.Append("XFD").Select(c => RestReplicas.Local.Import.Tables.Sheet.Place(c + "7").Column));
+        Assert.Equal([1, 26, 27, 52, 53, 702, 703, 16_384], columns.Append("XFD").Select(c => Operations.Import.Tables.Sheet.Place(c + "7").Column));
     }
 
     [Theory]

@@ -1,5 +1,5 @@
 using RestReplicas.Configuration;
-using RestReplicas.Local.Common;
+using RestReplicas.Operations.Common;
 
 namespace RestReplicas.CommandLine.Tests.LocalCluster;
 

@@ -1,5 +1,5 @@
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Systemd;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.CommandLine.Tests.Systemd;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Local.Systemd;
+using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.CommandLine.Tests.Systemd;
 

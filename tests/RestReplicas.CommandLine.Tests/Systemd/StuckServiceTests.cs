@@ -1,5 +1,5 @@
-using RestReplicas.Local.Connections;
-using RestReplicas.Local.Systemd;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.CommandLine.Tests.Systemd;
 

@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using RestReplicas.Local.Verification;
+using RestReplicas.Operations.Verification;
 
 namespace RestReplicas.CommandLine.Tests.Verification;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Local.Verification;
+using RestReplicas.Operations.Verification;
 
 namespace RestReplicas.CommandLine.Tests.Verification;
 

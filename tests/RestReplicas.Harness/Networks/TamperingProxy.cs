@@ -1,4 +1,4 @@
-using RestReplicas.Local.Verification;
+using RestReplicas.Operations.Verification;
 using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Harness.Networks;

@@ -1,8 +1,8 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Backups.Locations;
-using RestReplicas.Local.Administration;
-using RestReplicas.Local.ClusterFolders;
-using RestReplicas.Local.Connections;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.ClusterFolders;
+using RestReplicas.Operations.Connections;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Status;
 

@@ -1,4 +1,0 @@
-namespace RestReplicas.Local.Common;
-
-/// <summary>An error that the user can correct. Only its message is shown.</summary>
-internal sealed class UserErrorException(string message) : Exception(message);

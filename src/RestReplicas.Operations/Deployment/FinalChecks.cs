@@ -1,0 +1,76 @@
+using RestReplicas.Api.Cluster;
+using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
+using RestReplicas.Replication.Peers;
+
+namespace RestReplicas.Operations.Deployment;
+
+/// <summary>Ends a deployment with the cluster's checks. They change no exit code, because a key must get through any fault.</summary>
+internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, CancellationToken stop)
+{
+    /// <summary>The time in which a node that has just started knows whether it reaches Redis and the other nodes.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time in which the nodes notice what the deployment has repaired.</summary>
+    private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(6);
+
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly List<string> _lost = [];
+    private ClusterViews? _views;
+
+    public async Task Run()
+    {
+        await Waiting.Until(FindUnfinished, Limit, stop);
+        setup.Output.WriteLine();
+        if (_views is null)
+        {
+            setup.Output.WriteLine("The cluster was not checked. Run 'restreplicas cluster status'.");
+            return;
+        }
+
+        var missing = machines.Missing.Keys.Select(name => FolderCheck.Folder.Warning("The machine was not reached.", name));
+        var ofBalancer = await BalancerCheck.Run(setup.Folder.Description, stop);
+        var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing.Concat(ofBalancer));
+        CheckReport.Print([.. _views.RunChecks(), .. ofFolder], _views.Best.Tolerates, setup.Output);
+    }
+
+    private async Task<string?> FindUnfinished()
+    {
+        var statuses = new List<ClusterBody>();
+        foreach (var name in machines.Reached.Keys.Except(_lost))
+        {
+            if (await ReadStatus(name) is { } status)
+            {
+                statuses.Add(status);
+            }
+        }
+
+        _views = statuses.Count == 0 ? null : new ClusterViews(statuses, setup.Folder.Description);
+        var checks = _views?.RunChecks() ?? [];
+        var warnings = checks.FindAll(check => check.State == CheckStates.Warning);
+        if (warnings is [var first, ..] && _watch.Elapsed < RepairTime)
+        {
+            return $"The check '{first.Name}' does not hold yet.";
+        }
+
+        var ofBackups = warnings.FindAll(check => check.Name == Check.Backups.Name);
+        var awaitsBackup = ofBackups is [var only] && only.Topic == Topics.FirstBackup.Name;
+        return awaitsBackup ? ofBackups[0].Detail : checks.Find(check => check.State == CheckStates.Pending)?.ToString();
+    }
+
+    private async Task<ClusterBody?> ReadStatus(string name)
+    {
+        try
+        {
+            var reply = await machines.Ask(name, new SessionRequest(SessionAction.ReadStatus), stop);
+            return reply.Status;
+        }
+        catch (UserErrorException e)
+        {
+            _lost.Add(name);
+            setup.Output.WriteLine($"{e.Message} The checks lack the view of {name}.");
+            return null;
+        }
+    }
+}

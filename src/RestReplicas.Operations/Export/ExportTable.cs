@@ -1,0 +1,129 @@
+using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Import.Tables;
+
+namespace RestReplicas.Operations.Export;
+
+/// <summary>
+/// The documents of a collection as a table: the names of members, the indexes and the schema, then a row for each document.
+/// </summary>
+/// <param name="warn">Called with each warning about data that spreadsheets will not show.</param>
+internal sealed class ExportTable(
+    Func<IEnumerable<ExportedDocument>> documents, IReadOnlyList<ExportedDefinition> definitions, Action<string> warn)
+{
+    // The limits of Excel. LibreOffice has the same, or higher ones.
+    private const int MaxColumns = 16_384;
+    private const int MaxRows = 1_048_576;
+    private const int MaxCellLength = 32_767;
+
+    /// <summary>The limit for workbooks: documents with different fields make an almost empty table, too large for any program.</summary>
+    private const int MaxCells = 100_000_000;
+
+    private readonly Dictionary<string, int> _columns = [];
+    private long _rows;
+
+    /// <returns>The number of documents.</returns>
+    public long WriteCsv(Stream output)
+    {
+        Survey();
+        if (_rows > MaxRows)
+        {
+            warn($"The table has {_rows:N0} rows. Spreadsheets show only the first {MaxRows:N0}, and lose the others when they save it.");
+        }
+
+        // Without a byte-order mark, Excel reads UTF-8 as if it were an old code page.
+        var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true);
+        using var writer = new StreamWriter(output, encoding, 64 * 1024, leaveOpen: true) { NewLine = "\r\n" };
+        foreach (var row in Rows(ExportedCell.OfText, ExportedCell.Of))
+        {
+            writer.WriteLine(string.Join(',', row.Select(cell => ExportedCell.Quote((string)cell))));
+        }
+
+        return _rows - definitions.Count - 1;
+    }
+
+    /// <inheritdoc cref="WriteCsv"/>
+    public long WriteWorkbook(Stream output)
+    {
+        Survey();
+        if (_rows > MaxRows)
+        {
+            throw new UserErrorException(
+                $"A workbook has at most {MaxRows:N0} rows, and this would have {_rows:N0}. Use --format csv or ndjson.");
+        }
+
+        var cells = _rows * (_columns.Count + 1);
+        if (cells > MaxCells)
+        {
+            throw new UserErrorException(
+                $"The workbook would have {cells:N0} cells, because the documents have {_columns.Count:N0} different fields. "
+                + "Use --format ndjson.");
+        }
+
+        WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue));
+        return _rows - definitions.Count - 1;
+    }
+
+    private void Survey()
+    {
+        _rows = definitions.Count + 1;
+        foreach (var document in documents())
+        {
+            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
+            foreach (var member in json.RootElement.EnumerateObject())
+            {
+                _columns.TryAdd(member.Name, _columns.Count + 1);
+            }
+
+            if (_columns.Count >= MaxColumns)
+            {
+                throw new UserErrorException(
+                    $"The documents have more than {MaxColumns - 1} different fields: too many for a table. Use --format ndjson.");
+            }
+
+            _rows++;
+        }
+    }
+
+    /// <returns>The rows. Each is valid only until the next one is read.</returns>
+    private IEnumerable<object[]> Rows(Func<string, object> ofText, Func<JsonElement, object> ofValue)
+    {
+        var cells = new object[_columns.Count + 1];
+        cells[0] = ExportedCell.IdColumn;
+        foreach (var (name, column) in _columns)
+        {
+            cells[column] = ofText(name);
+        }
+
+        yield return cells;
+        Array.Fill(cells, "");
+        var tooLong = 0L;
+        foreach (var (_, definition) in definitions)
+        {
+            var cell = ExportedCell.OfDefinition(definition);
+            cells[0] = cell;
+            tooLong += cell.Length > MaxCellLength ? 1 : 0;
+            yield return cells;
+        }
+
+        foreach (var document in documents())
+        {
+            Array.Fill(cells, "");
+            cells[0] = ofText(document.Id);
+            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
+            foreach (var member in json.RootElement.EnumerateObject())
+            {
+                var cell = ofValue(member.Value);
+                cells[_columns[member.Name]] = cell;
+                tooLong += cell is string { Length: > MaxCellLength } ? 1 : 0;
+            }
+
+            yield return cells;
+        }
+
+        if (tooLong > 0)
+        {
+            warn($"{tooLong:N0} cells have more than {MaxCellLength:N0} characters. "
+                + "Excel cuts them off: do not import the file with --replace after Excel has saved it.");
+        }
+    }
+}

@@ -1,0 +1,157 @@
+namespace RestReplicas.Operations.Import.Cells;
+
+/// <summary>Reads numbers as people and spreadsheets write them. Text from a table becomes a number only here.</summary>
+/// <param name="sign">The decimal separator.</param>
+internal sealed partial class NumberReader(char sign) : CellReader
+{
+    public static readonly NumberReader Point = new('.');
+    public static readonly NumberReader Comma = new(',');
+
+    /// <summary>The number of digits that a double keeps exactly.</summary>
+    private const int ExactDigits = 15;
+
+    /// <summary>Spreadsheets shorten whole numbers of at least this size to at most six digits: <c>1.23457E+11</c>.</summary>
+    private const double ShortenedFrom = 1e11;
+
+    /// <summary>Stands for non-breaking spaces, which occur only between the digits of numbers.</summary>
+    private const byte NonBreakingSpace = (byte)'_';
+
+    public override Reading Read(ReadOnlySpan<byte> cell, Span<byte> json)
+    {
+        Span<byte> ascii = stackalloc byte[MaxLength * 3];
+        if (cell.Length > MaxLength || cell.Contains(NonBreakingSpace))
+        {
+            return default;
+        }
+
+        var text = Ascii.IsValid(cell) ? cell : ToAscii(cell, ascii);
+        var first = text.IndexOfAnyInRange((byte)'0', (byte)'9');
+        if (first < 0)
+        {
+            return default;
+        }
+
+        if (first > 0 && text[first - 1] == sign && (first == 1 || !char.IsAsciiLetter((char)text[first - 2])))
+        {
+            first--; // .5, but not Rs.5
+        }
+
+        var end = text.LastIndexOfAnyInRange((byte)'0', (byte)'9') + 1;
+        var beside = default(NumberSurroundings);
+        if (text.Length > end - first && !NumberSurroundings.TryRead(text[..first], text[end..], out beside))
+        {
+            return default;
+        }
+
+        return ReadDigits(text[first..end], beside, json);
+    }
+
+    private Reading ReadDigits(ReadOnlySpan<byte> text, NumberSurroundings beside, Span<byte> json)
+    {
+        var e = text.IndexOfAny((byte)'E', (byte)'e');
+        var exponent = e < 0 ? default : text[e..];
+        text = e < 0 ? text : text[..e];
+        var point = text.IndexOf((byte)sign);
+        var whole = point < 0 ? text : text[..point];
+        var fraction = point < 0 ? default : text[(point + 1)..];
+        var separator = whole.IndexOfAnyExceptInRange((byte)'0', (byte)'9');
+        var hasWrongFraction = fraction.ContainsAnyExceptInRange((byte)'0', (byte)'9');
+        if (hasWrongFraction || (separator >= 0 && (e > 0 || !HasGroups(whole, whole[separator]))))
+        {
+            return default;
+        }
+
+        if (e > 0 && point < 0 && exponent is not [_, (byte)'+' or (byte)'-', ..])
+        {
+            return default; // programs write 1.25E+01 or 1.25E1, but 1E01 may be the name of a room
+        }
+
+        var doubts = beside.HasPlus || (whole is [(byte)'0', _, ..] && e < 0) ? Doubts.Loses : 0;
+        doubts |= separator >= 0 && whole[separator] == ' ' ? Doubts.Spaced : 0;
+        doubts |= fraction is [_, .., (byte)'0'] && e < 0 ? Doubts.EndsWithZero : 0; // not for 1.0, which programs write for 1
+        var length = 0;
+        foreach (var b in whole.TrimStart((byte)'0'))
+        {
+            json[length] = b;
+            length += char.IsAsciiDigit((char)b) ? 1 : 0;
+        }
+
+        doubts |= length > ExactDigits && point < 0 ? Doubts.Loses : 0;
+        json[length] = (byte)'0';
+        length = Math.Max(length, 1);
+        if (fraction.TrimEnd((byte)'0') is { IsEmpty: false } decimals)
+        {
+            json[length] = (byte)'.';
+            decimals.CopyTo(json[(length + 1)..]);
+            length += 1 + decimals.Length;
+        }
+
+        if (e > 0)
+        {
+            exponent.CopyTo(json[length..]);
+            var number = json[..(length + exponent.Length)];
+            if (!double.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) || !double.IsFinite(value))
+            {
+                return default;
+            }
+
+            doubts |= value >= ShortenedFrom && length <= 7 ? Doubts.Shortened : 0;
+            length = Format(value, json);
+        }
+
+        if (beside.IsNegative && json[..length] is not [(byte)'0'])
+        {
+            json[..length].CopyTo(json[1..]);
+            json[0] = (byte)'-';
+            length++;
+        }
+
+        return new(length, doubts, e > 0 ? 0 : fraction.Length, beside.Unit);
+    }
+
+    /// <summary>Writes a number, without an exponent if a decimal can hold it. Returns the length.</summary>
+    private static int Format(double value, Span<byte> json)
+    {
+        int length;
+        if (value is > 1e-9 and < 1e28)
+        {
+            ((decimal)value).TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+        }
+        else
+        {
+            value.TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+        }
+
+        return length;
+    }
+
+    private bool HasGroups(ReadOnlySpan<byte> text, byte separator) =>
+        (separator == (sign == '.' ? ',' : '.') || separator is (byte)' ' or NonBreakingSpace or (byte)'\'')
+        && Groups().IsMatch(Encoding.ASCII.GetString(text)) && (text.Count((byte)'.') != 3 || !IPAddress.TryParse(text, out _));
+
+    /// <summary>Three digits after each separator; in India, two after all but the last.</summary>
+    [GeneratedRegex(@"^[1-9](\d{0,2}(\D)(\d{3}\2)*|\d?(\D)(\d\d\4)+)\d{3}$")]
+    private static partial Regex Groups();
+
+    /// <summary>Replaces the typographic forms of signs and spaces, and the digits of other scripts. Other characters stay.</summary>
+    private static ReadOnlySpan<byte> ToAscii(ReadOnlySpan<byte> text, Span<byte> ascii)
+    {
+        Span<char> characters = stackalloc char[MaxLength];
+        characters = characters[..Encoding.UTF8.GetChars(text, characters)];
+        foreach (ref var c in characters)
+        {
+            c = c switch
+            {
+                '\u00a0' or '\u202f' or '\u2009' => (char)NonBreakingSpace,
+                '\u2212' or '\u2013' or '\uff0d' => '-',
+                '\u2019' => '\'',
+                '\uff0e' => '.',
+                '\uff0c' => ',',
+                > '\u007f' when char.IsDigit(c) => (char)('0' + (int)char.GetNumericValue(c)),
+                _ => c,
+            };
+        }
+
+        return ascii[..Encoding.UTF8.GetBytes(characters, ascii)];
+    }
+}

@@ -1,0 +1,58 @@
+namespace RestReplicas.Operations.Import.Json;
+
+/// <summary>
+/// Converts values that MongoDB writes as objects to plain ones: <c>{"$oid":"64b1…"}</c> becomes <c>"64b1…"</c>. Quotes within strings are
+/// escaped, so the patterns cannot match inside a string.
+/// </summary>
+internal static partial class ExtendedJson
+{
+    private const string UuidBytes = """\s*"(?<bytes>(?:[A-Za-z0-9+]|\\?/){22}==)"\s*""";
+    private const string UuidType = """\s*"0?[34]"\s*""";
+    private const string UuidFields = $"""\s*"base64"\s*:{UuidBytes},\s*"subType"\s*:{UuidType}""";
+
+    /// <param name="record">Valid JSON; returned as it is if it has no such values.</param>
+    public static ReadOnlyMemory<byte> Simplify(ReadOnlyMemory<byte> record)
+    {
+        if (record.Span.IndexOf("\"$"u8) < 0)
+        {
+            return record;
+        }
+
+        // Convert numbers first, because a date can contain one.
+        var text = Number().Replace(Encoding.UTF8.GetString(record.Span), "$1");
+        text = BinaryUuid().Replace(text, ToUuid);
+        return Encoding.UTF8.GetBytes(Text().Replace(Date().Replace(text, ToIso), "$1"));
+    }
+
+    /// <summary>
+    /// Converts dates from year 1 to 9999. .NET programs write the first or last moment of this range for a missing date.
+    /// </summary>
+    private static string ToIso(Match date)
+    {
+        var time = long.Parse(date.Groups[1].ValueSpan, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+        return time is >= -62_135_596_800_000 and <= 253_402_300_799_999
+            ? $"\"{DateTime.UnixEpoch.AddMilliseconds(time):yyyy-MM-ddTHH:mm:ss.FFF}Z\""
+            : date.Value;
+    }
+
+    /// <summary>Keeps the order of the bytes. In subtype 3, that order depends on the driver, which the file does not name.</summary>
+    private static string ToUuid(Match binary)
+    {
+        var base64 = binary.Groups["bytes"].Value.Replace(@"\/", "/", StringComparison.Ordinal);
+        return $"\"{new Guid(Convert.FromBase64String(base64), bigEndian: true)}\"";
+    }
+
+    /// <summary>Matches both versions of Extended JSON.</summary>
+    [GeneratedRegex($$"""\{\s*"\$binary"\s*:(?:\s*\{{{UuidFields}}\}\s*|{{UuidBytes}},\s*"\$type"\s*:{{UuidType}})\}""")]
+    private static partial Regex BinaryUuid();
+
+    [GeneratedRegex("""\{\s*"\$number(?:Long|Int|Double|Decimal)"\s*:\s*"(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)"\s*\}""")]
+    private static partial Regex Number();
+
+    [GeneratedRegex("""\{\s*"\$date"\s*:\s*(-?\d{1,15})\s*\}""")]
+    private static partial Regex Date();
+
+    /// <summary>Also matches numbers that JSON does not have: NaN and Infinity.</summary>
+    [GeneratedRegex("""\{\s*"\$(?:oid|uuid|symbol|date|numberDouble|numberDecimal)"\s*:\s*("[^"\\]*")\s*\}""")]
+    private static partial Regex Text();
+}
