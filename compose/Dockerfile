@@ -4,7 +4,7 @@ FROM --platform=${BUILDPLATFORM:-linux} mcr.microsoft.com/dotnet/sdk:10.0 AS bui
 WORKDIR /source
 # The files for dotnet restore come first, so that its layer stays cached when the code changes.
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
-COPY src/*.targets src/*.cs src/*.txt src/
+COPY src/Build src/Build
 COPY src/RestReplicas.Protocol/*.csproj src/RestReplicas.Protocol/
 COPY src/RestReplicas.Client/*.csproj src/RestReplicas.Client/
 COPY src/RestReplicas.Operations/*.csproj src/RestReplicas.Operations/

@@ -2,7 +2,7 @@ using System.Security;
 
 namespace RestReplicas.CommandLine.Tests.Building;
 
-/// <summary>Builds a tiny project with <c>src/CompileAhead.targets</c>, and with a script in place of Crossgen.</summary>
+/// <summary>Builds a tiny project with <c>src/Build/CompileAhead.targets</c>, and with a script in place of Crossgen.</summary>
 [Tier(Tier.Full)]
 public sealed class CompileAheadTests : FolderTest
 {
@@ -39,7 +39,7 @@ public sealed class CompileAheadTests : FolderTest
 
     private void CreateProject()
     {
-        var targets = Path.Combine(Programs.Repository, "src", "CompileAhead.targets");
+        var targets = Path.Combine(Programs.Repository, "src", "Build", "CompileAhead.targets");
         Directory.CreateDirectory(Project);
         File.WriteAllText(Path.Combine(Project, "Tiny.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
