@@ -17,8 +17,8 @@ import { readDocument } from './documents/reading.js';
 import { urlRoute } from './documents/routes.js';
 import {
   changeSelection, deleteUndoably, previewRestore, restoreParameters, selectionParameters,
-} from './documents/selections.js';
-import { readSummary, summaryParameters } from './documents/sums.js';
+} from './documents/bulk-changes.js';
+import { readSummary, summaryParameters } from './documents/aggregations.js';
 import { deleteDocument, writeRequest, writtenVersion } from './documents/writing.js';
 import { whereText } from './queries/filters.js';
 import { ReplicaQuery } from './queries/query.js';
