@@ -4,7 +4,7 @@
 import { watchCluster } from './cluster/cluster.js';
 import { readAddress } from './data/address.js';
 import { isAbort } from './data/api.js';
-import { showMoment } from './data/moment.js';
+import { showMoment } from './data/restore-point.js';
 import { showOverview } from './data/overview.js';
 import { heading, notice } from './data/parts.js';
 import { showSidebar } from './data/sidebar.js';
@@ -13,11 +13,11 @@ import { showDocument } from './documents/document.js';
 import { showNew } from './documents/new.js';
 import { showList } from './list/list.js';
 import { showQueries } from './queries/queries.js';
-import { showIndexes } from './rules/indexes.js';
-import { showSchema } from './rules/schema.js';
+import { showIndexes } from './constraints/indexes.js';
+import { showSchema } from './constraints/schema.js';
 import { $, button, replace } from './shared/dom.js';
 import { showButton } from './shared/key.js';
-import { showSums } from './sums/sums.js';
+import { showSums } from './totals/totals.js';
 
 const VIEWS = {
   overview: showOverview,

@@ -1,3 +1,5 @@
+using RestReplicas.Api.Cluster;
+
 namespace RestReplicas.Tests.Api.Cluster;
 
 public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
@@ -23,6 +25,20 @@ public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixtu
         Assert.Equal(files, paths.Count);
     }
 
+    [Fact]
+    public async Task The_former_URL_of_a_renamed_file_redirects_to_the_file()
+    {
+        Assert.Contains(("sums/sums.js", "totals/totals.js"), FormerDashboardFiles.Moved);
+        foreach (var (former, current) in FormerDashboardFiles.Moved)
+        {
+            var url = new Uri($"http://node/dashboard/{former}");
+            var target = new Uri(url, (await fixture.Node.Get(url.AbsolutePath)).Is(302)["Location"]).AbsolutePath;
+
+            Assert.Equal($"/dashboard/{current}", target);
+            (await fixture.Node.Get(target)).Is(200);
+        }
+    }
+
     [Theory]
     [InlineData("/")]
     [InlineData("/dashboard/main.js")]
@@ -38,6 +54,6 @@ public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixtu
     }
 
     /// <summary>In HTML, and where a script imports another one.</summary>
-    [GeneratedRegex("(?:href=\"|src=\"|from '|import\\(')([\\w./]+)[\"']")]
+    [GeneratedRegex("(?:href=\"|src=\"|from '|import\\(')([\\w./-]+)[\"']")]
     private static partial Regex Named();
 }

@@ -10,7 +10,7 @@ import { findingsOf } from './findings.js';
 import { update } from './history.js';
 import { canChange, urlForChanges } from './homes.js';
 import { showNeighbours } from './neighbours.js';
-import { availability, entries, retriesOf, size, time } from './words.js';
+import { availability, entries, retriesOf, size, time } from './sentences.js';
 
 const POLL = 1_000; // milliseconds, as all times here
 const REFUSED_POLL = 30_000; // after a refusal, because the key may get more rights

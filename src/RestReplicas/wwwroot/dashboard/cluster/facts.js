@@ -2,7 +2,7 @@
 // Shows the facts of the whole cluster, each once.
 
 import { $, fill, make } from '../shared/dom.js';
-import { ago } from './words.js';
+import { ago } from './sentences.js';
 
 /** @typedef {{ at?: string, checkedAt?: string, restorableUntil?: string }} Backup */
 /** @typedef {{ voter: boolean, reachable: boolean, backup?: Backup }} Node */

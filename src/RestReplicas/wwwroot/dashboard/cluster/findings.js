@@ -1,7 +1,7 @@
 // @ts-check
 // Turns the checks of GET /cluster into findings: each problem once, the worst first. Nothing here changes the page.
 
-import { differs } from './words.js';
+import { differs } from './sentences.js';
 
 /**
  * @typedef {object} Check

@@ -2,7 +2,7 @@
 
 import { $, clock, make, write } from '../shared/dom.js';
 import { knownOrigins, problemOf, send } from '../shared/nodes.js';
-import { accesses, story } from './words.js';
+import { accesses, story } from './sentences.js';
 
 const INTERVAL = 5_000; // the histories are read sooner if the status shows an event
 const TIMEOUT = 3_000;

@@ -4,7 +4,7 @@
 import { fill, input, make, write } from '../shared/dom.js';
 import { linkTo, momentQuery } from './address.js';
 import { PageReader, pathTo } from './api.js';
-import { count } from './words.js';
+import { count } from './formatting.js';
 
 /** @import { Page } from './address.js' */
 /** @typedef {{ name: string, count: number | null }} Collection */

@@ -5,7 +5,7 @@ import { button, make, replace, write } from '../shared/dom.js';
 import { isTable } from '../values/display.js';
 import { isInstant } from '../values/times.js';
 import { isGeneratedId, SHORT_ID_LENGTH, titleFieldOf } from '../values/titles.js';
-import { isTop, isUsable, knownMembers, nameOf, pathOf, sampleOf, valueAt, withoutId } from './members.js';
+import { isTop, isUsable, knownMembers, nameOf, pathOf, sampleOf, valueAt, withoutId } from './fields.js';
 import { allFiltersOf, filtersOf, pathsIn, splitPaths } from './query.js';
 
 /** @import { Page } from './address.js' */

@@ -5,7 +5,7 @@ import { button, input, make, replace } from '../shared/dom.js';
 import { Question } from '../values/question.js';
 import { linkWith } from './address.js';
 import { isDay } from './days.js';
-import { knownMembers, memberOptions, plainPath, shownPathOf } from './members.js';
+import { knownMembers, memberOptions, plainPath, shownPathOf } from './fields.js';
 import { readOperand } from './operands.js';
 import {
   describeFilter, filterGroupsOf, filtersOf, isSchemaFilter, matchesAny, OPERATORS, pathsIn, withFilter, without,

@@ -5,7 +5,7 @@
 import { numbersIn, readNumber } from '../values/numbers.js';
 import { isInstant, readLocalTime, readPeriod } from '../values/times.js';
 import { isDay, toIso } from './days.js';
-import { isNumber, isObject, pathOf } from './members.js';
+import { isNumber, isObject, pathOf } from './fields.js';
 import { splitValues, withPlainQuotes } from './query.js';
 
 /** @import { Reading } from '../values/question.js' */

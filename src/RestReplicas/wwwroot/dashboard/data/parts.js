@@ -5,7 +5,7 @@ import { $, ask, button, make, replace, write } from '../shared/dom.js';
 import { shortId } from '../values/titles.js';
 import { linkTo, momentQuery } from './address.js';
 import { asRefusal, isAbort } from './api.js';
-import { documents, spoken } from './words.js';
+import { documents, spoken } from './formatting.js';
 
 /** @import { Content } from '../shared/dom.js' */
 /** @import { PageReader, Refusal } from './api.js' */

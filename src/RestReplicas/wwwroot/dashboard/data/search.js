@@ -5,7 +5,7 @@ import { input, make } from '../shared/dom.js';
 import { linkWith } from './address.js';
 import { asRefusal, isAbort } from './api.js';
 import { searchedPaths } from './columns.js';
-import { loadMembers } from './members.js';
+import { loadMembers } from './fields.js';
 import { searchOf, withSearch } from './query.js';
 
 /** @import { Page } from './address.js' */

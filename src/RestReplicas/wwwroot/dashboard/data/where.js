@@ -8,7 +8,7 @@ import { GENERATED_ID, SHORT_ID_LENGTH } from '../values/titles.js';
 import { Refusal } from './api.js';
 import { metByOneValue } from './elements.js';
 import { parse } from './json.js';
-import { isUsable, plainPath } from './members.js';
+import { isUsable, plainPath } from './fields.js';
 import { comparedWithPeriod, IS_INSTANT } from './periods.js';
 import { filterGroupsOf, isSchemaFilter, pathsIn, searchFiltersOf, splitValues } from './query.js';
 import { isJson } from './spans.js';

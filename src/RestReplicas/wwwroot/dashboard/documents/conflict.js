@@ -2,7 +2,7 @@
 // What the editor shows if somebody else has written the document first. Saving again never decides a conflict.
 
 import { coloured, indent, parse } from '../data/json.js';
-import { shorten } from '../data/words.js';
+import { shorten } from '../data/formatting.js';
 import { button, make, replace } from '../shared/dom.js';
 import { describeValue } from '../values/display.js';
 import { areEqual, Merge } from './merge.js';

@@ -3,15 +3,15 @@
 
 import { compact, indent, parse } from '../data/json.js';
 import { isJson } from '../data/spans.js';
-import { textOf } from '../data/words.js';
-import { choicesOf, itemsOf, typeOf } from '../rules/schemas.js';
+import { textOf } from '../data/formatting.js';
+import { choicesOf, itemsOf, typeOf } from '../constraints/schemas.js';
 import { input, make, visible } from '../shared/dom.js';
 import { numbersIn, readNumber } from '../values/numbers.js';
 import { Question } from '../values/question.js';
 import { isDate, isInstant } from '../values/times.js';
 import { timeControl } from './time.js';
 
-/** @import { Property } from '../rules/schemas.js' */
+/** @import { Property } from '../constraints/schemas.js' */
 
 /**
  * Takes the new value as JSON, or undefined if the field is empty.

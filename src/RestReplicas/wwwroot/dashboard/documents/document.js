@@ -4,23 +4,23 @@
 import { linkTo, momentQuery } from '../data/address.js';
 import { asRefusal, find, hasExpired, isAbort, pathTo, storedIn } from '../data/api.js';
 import { coloured, indent, parse } from '../data/json.js';
-import { loadMembers } from '../data/members.js';
+import { loadMembers } from '../data/fields.js';
 import { Message } from '../data/messages.js';
 import { attempt, busy, confirmChange, failure, heading, momentButton, notice } from '../data/parts.js';
 import { mayLeave } from '../data/unsaved.js';
-import { authorOf, count, exactTime } from '../data/words.js';
-import { schemaForForm } from '../rules/schemas.js';
+import { authorOf, count, exactTime } from '../data/formatting.js';
+import { schemaForForm } from '../constraints/schemas.js';
 import { button, clock, make, partOf, pause, replace, whenVisible, write } from '../shared/dom.js';
 import { sourceOf } from '../shared/nodes.js';
 import { valueList } from '../values/display.js';
 import { isLongId, shortId, titleOf } from '../values/titles.js';
 import { Editor } from './editor.js';
 import { Timeline } from './timeline.js';
-import { deleteWithUndo } from './undo.js';
+import { deleteWithUndo } from './deletion.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Stored } from '../data/api.js' */
-/** @import { Schema } from '../rules/schemas.js' */
+/** @import { Schema } from '../constraints/schemas.js' */
 
 const POLL = 2_000; // milliseconds
 

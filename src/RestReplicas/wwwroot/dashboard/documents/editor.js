@@ -4,13 +4,13 @@
 import { asRefusal } from '../data/api.js';
 import { compact, indent } from '../data/json.js';
 import { announceChange } from '../data/live.js';
-import { sampleOf } from '../data/members.js';
+import { sampleOf } from '../data/fields.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { isJson, readSpan, spanAt } from '../data/spans.js';
 import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
-import { shorten } from '../data/words.js';
-import { propertiesOf } from '../rules/schemas.js';
+import { shorten } from '../data/formatting.js';
+import { propertiesOf } from '../constraints/schemas.js';
 import { button, make, replace, visible } from '../shared/dom.js';
 import { shortId } from '../values/titles.js';
 import { clashNotice, ConflictChooser, describePath } from './conflict.js';
@@ -19,7 +19,7 @@ import { mistakesIn, placeOf } from './mistakes.js';
 import { formatLike, saveDocument } from './saving.js';
 
 /** @import { Refusal, Stored } from '../data/api.js' */
-/** @import { Schema } from '../rules/schemas.js' */
+/** @import { Schema } from '../constraints/schemas.js' */
 /** @import { Mistake } from './mistakes.js' */
 /** @import { Saved, Target } from './saving.js' */
 

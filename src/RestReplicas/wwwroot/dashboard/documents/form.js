@@ -2,14 +2,14 @@
 // A form for the fields of a document. The JSON beside it is the document: fields change its text.
 
 import { isJson, readSpan, spanAt, withDefault, withElement, withMember, withoutMember } from '../data/spans.js';
-import { describeDocument } from '../rules/proposal.js';
-import { itemsOf, labelOf, propertiesOf } from '../rules/schemas.js';
+import { describeDocument } from '../constraints/proposal.js';
+import { itemsOf, labelOf, propertiesOf } from '../constraints/schemas.js';
 import { make, replace, visible } from '../shared/dom.js';
 import { controlFor, looksEmpty } from './controls.js';
 import { linesTable, withoutEmptyRows } from './lines.js';
 
 /** @import { Span } from '../data/spans.js' */
-/** @import { Property, Schema } from '../rules/schemas.js' */
+/** @import { Property, Schema } from '../constraints/schemas.js' */
 /** @import { Control } from './controls.js' */
 /** @import { Mistake } from './mistakes.js' */
 

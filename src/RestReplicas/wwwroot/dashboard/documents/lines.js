@@ -2,11 +2,11 @@
 // An array of objects in a form, such as the lines of an order: a table with a control in each cell.
 
 import { readSpan, spanAt, withoutMember } from '../data/spans.js';
-import { labelOf } from '../rules/schemas.js';
+import { labelOf } from '../constraints/schemas.js';
 import { button, make } from '../shared/dom.js';
 import { looksEmpty } from './controls.js';
 
-/** @import { Property } from '../rules/schemas.js' */
+/** @import { Property } from '../constraints/schemas.js' */
 
 /**
  * @param {object} lines

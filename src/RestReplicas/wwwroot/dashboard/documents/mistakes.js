@@ -1,10 +1,10 @@
 // @ts-check
 // Finds the members for which a schema or a unique index has refused a document.
 
-import { namesOf } from '../data/members.js';
+import { namesOf } from '../data/fields.js';
 import { linkInNewTab } from '../data/parts.js';
-import { pathsOfIndex } from '../rules/indexing.js';
-import { namesInPointer } from '../rules/schemas.js';
+import { pathsOfIndex } from '../constraints/indexing.js';
+import { namesInPointer } from '../constraints/schemas.js';
 import { make } from '../shared/dom.js';
 import { describePath } from './conflict.js';
 

@@ -3,7 +3,7 @@
 
 import { linkTo } from '../data/address.js';
 import { busy, heading } from '../data/parts.js';
-import { schemaForForm } from '../rules/schemas.js';
+import { schemaForForm } from '../constraints/schemas.js';
 import { input, make, replace } from '../shared/dom.js';
 import { COLLECTION, ID } from '../shared/names.js';
 import { Editor } from './editor.js';

@@ -5,7 +5,7 @@ import { input } from '../shared/dom.js';
 import { Question } from '../values/question.js';
 import { isInstant, localTimeOf, offsetOf, readLocalTime, viewerZone } from '../values/times.js';
 
-/** @import { Schema } from '../rules/schemas.js' */
+/** @import { Schema } from '../constraints/schemas.js' */
 /** @import { Change, Control } from './controls.js' */
 
 const FRACTIONS = ['', ...Array.from({ length: 9 }, (_, index) => `.${'0'.repeat(index + 1)}`)];

@@ -3,9 +3,9 @@
 
 import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { coloured, indent } from '../data/json.js';
-import { nameOf, valueAt, valuesIn } from '../data/members.js';
+import { nameOf, valueAt, valuesIn } from '../data/fields.js';
 import { attempt } from '../data/parts.js';
-import { authorOf, count, exactTime, shorten, textOf } from '../data/words.js';
+import { authorOf, count, exactTime, shorten, textOf } from '../data/formatting.js';
 import { button, make, replace } from '../shared/dom.js';
 import { isTable } from '../values/display.js';
 

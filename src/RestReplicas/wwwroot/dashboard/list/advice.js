@@ -1,10 +1,10 @@
 // @ts-check
 // Offers to create the index that a list needs.
 
-import { knownMembers } from '../data/members.js';
+import { knownMembers } from '../data/fields.js';
 import { attempt, busy } from '../data/parts.js';
 import { filtersOf, matchesAny, pathsIn } from '../data/query.js';
-import { createIndex, waitForIndex } from '../rules/indexing.js';
+import { createIndex, waitForIndex } from '../constraints/indexing.js';
 import { button, make, replace } from '../shared/dom.js';
 
 /** @import { Page } from '../data/address.js' */

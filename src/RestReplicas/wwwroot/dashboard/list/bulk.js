@@ -4,8 +4,8 @@
 import { asRefusal, callWithQuery, pathTo } from '../data/api.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
-import { count, documents } from '../data/words.js';
-import { pathsOfIndex } from '../rules/indexing.js';
+import { count, documents } from '../data/formatting.js';
+import { pathsOfIndex } from '../constraints/indexing.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Refusal } from '../data/api.js' */

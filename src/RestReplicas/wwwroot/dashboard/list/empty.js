@@ -2,7 +2,7 @@
 // What a list without documents says, and the filters that it suggests instead.
 
 import { linkWith, momentQuery } from '../data/address.js';
-import { knownMembers } from '../data/members.js';
+import { knownMembers } from '../data/fields.js';
 import { allFiltersOf, filtersOf, searchOf, withFilter, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
 

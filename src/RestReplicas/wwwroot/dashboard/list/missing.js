@@ -6,7 +6,7 @@ import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { attempt, busy, confirmChange, documentLink, failure } from '../data/parts.js';
 import { describeSelection } from '../data/query.js';
 import { selectionOf } from '../data/where.js';
-import { count, documents, documentsAre } from '../data/words.js';
+import { count, documents, documentsAre } from '../data/formatting.js';
 import { button, make, replace } from '../shared/dom.js';
 import { addConflicts, changeAll, conflictNotice } from './bulk.js';
 

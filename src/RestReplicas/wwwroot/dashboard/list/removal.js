@@ -7,9 +7,9 @@ import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { describeSelection } from '../data/query.js';
 import { selectionOf } from '../data/where.js';
-import { count, documents } from '../data/words.js';
+import { count, documents } from '../data/formatting.js';
 import { changeAll, periodOf } from './bulk.js';
-import { reportDeletion, schemaVersionFor } from './undoing.js';
+import { reportDeletion, schemaVersionFor } from './undo.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */

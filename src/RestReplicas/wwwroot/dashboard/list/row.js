@@ -1,9 +1,9 @@
 // @ts-check
 // A document in the list. Its elements stay when the document changes, because somebody may be clicking on one.
 
-import { isNumber, valueAt } from '../data/members.js';
+import { isNumber, valueAt } from '../data/fields.js';
 import { documentLink } from '../data/parts.js';
-import { authorOf, exactTime, shorten, textOf } from '../data/words.js';
+import { authorOf, exactTime, shorten, textOf } from '../data/formatting.js';
 import { clock, date, isToday, make, partOf, placeChildren, visible, write } from '../shared/dom.js';
 import { describeValue, summarizeValue } from '../values/display.js';
 import { isInstant } from '../values/times.js';

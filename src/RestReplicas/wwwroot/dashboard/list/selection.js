@@ -1,7 +1,7 @@
 // @ts-check
 // The rows that the user has selected, and the bar that deletes them.
 
-import { count } from '../data/words.js';
+import { count } from '../data/formatting.js';
 import { button, make, write } from '../shared/dom.js';
 import { deleteSelected } from './removal.js';
 

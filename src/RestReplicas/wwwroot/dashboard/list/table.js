@@ -2,7 +2,7 @@
 // A page of documents as a table, whose rows can be selected.
 
 import { linkWith } from '../data/address.js';
-import { isNumber, isUsable, nameOf, pathOf, shownPathOf, valueAt } from '../data/members.js';
+import { isNumber, isUsable, nameOf, pathOf, shownPathOf, valueAt } from '../data/fields.js';
 import { without } from '../data/query.js';
 import { button, make, placeChildren } from '../shared/dom.js';
 import { titleFieldOf } from '../values/titles.js';

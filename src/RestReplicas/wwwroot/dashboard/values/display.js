@@ -1,8 +1,8 @@
 // @ts-check
 // Shows values without the brackets and quotes of JSON, and times by the viewer's clock.
 
-import { isNumber, isObject, nameOf, valuesIn } from '../data/members.js';
-import { count, exactTime, shorten, textOf } from '../data/words.js';
+import { isNumber, isObject, nameOf, valuesIn } from '../data/fields.js';
+import { count, exactTime, shorten, textOf } from '../data/formatting.js';
 import { clock, date, make } from '../shared/dom.js';
 import { isInstant } from './times.js';
 import { shortId, titleFieldIn } from './titles.js';

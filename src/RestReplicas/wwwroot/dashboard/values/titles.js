@@ -2,8 +2,8 @@
 // Finds the name or number by which people know a document, if its id is too long for that.
 
 import { isDay } from '../data/days.js';
-import { isNumber, sampleOf } from '../data/members.js';
-import { shorten, textOf } from '../data/words.js';
+import { isNumber, sampleOf } from '../data/fields.js';
+import { shorten, textOf } from '../data/formatting.js';
 
 const GENERATED_FORMS = [
   /[\dA-Fa-f]{8}(-[\dA-Fa-f]{4}){3}-[\dA-Fa-f]{12}/, // UUIDs, as the nodes make them

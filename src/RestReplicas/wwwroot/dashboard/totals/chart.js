@@ -1,7 +1,7 @@
 // @ts-check
 // A bar for each value of the first group. Further groups divide the bars.
 
-import { count } from '../data/words.js';
+import { count } from '../data/formatting.js';
 import { make } from '../shared/dom.js';
 import { groupName } from './choice.js';
 import { combine, formatDecimal, toNumber, totalOf } from './groups.js';

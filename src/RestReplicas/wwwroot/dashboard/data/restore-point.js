@@ -6,7 +6,7 @@ import { Question } from '../values/question.js';
 import { localTimeOf, readLocalTime } from '../values/times.js';
 import { linkWith } from './address.js';
 import { without } from './query.js';
-import { spoken } from './words.js';
+import { spoken } from './formatting.js';
 
 /** @import { Page } from './address.js' */
 

@@ -7,7 +7,7 @@ import { showFrame } from '../data/frame.js';
 import { coloured, indent, parse } from '../data/json.js';
 import { Message } from '../data/messages.js';
 import { attempt, busy, confirmChange, notice } from '../data/parts.js';
-import { documents } from '../data/words.js';
+import { documents } from '../data/formatting.js';
 import { button, make, replace } from '../shared/dom.js';
 import { versionOf } from '../shared/nodes.js';
 import { SchemaDraft } from './draft.js';

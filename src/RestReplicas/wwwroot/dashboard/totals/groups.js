@@ -1,8 +1,8 @@
 // @ts-check
 // Adds up the groups of several pages. Decimals are added exactly.
 
-import { isNumber, namesOf, pathOf } from '../data/members.js';
-import { shorten, textOf } from '../data/words.js';
+import { isNumber, namesOf, pathOf } from '../data/fields.js';
+import { shorten, textOf } from '../data/formatting.js';
 
 /**
  * A group as a node returns it.

@@ -3,7 +3,7 @@
 
 import { asRefusal, call, isAbort, pathTo } from '../data/api.js';
 import { showFrame } from '../data/frame.js';
-import { loadMembers, memberOptions } from '../data/members.js';
+import { loadMembers, memberOptions } from '../data/fields.js';
 import { attempt, busy, confirmChange, documentLink, failure, notice } from '../data/parts.js';
 import { button, fill, input, make, pause, replace, whenVisible } from '../shared/dom.js';
 import { createIndex, INDEX_POLL, isInProgress, percentOf, readIndexes } from './indexing.js';

@@ -2,7 +2,7 @@
 // Proposes a schema that describes most of the stored documents. What only a few documents have is taken for a mistake.
 // Values are not limited: the next order may have a new customer, or the first price with cents.
 
-import { isNumber } from '../data/members.js';
+import { isNumber } from '../data/fields.js';
 import { isDate, isInstant } from '../values/times.js';
 
 /** @import { Schema } from './schemas.js' */

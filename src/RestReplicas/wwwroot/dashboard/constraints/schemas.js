@@ -3,8 +3,8 @@
 
 import { asRefusal, find, pathTo } from '../data/api.js';
 import { parse } from '../data/json.js';
-import { isObject } from '../data/members.js';
-import { textOf } from '../data/words.js';
+import { isObject } from '../data/fields.js';
+import { textOf } from '../data/formatting.js';
 
 /** @typedef {Record<string, any>} Schema */
 

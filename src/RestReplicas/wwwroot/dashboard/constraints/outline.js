@@ -1,7 +1,7 @@
 // @ts-check
 // A schema as a table of its fields, in words.
 
-import { shorten, textOf } from '../data/words.js';
+import { shorten, textOf } from '../data/formatting.js';
 import { make } from '../shared/dom.js';
 import { itemsOf, propertiesOf, typeOf } from './schemas.js';
 

@@ -4,8 +4,8 @@
 import { asRefusal, find, PageReader, pathTo } from '../data/api.js';
 import { busy, failure } from '../data/parts.js';
 import { isSchemaFilter, without } from '../data/query.js';
-import { documents, documentsAre } from '../data/words.js';
-import { schemaPath } from '../rules/schemas.js';
+import { documents, documentsAre } from '../data/formatting.js';
+import { schemaPath } from '../constraints/schemas.js';
 import { button, make } from '../shared/dom.js';
 import { versionOf } from '../shared/nodes.js';
 import { changeAll, conflictNotice } from './bulk.js';

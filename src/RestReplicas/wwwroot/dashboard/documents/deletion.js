@@ -6,7 +6,7 @@ import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { periodOf } from '../list/bulk.js';
-import { offerUndo } from '../list/undoing.js';
+import { offerUndo } from '../list/undo.js';
 import { shortId } from '../values/titles.js';
 
 /** @import { Page } from '../data/address.js' */

@@ -3,7 +3,7 @@
 
 import { call, JSON_BODY, LIST_TIMES, pathTo, QUERY_TIMEOUT } from '../data/api.js';
 import { linkInNewTab } from '../data/parts.js';
-import { count, documents } from '../data/words.js';
+import { count, documents } from '../data/formatting.js';
 import { placeOf } from '../documents/mistakes.js';
 import { make } from '../shared/dom.js';
 import { namesInPointer } from './schemas.js';

@@ -2,7 +2,7 @@
 // What the sums group by and add up. The address has it in .group and .sum.
 
 import { isDay } from '../data/days.js';
-import { isNumber, isUsable, knownMembers, nameOf, sampleOf, valueAt } from '../data/members.js';
+import { isNumber, isUsable, knownMembers, nameOf, sampleOf, valueAt } from '../data/fields.js';
 import { splitPaths, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
 

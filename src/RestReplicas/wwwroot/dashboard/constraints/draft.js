@@ -3,12 +3,12 @@
 
 import { asRefusal, call, isAbort, JSON_BODY } from '../data/api.js';
 import { compact, indent, parse } from '../data/json.js';
-import { isObject } from '../data/members.js';
+import { isObject } from '../data/fields.js';
 import { Message } from '../data/messages.js';
 import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { isJson, withMember } from '../data/spans.js';
 import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
-import { count, documents } from '../data/words.js';
+import { count, documents } from '../data/formatting.js';
 import { button, make, replace, visible } from '../shared/dom.js';
 import { ClosedLists } from './choices.js';
 import { findMisfits, misfitReport, verdictOn } from './misfits.js';

@@ -1,7 +1,7 @@
 // @ts-check
 // Closed lists of values (enum). Only the user knows whether a list is complete, so none is ever proposed.
 
-import { isObject } from '../data/members.js';
+import { isObject } from '../data/fields.js';
 import { withMember, withoutMember } from '../data/spans.js';
 import { typeOf } from './schemas.js';
 
