@@ -1,7 +1,6 @@
 using RedLockNet;
 using RedLockNet.SERedis;
 using RedLockNet.SERedis.Configuration;
-using RestReplicas.Common.Credentials;
 using StackExchange.Redis;
 using static RestReplicas.Protocol.LeaseResponse;
 
@@ -13,63 +12,8 @@ namespace RestReplicas.Replication.Lease;
 /// decides who may campaign, never who leads, so a failure here costs time but not safety.
 /// </summary>
 /// <remarks>Allows one call at a time. A token is the whole value of the key, and is new for every acquisition.</remarks>
-public sealed partial class RedisLease : IAsyncDisposable
+public sealed partial class RedisLease
 {
-    /// <summary>RedLock.net tries only once, because the caller retries.</summary>
-    private static readonly RedLockRetryConfiguration Once = new(retryCount: 1, retryDelayMs: 10);
-
-    private readonly RedisServer[] _servers;
-    private readonly LeaseOptions _options;
-    private readonly string _name;
-    private readonly NodeName _node;
-    private readonly Func<TimeSpan> _clock;
-    private readonly Func<ClusterId?> _cluster;
-    private readonly ILogger _logger;
-    private readonly LeaseMonitor _monitor;
-
-    private IRedLock? _held;
-
-    /// <param name="name">The name of the lease. Nodes with the same name compete for it.</param>
-    /// <param name="clock">The node's monotonic clock, which its replica uses too.</param>
-    /// <param name="cluster">Returns the cluster's id, or null if it has none yet.</param>
-    /// <param name="freed">
-    /// Called when another node has released or replaced the lease, once for each server, on any thread. Must not block.
-    /// </param>
-    /// <param name="warn">Receives a topic and a problem that an operator should fix, or null if there is none.</param>
-    public RedisLease(
-        LeaseOptions options,
-        string name,
-        NodeName node,
-        Func<TimeSpan> clock,
-        Func<ClusterId?> cluster,
-        Action freed,
-        Action<Topic, Trouble?> warn,
-        ILogger logger)
-    {
-        _options = options;
-        _name = name;
-        _node = node;
-        _clock = clock;
-        _cluster = cluster;
-        _logger = logger;
-        var authority = options.Authority is { } file ? CertificateAuthority.Load(file).Value : null;
-        _servers = [.. options.Redis.Select(Connect)];
-        _monitor = new(_servers, options, name, () => cluster()?.ToString(), warn);
-
-        RedisServer Connect(string configuration) =>
-            new(configuration, name, options.CallLimit, authority, token => Heard(token, freed), logger);
-    }
-
-    /// <summary>The number of connected servers.</summary>
-    public int Connected => _monitor.Connected;
-
-    public bool IsConnected => Connected == _servers.Length;
-
-    private int Majority => (_servers.Length / 2) + 1;
-
-    /// <summary>The time until which a lease that is acquired or renewed now is valid, less an allowance for clock drift.</summary>
-    private TimeSpan EndOfValidity => _clock() + (_options.Ttl * 0.99) - TimeSpan.FromMilliseconds(2);
-
     /// <summary>Acquires the lease if it is free.</summary>
     public async Task<LeaseResponse> Acquire()
     {
@@ -85,19 +29,38 @@ public sealed partial class RedisLease : IAsyncDisposable
             leases = await Ask(server => server.ReadLease());
         }
 
-        var other = leases
-            .Where(l => l.Token != "")
-            .GroupBy(l => l.Token, l => l.Remaining < TimeSpan.Zero ? _options.Ttl : l.Remaining)
-            .OrderByDescending(g => g.Count())
-            .ThenBy(g => g.Max()) // if two leases are on equally many servers, take the older one: the newer one is about to be released
-            .FirstOrDefault();
-        if (other is null || leases.Count < Majority)
+        return await FindHolder(leases);
+    }
+
+    /// <summary>
+    /// Acquires the lease with RedLock.net, which waits for every server until the connection's timeout. Null if that failed.
+    /// </summary>
+    private async Task<Granted?> Lock()
+    {
+        var validUntil = EndOfValidity;
+        try
         {
-            return new Unknown();
+            // Omit servers whose first connection attempt is still in progress: the others may be enough.
+            var connections = _servers.Select(s => s.Connection).OfType<ConnectionMultiplexer>();
+            var multiplexers = connections.Select(c => new RedLockMultiplexer(c) { RedisKeyFormat = "{0}" }).ToList();
+            using var factory = RedLockFactory.Create(multiplexers, Once);
+            var acquired = await factory.CreateLockAsync(_name, _options.Ttl);
+            if (acquired.InstanceSummary.Acquired >= Majority && _clock() < validUntil)
+            {
+                await ReleaseHeld();
+                _held = acquired;
+                return Granted(acquired.LockId, validUntil);
+            }
+
+            _ = GiveBack(acquired);
+        }
+        catch (Exception e)
+        {
+            // Any exception of the library means that the lease was not acquired.
+            NotAcquired(_logger, e);
         }
 
-        await ReleaseHeld();
-        return new HeldByOther(other.Key, other.Max());
+        return null;
     }
 
     /// <summary>Renews the lease. Servers on which the key is missing, for example after a restart, set it again.</summary>
@@ -151,47 +114,22 @@ public sealed partial class RedisLease : IAsyncDisposable
         }
     }
 
-    /// <summary>Releases the lease if it is still held.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Returns the lease that most servers have, after this node has failed to acquire it.</summary>
+    private async Task<LeaseResponse> FindHolder(IReadOnlyList<StoredLease> leases)
     {
-        if (_held is { LockId: var token })
+        var other = leases
+            .Where(l => l.Token != "")
+            .GroupBy(l => l.Token, l => l.Remaining < TimeSpan.Zero ? _options.Ttl : l.Remaining)
+            .OrderByDescending(g => g.Count())
+            .ThenBy(g => g.Max()) // if two leases are on equally many servers, take the older one: the newer one is about to be released
+            .FirstOrDefault();
+        if (other is null || leases.Count < Majority)
         {
-            await Release(token);
+            return new Unknown();
         }
 
-        await _monitor.DisposeAsync();
-        await Task.WhenAll(_servers.Select(s => s.DisposeAsync().AsTask()));
-    }
-
-    /// <summary>
-    /// Acquires the lease with RedLock.net, which waits for every server until the connection's timeout. Null if that failed.
-    /// </summary>
-    private async Task<Granted?> Lock()
-    {
-        var validUntil = EndOfValidity;
-        try
-        {
-            // Omit servers whose first connection attempt is still in progress: the others may be enough.
-            var connections = _servers.Select(s => s.Connection).OfType<ConnectionMultiplexer>();
-            var multiplexers = connections.Select(c => new RedLockMultiplexer(c) { RedisKeyFormat = "{0}" }).ToList();
-            using var factory = RedLockFactory.Create(multiplexers, Once);
-            var acquired = await factory.CreateLockAsync(_name, _options.Ttl);
-            if (acquired.InstanceSummary.Acquired >= Majority && _clock() < validUntil)
-            {
-                await ReleaseHeld();
-                _held = acquired;
-                return Granted(acquired.LockId, validUntil);
-            }
-
-            _ = GiveBack(acquired);
-        }
-        catch (Exception e)
-        {
-            // Any exception of the library means that the lease was not acquired.
-            NotAcquired(_logger, e);
-        }
-
-        return null;
+        await ReleaseHeld();
+        return new HeldByOther(other.Key, other.Max());
     }
 
     private Granted Granted(string token, TimeSpan validUntil)
