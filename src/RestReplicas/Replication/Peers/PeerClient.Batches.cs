@@ -6,21 +6,7 @@ namespace RestReplicas.Replication.Peers;
 /// <summary>Pushes batches of entries, on a stream or as a <c>POST</c>, through <see cref="PeerLink.Batches"/>.</summary>
 public sealed partial class PeerClient
 {
-    /// <summary>Returns null for an unknown peer.</summary>
-    public PushStatus? PushesTo(NodeName follower) => _peers.GetValueOrDefault(follower)?.Retries.Status;
-
-    /// <summary>Cancels all batches and their retries, because a former leader must stop sending.</summary>
-    public void CancelBatches()
-    {
-        foreach (var link in _peers.Values)
-        {
-            link.DropBatches();
-            link.Stream.Reset();
-            WarningChanged?.Invoke(link.BatchesTopic, null);
-        }
-    }
-
-    /// <summary>Returns null if this node did not send the batch, or canceled it. That says nothing about the peer.</summary>
+    /// <summary>Pushes a batch, and returns the response; null if this node did not send the batch, or canceled it.</summary>
     private async Task<Response?> SendBatch(
         PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
     {
@@ -73,6 +59,20 @@ public sealed partial class PeerClient
         {
             link.Retries.RecordAttempt();
             return Interlocked.Exchange(ref streamed, null)?.WaitForResponse(attempt) ?? PostBatch(link, batch, attempt);
+        }
+    }
+
+    /// <summary>Returns null for an unknown peer.</summary>
+    public PushStatus? PushesTo(NodeName follower) => _peers.GetValueOrDefault(follower)?.Retries.Status;
+
+    /// <summary>Cancels all batches and their retries, because a former leader must stop sending.</summary>
+    public void CancelBatches()
+    {
+        foreach (var link in _peers.Values)
+        {
+            link.DropBatches();
+            link.Stream.Reset();
+            WarningChanged?.Invoke(link.BatchesTopic, null);
         }
     }
 
