@@ -7,45 +7,49 @@ namespace RestReplicas.Api.Http;
 /// <summary>
 /// Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.
 /// </summary>
-public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContext context)
+public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, HttpContext context)
 {
-    public const string NodeName = "Replica-Node";
-    public const string Role = "Replica-Role";
-    public const string Position = "Replica-Position";
-    public const string Staleness = "Replica-Staleness";
-    public const string Leader = "Replica-Leader";
-    public const string Acks = "Replica-Acks";
-
-    /// <summary>
-    /// When a document expires. Clients that copy this time into a write cannot use <c>Expires</c>, which proxies set for caches.
-    /// </summary>
-    public const string Expires = "Replica-Expires";
-
-    /// <summary>
-    /// The restore point whose state the response shows. In the response to a change of many documents, the restore point before the
-    /// change.
-    /// </summary>
-    public const string At = "Replica-At";
-
-    /// <summary>In the response to a change of many documents, the position after its last step.</summary>
-    public const string Until = "Replica-Until";
-
-    /// <summary>In the response to a change of many documents, the name by which it is undone.</summary>
-    public const string Request = "Replica-Request";
-
-    /// <summary>The author of a document's version, percent-encoded.</summary>
-    public const string UpdatedBy = "Replica-Updated-By";
-
-    /// <summary>The hint of a response whose body is a document.</summary>
-    public const string Hint = "Replica-Hint";
-
-    public static readonly IReadOnlyList<string> All =
-        [NodeName, Role, Position, Staleness, Leader, Acks, Expires, At, Until, UpdatedBy, Hint, Request];
-
     private Position? _position;
     private string? _acks;
     private (TimeSpan? Staleness, bool InSession)? _read;
     private bool _isForwarded;
+
+    /// <summary>Tells the client who has answered, who leads, and how stale the data may be.</summary>
+    private void SetOwn()
+    {
+        var status = node.Status;
+        var headers = context.Response.Headers;
+        headers[NodeName] = status.Name.Value;
+        headers[Role] = status.RoleName();
+        headers[Leader] = status.LeaderUrl();
+
+        // A refused write has no position, so the header is omitted. A refused read reports the position of this node's state.
+        headers[Position] = (_position ?? (context.Request.IsRead() ? status.Applied : null))?.ToString();
+        var staleness = _read is { } known ? known.Staleness : status.View.Freshness?.Staleness(node.Now);
+        headers[Staleness] = staleness is { } bound ? Seconds(bound) : "unknown";
+        if (_acks is not null)
+        {
+            headers[Acks] = _acks;
+            session?.Wrote(context, _position!.Value);
+        }
+
+        if (_read is not { } read)
+        {
+            return;
+        }
+
+        // A cache must revalidate the response before it uses it, because it does not know of writes.
+        var cacheable = read.InSession && session?.Read(context, _position!.Value) == true ? "no-cache, private" : "no-cache";
+        if (headers.CacheControl.Count == 0)
+        {
+            headers.CacheControl = cacheable;
+        }
+
+        if (staleness is { } age)
+        {
+            headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
+        }
+    }
 
     public static ReplicaHeaders? Of(HttpContext context) => context.Features.Get<ReplicaHeaders>();
 
@@ -103,42 +107,6 @@ public sealed class ReplicaHeaders(Node node, SessionCookie? session, HttpContex
         if (context.Request.PathBase is { HasValue: true } prefix)
         {
             AddPrefix(context.Response.Headers, prefix.ToUriComponent());
-        }
-    }
-
-    private void SetOwn()
-    {
-        var status = node.Status;
-        var headers = context.Response.Headers;
-        headers[NodeName] = status.Name.Value;
-        headers[Role] = status.RoleName();
-        headers[Leader] = status.LeaderUrl();
-
-        // A refused write has no position, so the header is omitted. A refused read reports the position of this node's state.
-        headers[Position] = (_position ?? (context.Request.IsRead() ? status.Applied : null))?.ToString();
-        var staleness = _read is { } known ? known.Staleness : status.View.Freshness?.Staleness(node.Now);
-        headers[Staleness] = staleness is { } bound ? Seconds(bound) : "unknown";
-        if (_acks is not null)
-        {
-            headers[Acks] = _acks;
-            session?.Wrote(context, _position!.Value);
-        }
-
-        if (_read is not { } read)
-        {
-            return;
-        }
-
-        // A cache must revalidate the response before it uses it, because it does not know of writes.
-        var cacheable = read.InSession && session?.Read(context, _position!.Value) == true ? "no-cache, private" : "no-cache";
-        if (headers.CacheControl.Count == 0)
-        {
-            headers.CacheControl = cacheable;
-        }
-
-        if (staleness is { } age)
-        {
-            headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
         }
     }
 

@@ -4,7 +4,7 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Storage.Log;
 
 /// <summary>Writes the log: entries, and the first index of every term. Used inside transactions of the writer thread.</summary>
-internal sealed class LogTable(SqliteConnection connection)
+internal sealed partial class LogTable(SqliteConnection connection)
 {
     /// <summary>The minimum number of terms that a restored cluster skips (PROTOCOL.md, Restored clusters).</summary>
     public const long RestoreTermGap = 1_000_000;
@@ -12,17 +12,6 @@ internal sealed class LogTable(SqliteConnection connection)
     private readonly SqliteStatement _append = connection.Prepare(
         "INSERT INTO log (idx, term, kind, timestamp, checksum, payload) VALUES (?1, ?2, ?3, ?4, ?5, ?6)");
     private readonly SqliteStatement _appendTerm = connection.Prepare("INSERT INTO terms (first, term) VALUES (?1, ?2)");
-    private readonly SqliteStatement _remove = connection.Prepare("DELETE FROM log WHERE idx >= ?1");
-    private readonly SqliteStatement _removeTerms = connection.Prepare("DELETE FROM terms WHERE first >= ?1");
-    private readonly SqliteStatement _termAt = connection.Prepare("SELECT term FROM terms WHERE first <= ?1 ORDER BY first DESC LIMIT 1");
-    private readonly SqliteStatement _moveConfiguration = connection.Prepare("""
-        UPDATE base SET configuration_idx = newest.idx, configuration = newest.payload
-        FROM (SELECT idx, payload FROM log WHERE kind = 2 AND idx BETWEEN ?1 AND ?2 ORDER BY idx DESC LIMIT 1) newest
-        """);
-    private readonly SqliteStatement _moveBase = connection.Prepare(
-        "UPDATE base SET idx = ?1, term = ?2, timestamp = ifnull((SELECT timestamp FROM log WHERE idx = ?1), timestamp)");
-    private readonly SqliteStatement _trim = connection.Prepare("DELETE FROM log WHERE idx BETWEEN ?1 AND ?2");
-    private readonly SqliteStatement _trimOutcomes = connection.Prepare("DELETE FROM outcomes WHERE last <= ?1");
     private (long Base, long LastIndex, long LastTerm) _ends = ReadEnds(connection);
 
     /// <summary>The index before the first entry in the log.</summary>
@@ -30,25 +19,6 @@ internal sealed class LogTable(SqliteConnection connection)
 
     /// <summary>The index of the last entry; <see cref="Base"/> if the log is empty.</summary>
     public long LastIndex => _ends.LastIndex;
-
-    /// <summary>Reads <see cref="Base"/> from a database.</summary>
-    public static long BaseOf(SqliteConnection connection)
-    {
-        using var query = new SqliteStatement(connection, "SELECT idx FROM base");
-        query.Step();
-        return query.Long(0);
-    }
-
-    /// <summary>Whether the log still has the first entry of a restored cluster.</summary>
-    public static bool ContainsRestore(SqliteConnection connection)
-    {
-        using var query = new SqliteStatement(
-            connection, "SELECT 1 FROM base WHERE (SELECT term FROM terms ORDER BY first DESC LIMIT 1) - base.term >= ?1");
-        return query.Bind(1, RestoreTermGap).Step();
-    }
-
-    /// <summary>Loads the ends of the log from the database again, after a rollback.</summary>
-    public void Load() => _ends = ReadEnds(connection);
 
     public void Append(Entry entry)
     {
@@ -75,46 +45,28 @@ internal sealed class LogTable(SqliteConnection connection)
         _ends.LastTerm = entry.Term.Value;
     }
 
-    /// <summary>Replaces a damaged entry with an intact copy. Does nothing if the log does not contain its position.</summary>
-    public void Repair(Entry intact)
-    {
-        if (intact.Index > Base && intact.Index <= LastIndex && TermAt(intact.Index) == intact.Term.Value)
-        {
-            _trim.Bind(1, intact.Index).Bind(2, intact.Index).Run();
-            Insert(intact);
-        }
-    }
-
-    public void RemoveFrom(long index)
-    {
-        Ensure.That(index > Base, "what is trimmed was committed, and is never removed");
-        _remove.Bind(1, index).Run();
-        _removeTerms.Bind(1, index).Run();
-        _ends.LastTerm = TermAt(index - 1);
-        _ends.LastIndex = index - 1;
-    }
-
-    /// <summary>Removes entries up to an index with their outcomes, but not their terms.</summary>
-    public void TrimThrough(long index)
-    {
-        Ensure.That(index > Base && index <= LastIndex, "a log is trimmed no further than it goes");
-        _moveConfiguration.Bind(1, Base + 1).Bind(2, index).Run();
-        _moveBase.Bind(1, index).Bind(2, TermAt(index)).Run();
-        _trim.Bind(1, Base + 1).Bind(2, index).Run();
-        _trimOutcomes.Bind(1, index).Run();
-        _ends.Base = index;
-    }
-
     private void Insert(Entry entry) =>
         _append.Bind(1, entry.Index).Bind(2, entry.Term.Value).Bind(3, (long)entry.Kind).Bind(4, entry.Timestamp)
             .Bind(5, entry.Checksum).Bind(6, entry.Payload.Span).Run();
 
-    private long TermAt(long index)
+    /// <summary>Reads <see cref="Base"/> from a database.</summary>
+    public static long BaseOf(SqliteConnection connection)
     {
-        var term = _termAt.Bind(1, index).Step() ? _termAt.Long(0) : 0;
-        _termAt.Reset();
-        return term;
+        using var query = new SqliteStatement(connection, "SELECT idx FROM base");
+        query.Step();
+        return query.Long(0);
     }
+
+    /// <summary>Whether the log still has the first entry of a restored cluster.</summary>
+    public static bool ContainsRestore(SqliteConnection connection)
+    {
+        using var query = new SqliteStatement(
+            connection, "SELECT 1 FROM base WHERE (SELECT term FROM terms ORDER BY first DESC LIMIT 1) - base.term >= ?1");
+        return query.Bind(1, RestoreTermGap).Step();
+    }
+
+    /// <summary>Loads the ends of the log from the database again, after a rollback.</summary>
+    public void Load() => _ends = ReadEnds(connection);
 
     private static (long Base, long LastIndex, long LastTerm) ReadEnds(SqliteConnection connection) =>
         connection.QuerySingle<(long, long, long)>("""
