@@ -6,41 +6,10 @@ public sealed partial class Replica
     /// <summary>The maximum length of a campaign, as a multiple of <see cref="ReplicaOptions.CampaignLimit"/>.</summary>
     public const int MaxCampaignFactor = 8;
 
-    /// <summary>Why this node must neither lead nor campaign; null if it may.</summary>
-    private string? _yieldReason;
-
     /// <summary>The last term in which this node obeyed an order to campaign.</summary>
     private Term _orderObeyedIn;
 
     private IReadOnlyList<NodeName> BootstrapVoters => field ??= [.. Options.Voters.OrderBy(v => v.Value, StringComparer.Ordinal)];
-
-    /// <summary>
-    /// Whether this node may campaign. Its disk must be in the configuration. If there is none yet, this node must be a configured
-    /// voter with an empty disk. Saving must work: there is space, nothing hangs, and a save has succeeded since the last failure.
-    /// </summary>
-    private bool CanCampaign =>
-        !_candidacy.IsRemoved
-        && _yieldReason is null
-        && !_saveFailed
-        && !_local.StoreHangs
-        && !_local.Machine.IsOutOfSpace
-        && (_local.Configurations.InForce is null
-            ? _local.IsEmpty && Options.Voters.Contains(_local.Name)
-            : _local.Configurations.MayVote(_local.Name, _local.Disk, _local.Commit));
-
-    /// <summary>Whether it is time for this follower to campaign: it has no leader, and has waited long enough after a failure.</summary>
-    private bool WantsToCampaign => Role == Role.Follower && !HasRecentLeader && _candidacy.IsDue && CanCampaign;
-
-    /// <summary>Whether others campaign first, because this node's state is damaged or its machine was slow.</summary>
-    private bool DefersToOthers()
-    {
-        if (_local.Integrity.IsDamaged)
-        {
-            return Clock - (_contact?.HeardAt ?? _local.StartedAt) < Options.ElectionSilence * 3;
-        }
-
-        return _local.Machine.Report.StandsBack && !_candidacy.IsHeadStartOver();
-    }
 
     /// <summary>Starts a campaign if one is due, or first requests the lease if one is needed.</summary>
     private void TryStartCampaign()
@@ -77,6 +46,39 @@ public sealed partial class Replica
         BecomeCandidate(leaseToReplace, ordered: false);
         RequestVotes(preVote: true);
         CountBallots();
+    }
+
+    private void CountBallots()
+    {
+        var campaign = _campaign!;
+        if (campaign.IsLost)
+        {
+            EndCampaign(campaign);
+        }
+        else if (campaign.IsWon)
+        {
+            switch (campaign.Stage)
+            {
+                case CampaignStage.PreVote when campaign.LeaseToReplace is { } token:
+                    campaign.Stage = CampaignStage.Replace;
+                    if (!_lease.TryReplace(token))
+                    {
+                        EndCampaign(campaign);
+                    }
+
+                    break;
+                case CampaignStage.PreVote: VoteForSelf(campaign); break;
+                case CampaignStage.Vote: BecomeLeader(campaign); break;
+                default: break;
+            }
+        }
+    }
+
+    // Step 4 of a failover: the candidate raises its term. OnVoteSaved then asks for the votes.
+    private void VoteForSelf(Campaign campaign)
+    {
+        campaign.Stage = CampaignStage.SaveVote;
+        _local.RaiseTerm(_local.Term.Next, _local.Disk);
     }
 
     /// <summary>Campaigns without a lease and without pre-votes, if the order is recent and comes from this node's leader.</summary>
@@ -174,39 +176,6 @@ public sealed partial class Replica
         }
     }
 
-    private void CountBallots()
-    {
-        var campaign = _campaign!;
-        if (campaign.IsLost)
-        {
-            EndCampaign(campaign);
-        }
-        else if (campaign.IsWon)
-        {
-            switch (campaign.Stage)
-            {
-                case CampaignStage.PreVote when campaign.LeaseToReplace is { } token:
-                    campaign.Stage = CampaignStage.Replace;
-                    if (!_lease.TryReplace(token))
-                    {
-                        EndCampaign(campaign);
-                    }
-
-                    break;
-                case CampaignStage.PreVote: VoteForSelf(campaign); break;
-                case CampaignStage.Vote: BecomeLeader(campaign); break;
-                default: break;
-            }
-        }
-    }
-
-    // Step 4 of a failover: the candidate raises its term. OnVoteSaved then asks for the votes.
-    private void VoteForSelf(Campaign campaign)
-    {
-        campaign.Stage = CampaignStage.SaveVote;
-        _local.RaiseTerm(_local.Term.Next, _local.Disk);
-    }
-
     /// <summary>
     /// Requests votes once this candidate's own vote is on disk. Otherwise it could vote again in the same term after a crash.
     /// </summary>
@@ -238,19 +207,6 @@ public sealed partial class Replica
         else if (Clock >= campaign.AskAgainAt && campaign.Stage is CampaignStage.PreVote or CampaignStage.Vote)
         {
             Ask(campaign, [.. campaign.Silent]);
-        }
-    }
-
-    /// <summary>
-    /// Forbids this node to lead and campaign, or allows it again if <paramref name="why"/> is null. It still votes and acknowledges
-    /// entries, because other voters may need that for a majority.
-    /// </summary>
-    private void OnYield(string? why)
-    {
-        _yieldReason = why;
-        if (why is not null && Role != Role.Follower)
-        {
-            BecomeFollower(_local.Term, why);
         }
     }
 
