@@ -6,25 +6,7 @@ namespace RestReplicas.Replication.Peers;
 /// <summary>Pushes batches of entries, on a stream or as a <c>POST</c>, through <see cref="PeerLink.Batches"/>.</summary>
 public sealed partial class PeerClient
 {
-    /// <summary>Pushes a batch, and returns the response; null if this node did not send the batch, or canceled it.</summary>
-    private async Task<Response?> SendBatch(
-        PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
-    {
-        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
-        {
-            return null;
-        }
-
-        using var spans = BatchSpans.Send(Traces, filled, link.Name);
-        var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
-        var through = filled.Previous.Index + filled.Entries.Count;
-        var streamed = link.Stream.Current?.TrySend(batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes)));
-
-        // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
-        var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();
-        return isOldest ? await CompleteOldest(link, batch, streamed, replaced) : null;
-    }
-
+    /// <summary>Delivers a follower's oldest unanswered batch, with Polly's timeout, retries and circuit breaker.</summary>
     /// <param name="streamed">The first attempt, if the batch went on a stream. All other attempts are <c>POST</c>s.</param>
     private async Task<Response?> CompleteOldest(PeerLink link, BatchFrame batch, StreamedBatch? streamed, CancellationToken replaced)
     {
@@ -51,7 +33,7 @@ public sealed partial class PeerClient
         }
         finally
         {
-            // Null unless Polly made no attempt.
+            // If Polly made no attempt, nobody has waited for the streamed batch.
             streamed?.Abandon();
         }
 
@@ -60,6 +42,42 @@ public sealed partial class PeerClient
             link.Retries.RecordAttempt();
             return Interlocked.Exchange(ref streamed, null)?.WaitForResponse(attempt) ?? PostBatch(link, batch, attempt);
         }
+    }
+
+    private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)
+    {
+        using var message = CreatePost(link, batch.Request);
+        if (batch.Traces is { } traces)
+        {
+            message.Headers.TryAddWithoutValidation(BatchSpans.Header, traces);
+        }
+
+        if (link.Stream.Invitation is { } invitation)
+        {
+            message.Headers.TryAddWithoutValidation(StreamProtocol.InvitationHeader, invitation);
+        }
+
+        using var answer = await _batches.SendAsync(message, cancellation);
+        return await ReadResponse(link, batch.Request, answer, cancellation);
+    }
+
+    /// <summary>Pushes a batch, and returns the response; null if this node did not send the batch, or canceled it.</summary>
+    private async Task<Response?> SendBatch(
+        PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
+    {
+        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        using var spans = BatchSpans.Send(Traces, filled, link.Name);
+        var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
+        var through = filled.Previous.Index + filled.Entries.Count;
+        var streamed = link.Stream.Current?.TrySend(batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes)));
+
+        // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
+        var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();
+        return isOldest ? await CompleteOldest(link, batch, streamed, replaced) : null;
     }
 
     /// <summary>Returns null for an unknown peer.</summary>
@@ -87,22 +105,5 @@ public sealed partial class PeerClient
                 + "(Replication:MessageBytes).");
             WarningChanged?.Invoke(link.BatchesTopic, trouble);
         }
-    }
-
-    private async Task<Response> PostBatch(PeerLink link, BatchFrame batch, CancellationToken cancellation)
-    {
-        using var message = CreatePost(link, batch.Request);
-        if (batch.Traces is { } traces)
-        {
-            message.Headers.TryAddWithoutValidation(BatchSpans.Header, traces);
-        }
-
-        if (link.Stream.Invitation is { } invitation)
-        {
-            message.Headers.TryAddWithoutValidation(StreamProtocol.InvitationHeader, invitation);
-        }
-
-        using var answer = await _batches.SendAsync(message, cancellation);
-        return await ReadResponse(link, batch.Request, answer, cancellation);
     }
 }
