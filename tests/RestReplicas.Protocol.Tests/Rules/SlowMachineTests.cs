@@ -147,8 +147,11 @@ public sealed class SlowMachineTests : ReplicaTestBase
             Driver.RunFor(10);
         }
 
+        Driver.Step(Driver.GrantLease()); // ends the renewal, because a node has only one call to Redis in progress
         Driver.Receive(Peers.Heartbeat(2, Driver.View.Term.Value + 1));
         Driver.Save();
+        Driver.AdvanceClock(5000);
+        Driver.ReceiveHeartbeat();
         Assert.True(Driver.View.Machine.StandsBack);
 
         Driver.Step(new ConnectionEnded(Peers.Name(2)));
