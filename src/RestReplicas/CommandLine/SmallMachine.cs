@@ -9,15 +9,13 @@ internal static class SmallMachine
     /// <summary>The switch by which the build says that nearly all code is compiled ahead (Composite.targets).</summary>
     private const string CompositeSwitch = "RestReplicas.IsComposite";
 
-    private const string RecompilesHotCode = "DOTNET_TC_CallCounting";
-
     /// <summary>
     /// .NET spends idle processors on speed: it compiles hot code a second time, and lets threads spin for work. Under a quota, that time
     /// is not idle. Once the quota is used up, the system stops all threads for the rest of a tenth of a second.
     /// </summary>
     private static readonly Dictionary<string, string> QuotaSettings = new()
     {
-        [RecompilesHotCode] = "0",
+        ["DOTNET_TC_CallCounting"] = "0",
         ["DOTNET_TieredPGO"] = "0",
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
     };
@@ -30,9 +28,10 @@ internal static class SmallMachine
             return;
         }
 
-        // Other builds begin with unoptimized code, which would stay slow. The variable is set after the restart, or by the user.
+        // Other builds begin with unoptimized code, which would stay slow. The restart keeps the variables that the user has set.
         var isComposite = AppContext.TryGetSwitch(CompositeSwitch, out var isSet) && isSet;
-        if (isComposite && ProcessorQuota.IsFractional && Environment.GetEnvironmentVariable(RecompilesHotCode) is null)
+        var lacksSettings = QuotaSettings.Keys.Any(name => Environment.GetEnvironmentVariable(name) is null);
+        if (isComposite && lacksSettings && ProcessorQuota.IsFractional)
         {
             RuntimeRestart.TryWith(QuotaSettings);
         }
