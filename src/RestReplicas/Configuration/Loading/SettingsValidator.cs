@@ -158,7 +158,7 @@ public static class SettingsValidator
                 + "or a leader steps down for one lost message."),
             (replication.QuorumTimeout >= replication.ElectionSilence,
                 "Replication:ElectionSilence must be longer than Replication:QuorumTimeout, "
-                + "or a new leader may be elected before the old one steps down."),
+                + "or a new leader may be elected while the old one still serves."),
             (replication.ElectionSilence >= lease.Ttl,
                 "Lease:Ttl must be longer than Replication:ElectionSilence, or the leases of healthy leaders expire."),
             (lease.RenewEvery * 3 > lease.Ttl, "Lease:RenewEvery must be at most a third of Lease:Ttl."),
