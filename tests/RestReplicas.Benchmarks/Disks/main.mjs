@@ -24,7 +24,8 @@ const bulk = /** @type {BulkChanges} */ (store.bulk);
 
 /**
  * `before` runs just before `measure`, which returns the number of documents that it has handled.
- * @typedef {{ prepare?: () => unknown, before?: () => unknown, measure: () => Promise<number>, undo?: () => unknown }} Row
+ * @typedef {() => unknown} Step
+ * @typedef {{ prepare?: Step, before?: Step, measure: () => Promise<number>, undo?: Step }} Row
  * @type {Record<string, Row>}
  */
 const rows = {
