@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # TIER Extended
 source tests/e2e/lib.bash
-# Scheduled backups (docs/operate/backup-and-restore.md): changing their key, and a drill beside the running cluster.
+# Scheduled backups (docs/operate/manual-setup.md): changing their key, and a drill beside the running cluster.
 
 installed
 place=/var/backups/restreplicas
@@ -14,7 +14,7 @@ cat >/etc/restreplicas/appsettings.json <<END
 {
   "Node": { "Name": "n1", "PublicUrl": "$real", "PeerUrl": "http://127.0.0.1:9081", "DataDirectory": "/var/lib/restreplicas" },
   "Cluster": { "Voters": { "n1": "http://127.0.0.1:9081" } },
-  $(block docs/operate/backup-and-restore.md 'Scheduled backups' 1)
+  $(block docs/operate/manual-setup.md 'Schedule backups' 1)
 }
 END
 
@@ -45,28 +45,28 @@ put $real edda
 earlier=$(now)
 until_true 60 is_restorable "$earlier"
 
-step "docs/operate/backup-and-restore.md: a running node makes a backup with the new key"
-page docs/operate/backup-and-restore.md 'Changing the key'
+step "docs/operate/manual-setup.md: a running node makes a backup with the new key"
+page docs/operate/manual-setup.md 'Change the encryption key'
 put $real egil
 until_true 90 is_restorable "$(now)"
 mapfile -t made < <(backups)
 decrypts backup-old.key "${made[0]}"
 decrypts backup.key "${made[-1]}"
 
-step "docs/operate/backup-and-restore.md: the list has both backups"
-[[ $(page docs/operate/backup-and-restore.md 'Listing backups' | grep -c '^  backup ') == "${#made[@]}" ]]
+step "docs/operate/manual-setup.md: the list has both backups"
+[[ $(page docs/operate/manual-setup.md 'Verify the backups' | grep -c '^  backup ') == "${#made[@]}" ]]
 
-step "docs/operate/backup-and-restore.md: the new key alone restores the newest state, and an earlier time takes both"
+step "docs/operate/manual-setup.md: the new key alone restores the newest state, and an earlier time takes both"
 restores 'edda egil'
 if restreplicas recover --from $place --at "$earlier" --data ~/refused --name n1; then
     echo "The new key alone has restored a time before the change." && exit 1
 fi
 restores edda --at "$earlier" --Backups:KeyFile=backup-old.key
 
-step "docs/operate/backup-and-restore.md: a drill has the backup and the log, and its writes stay in it"
+step "docs/operate/manual-setup.md: a drill has the backup and the log, and its writes stay in it"
 put $real njal
 until_true 60 is_restorable "$(now)"
-(cd ~/spare && page docs/operate/backup-and-restore.md 'A drill' 2) &
+(cd ~/spare && page docs/operate/manual-setup.md 'Run a drill' 1) &
 until_true 120 curl -sfo /dev/null $drill/health/leader
 [[ $(ids $drill) == 'edda egil njal' ]]
 put $drill test
@@ -76,5 +76,5 @@ until_true 60 is_restorable "$(now)"
 [[ $(ids $real) == 'edda egil njal vatnsdaela' ]]
 until_true 20 has_no_warning $real
 
-step "docs/operate/backup-and-restore.md: the drill is not mistaken for the real cluster"
+step "docs/operate/manual-setup.md: the drill is not mistaken for the real cluster"
 restores 'edda egil njal vatnsdaela'

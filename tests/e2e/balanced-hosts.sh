@@ -120,9 +120,9 @@ all_go_on
 until_true 60 reads_from "${urls[0]}" n1 n2 n3
 
 step "No request fails while a node is added, and the balancers and Prometheus use it"
-page docs/operate/scaling.md 'Adding a node' 1
+page docs/operate/add-or-remove-a-node.md 'Add a node' 1
 deliver 4
-page docs/operate/scaling.md 'Adding a node' 2
+page docs/operate/add-or-remove-a-node.md 'Promote a learner' 1
 install_all
 deliver 1 2 3 4
 serves_reads() { request -o /tmp/read -w '%header{replica-node}\n' "$1/v1/books/[1-12]" | grep n4; }
@@ -134,18 +134,18 @@ for process in "${programs[@]}"; do wait "$process"; done
 
 step "No request fails while a stopped node is removed and the secret is changed. The node then stays out"
 on 4 systemctl stop restreplicas
-page docs/operate/scaling.md 'Removing a node' 1 | tee /tmp/advice
+page docs/operate/add-or-remove-a-node.md 'Remove a node' 1 | tee /tmp/advice
 install_all
-page docs/operate/deployment.md 'Changing the secret' 1
+page docs/operate/manage-the-folder.md 'Change the secret' 1
 deliver 1 2 3
-page docs/operate/deployment.md 'Changing the secret' 2
+page docs/operate/manage-the-folder.md 'Change the secret' 3
 deliver 1 2 3
 on 4 systemctl start restreplicas
 is_locked_out() { request https://10.0.0.4:8081/cluster | grep -o 'refuses this node'; }
 until_true 60 is_locked_out
 if is_ready https://10.0.0.4:8081; then exit 1; fi
-[[ $(grep -cFf <(block docs/operate/scaling.md 'Removing a node' 2) /tmp/advice) == 2 ]]
-block docs/operate/scaling.md 'Removing a node' 2 | run_on 4
+[[ $(grep -cFf <(block docs/operate/add-or-remove-a-node.md 'Remove a node' 3) /tmp/advice) == 2 ]]
+block docs/operate/add-or-remove-a-node.md 'Remove a node' 3 | run_on 4
 if on 4 systemctl is-enabled restreplicas; then exit 1; fi
 touch /tmp/enough-curl
 for process in "${curls[@]}"; do wait "$process"; done

@@ -2,7 +2,7 @@
 # TIER Extended
 # LIMIT 2700
 source tests/e2e/lib.bash
-# docs/operate/scaling.md, "Nodes without a folder". extended-tier.sh runs one short life.
+# docs/operate/manual-setup.md, "Add or remove a node". extended-tier.sh runs one short life.
 
 unset "${patience[@]%=*}" # the test sets its own timing
 for seed in 2 3; do

@@ -3,7 +3,7 @@
 # LIMIT 4200
 source tests/e2e/lib.bash
 source tests/e2e/engine.bash
-# The containers of docs/operate/containers.md, docs/operate/upgrades.md and docs/operate/multiple-clusters.md.
+# The containers of docs/operate/containers.md.
 installed
 step "An engine and images"
 engine
@@ -123,7 +123,7 @@ step "An upgrade, one by one"
 old=$(docker inspect --format '{{.Image}}' compose_n1_1)
 build() { printf 'FROM restreplicas\nLABEL newer=1\n' | docker build --tag restreplicas -; }
 here() { sed 's/^docker compose .* build$/build/'; }
-page docs/operate/upgrades.md Containers 1
+page docs/operate/containers.md 'Upgrade with Compose' 1
 for i in 1 2 3; do [[ $(docker inspect --format '{{.Image}}' "compose_n${i}_1") != "$old" ]]; done
 goes_on
 
@@ -141,7 +141,7 @@ made=$(count made)
 
 step "A backup is restored into empty volumes"
 here() { sed 's/^sudo //'; }
-page docs/operate/containers.md Backups 1
+page docs/operate/containers.md 'Back up with Compose' 1
 until_true 300 compgen -G '/var/backups/restreplicas/*.db'
 compose -f compose/compose.backups.yaml down --volumes
 compose -f compose/compose.backups.yaml up -d
@@ -149,15 +149,15 @@ waits() { [[ $(curl -s http://127.0.0.1:8080/cluster) == *'starts no empty clust
 until_true 120 waits # HAProxy shows it, although no node is ready
 [[ $(curl -s -o /dev/null -w '%{http_code}' 'http://127.0.0.1:8081/v1/made?timeout=100') == 503 ]]
 here() { cat; }
-page docs/operate/backup-and-restore.md 'In containers' 1
+page docs/operate/containers.md 'Restore with Compose' 1
 [[ $(count made) == "$made" ]]
 
 step "A collection moves to another cluster, and stays there when HAProxy reads its files again"
 here() { in_background; }
-page docs/operate/multiple-clusters.md 'In containers' 1
+page docs/operate/containers.md 'Multiple clusters' 1
 for port in 8081 8181; do until_true 300 curl -sfo /dev/null "http://127.0.0.1:$port/health/ready"; done
 here() { cat; }
-page docs/operate/scaling.md 'Moving a collection' 1
+page docs/operate/move-a-collection.md 'Move a collection' 1
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8080/v1 # HAProxy was made anew
 (patient_moves && compose/move-collection.sh made restreplicas-2)
 compose exec -T haproxy sh -c 'kill -HUP 1'
@@ -288,7 +288,7 @@ echo "$(wc -l </tmp/acknowledged) writes were acknowledged, of $(tail -n 1 /tmp/
 step "The pods take the settings for backups"
 sed 's,https://s3.example.org,http://127.0.0.1:9,' compose/kubernetes.backups.yaml >kubernetes.backups.yaml
 echo 'not a real secret key' >s3-secret
-page docs/operate/containers.md 'Backups in a bucket' 1
+page docs/operate/containers.md 'Back up in Kubernetes' 1
 tries_bucket() { [[ $(curl -s "http://$(address 0):8081/cluster" -H "X-Api-Key: $key") == *'s3://YOUR-BUCKET/restreplicas'* ]]; }
 until_true 120 tries_bucket
 

@@ -15,7 +15,7 @@ step "Only their owner can read the secret and the data"
 
 step "Redis lets a user with the page's rights hold the lease, and refuses nothing"
 # shellcheck disable=SC2016 # These are the page's quotes.
-rights=$(sed -n 's/.*`\(~restreplicas:[^`]*\)`.*/\1/p' "$clone/docs/operate/deployment.md")
+rights=$(sed -n 's/.*`\(~restreplicas:[^`]*\)`.*/\1/p' "$clone/docs/operate/deploy.md")
 read -ra rights <<<"${rights//restreplicas/other}"
 redis-cli -h 10.0.0.9 ACL SETUSER lease on '>pw' "${rights[@]}"
 mkdir /tmp/n4 && cp secret keys.json /tmp/n4
@@ -32,4 +32,4 @@ until_true 180 test ! -e /tmp/n4/data/rehearsal
 
 step "The cluster keeps its promises (docs/operate/troubleshooting.md)"
 here() { sed 's/--seconds 60/--seconds 10/'; }
-RESTREPLICAS_API_KEY=$(<key) page docs/operate/troubleshooting.md 'Checking a cluster'
+RESTREPLICAS_API_KEY=$(<key) page docs/operate/manual-setup.md 'Checking a cluster'

@@ -33,7 +33,7 @@ page docs/operate/manual-setup.md 'With a folder' 1
 fails_with "Name a node's folder" on 1 ./restreplicas service install
 for i in 1 2 3; do block docs/operate/manual-setup.md 'With a folder' 2 | there $i; done
 (cd shop && until_true 60 is_well)
-page docs/operate/deployment.md Deployment 2
+page docs/operate/deploy.md 'Deploy a new cluster' 3
 key=none fails_with 401 request https://10.0.0.1:8081/v1/books/edda
 [[ $(on 1 stat -c '%a %U:%G' /etc/restreplicas/secret /mnt/backups) == $'640 root:restreplicas\n700 restreplicas:restreplicas' ]]
 on 1 systemctl is-enabled restreplicas
@@ -50,7 +50,7 @@ fails_with 'changes that the node lacks' restreplicas cluster status
 for i in 1 2 3; do prints 'the folder adds: orders.' deliver $i; done
 key=$(<../orders.key) request https://10.0.0.2:8081/v1/orders -d '{}'
 on 1 cp -r n1 old-n1
-prints "$(block docs/operate/security.md 'API keys' 4)" page docs/operate/security.md 'API keys' 3
+prints "$(block docs/operate/security.md 'API keys' 5)" page docs/operate/security.md 'API keys' 4
 is_refused orders
 until_true 30 is_well
 
@@ -91,9 +91,9 @@ until_true 30 is_well
 step "The cluster's folder is lost, and made again from the nodes"
 cd .. && mv shop/admin.key lost.key && rm -r shop && mkdir installed
 for i in 1 2 3; do cp -r "$hosts/$i/etc/restreplicas" "installed/n$i"; done
-eval "$(block docs/operate/deployment.md Deployment 1 | here | grep 'cluster init')"
+eval "$(block docs/operate/deploy.md 'Deploy a new cluster' 1 | here | grep 'cluster init')"
 cd shop
-page docs/operate/deployment.md 'If the folder is lost'
+page docs/operate/manage-the-folder.md 'If the folder is lost'
 deliver 1 2 3
 until_true 30 is_well
 restreplicas key revoke admin
@@ -104,11 +104,11 @@ until_true 30 is_well
 
 step "A node is added, and removed while it leads"
 boot 4
-page docs/operate/scaling.md 'Adding a node' 1
+page docs/operate/add-or-remove-a-node.md 'Add a node' 1
 deliver 4
-page docs/operate/scaling.md 'Adding a node' 2
+page docs/operate/add-or-remove-a-node.md 'Promote a learner' 1
 restreplicas cluster transfer n4
-page docs/operate/scaling.md 'Removing a node' 1
+page docs/operate/add-or-remove-a-node.md 'Remove a node' 1
 destroy 4
 deliver 1 2 3
 until_true 60 is_well
@@ -117,7 +117,7 @@ step "While a machine is lost, no other node restarts. Its replacement has an IP
 restreplicas cluster transfer n3 # so n1 does not learn the new address by itself
 destroy 2
 before=$(process_on 1)
-page docs/operate/scaling.md 'Replacing a machine'
+page docs/operate/replace-a-machine.md 'With another address'
 scp -r n1 10.0.0.1:
 fails_with 'would cost the majority' install_on 1
 [[ $(process_on 1) == "$before" ]]
@@ -141,10 +141,10 @@ load=$!
 for i in 1 2 3; do
     scp -r "$clone/artifacts/newer" "10.0.0.$i:"
     on $i ln -sf newer/RestReplicas.Local restreplicas
-    block docs/operate/manual-setup.md 'Upgrading and going back' | there $i
+    block docs/operate/manual-setup.md Upgrade | there $i
     ((i == 3)) || fails_with 'Install the same release' restreplicas cluster finish-upgrade
 done
-page docs/operate/upgrades.md Upgrades 2
+page docs/operate/upgrade.md 'Upgrade the cluster' 7
 touch /tmp/upgraded
 wait $load
 has_all_writes() { [[ $(restreplicas export --collection load | grep -c '"id"') == "$(</tmp/written)" ]]; }
@@ -182,7 +182,7 @@ fails_with 'has no backups of' install_on 3
 fails_with 'The cluster has not started' restreplicas cluster status
 
 step "One node restores the backups, and the others join it. The key in the safe's copy stays revoked"
-block docs/operate/backup-and-restore.md "With a cluster's folder" 1 | there 1
+block docs/operate/manual-setup.md "From a node's folder" 1 | there 1
 until_true 60 has_all_writes
 request https://10.0.0.1:8081/v1/books/edda
 has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }

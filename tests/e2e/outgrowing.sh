@@ -16,7 +16,7 @@ until_true 20 restreplicas import /tmp/orders.ndjson --to http://127.0.0.1:8080 
 
 step "A collection moves"
 here() { cat; }
-page docs/operate/scaling.md 'Moving a collection' 2 | tee /tmp/moved
+page docs/operate/move-a-collection.md 'Move a collection' 2 | tee /tmp/moved
 grep -q '^orders restreplicas-2$' compose/haproxy/clusters.map
 [[ $(curl -s http://127.0.0.1:8181/v1) == *'"name":"orders","count":1000'* ]]
 [[ $(curl -s http://127.0.0.1:8080/v1/orders?limit=1) == *'"title"'* ]]
@@ -31,8 +31,8 @@ as_postgres "$programs/initdb" --pgdata /tmp/postgresql --auth trust --encoding 
 as_postgres "$programs/postgres" -D /tmp/postgresql -k /run/postgresql -c listen_addresses= &
 until_true 30 as_postgres createuser --superuser root
 curl -sfo /dev/null -L -X PUT http://127.0.0.1:8081/v1/books/edda -H 'Content-Type: application/json' -d '{"title":"Edda","author":"Snorri"}'
-page docs/operate/scaling.md 'Migrating to PostgreSQL' 1
-page docs/operate/scaling.md 'Migrating to PostgreSQL' 2 | grep 'edda | Edda'
+page docs/operate/migrate-to-postgresql.md 'Migrate to PostgreSQL' 1
+page docs/operate/migrate-to-postgresql.md 'Migrate to PostgreSQL' 2 | grep 'edda | Edda'
 
 step "An export of what has changed"
 cd /tmp

@@ -2,7 +2,7 @@
 # TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
-# A node as a systemd service (docs/operate/manual-setup.md), and what its operators do (docs/operate/backup-and-restore.md).
+# A node as a systemd service, and what its operators do (docs/operate/manual-setup.md).
 
 installed
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
@@ -32,9 +32,9 @@ document() { curl -sfL -H "X-Api-Key: $RESTREPLICAS_API_KEY" "http://n1:8081/v1/
 until_true 30 document -X PUT -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 until_true 30 document # n1 may be a follower, and its backup and its disk must have the document
 
-step "docs/operate/backup-and-restore.md: a backup that only its owner reads"
+step "docs/operate/manual-setup.md: a backup that only its owner reads"
 cd ~
-page docs/operate/backup-and-restore.md 'A single backup'
+page docs/operate/manual-setup.md 'Download a single backup'
 [[ $(stat -c %a backup.db) == 600 ]]
 
 step "One command revokes a key on all nodes, after that backup"
@@ -43,21 +43,21 @@ until_true 30 leaver_gets 200 n1
 restreplicas key revoke leaver --nodes http://n1:8081 --file "$clone/keys.json"
 for node in n1 n2 n3; do leaver_gets 401 $node; done
 
-step "docs/operate/backup-and-restore.md: root recovers the disk that is left, and the service starts"
+step "docs/operate/manual-setup.md: root recovers the disk that is left, and the service starts"
 systemctl stop restreplicas
 stop "${others[@]}"
 here() { grep -v 'backup.db'; }
-page docs/operate/backup-and-restore.md 'From a disk or a file'
+page docs/operate/manual-setup.md 'From a disk or a file'
 systemctl start restreplicas
 until_true 180 document
 leaver_gets 401 n1
 
-step "docs/operate/backup-and-restore.md: root restores the backup, and the service starts"
+step "docs/operate/manual-setup.md: root restores the backup, and the service starts"
 systemctl stop restreplicas
 rm -r /var/lib/restreplicas/*
 install -g restreplicas -m 640 "$clone/keys.json.revoked" /etc/restreplicas/ # the installed keys.json still has the key
 here() { grep -v 'recover --data'; }
-page docs/operate/backup-and-restore.md 'From a disk or a file'
+page docs/operate/manual-setup.md 'From a disk or a file'
 systemctl start restreplicas
 until_true 180 document
 leaver_gets 401 n1
@@ -76,13 +76,13 @@ page docs/operate/manual-setup.md "The user's number"
 until_true 180 document
 [[ $(stat -c %u:%g /var/backups/restreplicas/log /etc/restreplicas/secret) == 1654:1654$'\n'0:1654 ]]
 
-step "docs/operate/multiple-clusters.md: the same unit as a template runs a node of a second cluster, which names the first"
+step "docs/operate/manual-setup.md: the same unit as a template runs a node of a second cluster, which names the first"
 cd "$clone"
-page docs/operate/multiple-clusters.md 'On machines' 1
+page docs/operate/manual-setup.md 'Multiple clusters' 1
 systemd-analyze verify /etc/systemd/system/restreplicas@restreplicas-2.service
-block docs/operate/multiple-clusters.md 'On machines' 2 >/etc/restreplicas/restreplicas-2/appsettings.json
-block docs/operate/multiple-clusters.md 'On machines' 3 >/etc/restreplicas/restreplicas-2/environment
-page docs/operate/multiple-clusters.md 'On machines' 4
+block docs/operate/manual-setup.md 'Multiple clusters' 2 >/etc/restreplicas/restreplicas-2/appsettings.json
+block docs/operate/manual-setup.md 'Multiple clusters' 3 >/etc/restreplicas/restreplicas-2/environment
+page docs/operate/manual-setup.md 'Multiple clusters' 4
 for i in 2 3; do
     (
         cd /etc/restreplicas/restreplicas-2

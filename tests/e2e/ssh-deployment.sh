@@ -15,7 +15,7 @@ step "One machine gets the program and its node"
 for i in 1 2 3; do boot_with_ssh $i; done
 cd "$(mktemp -d)" || exit
 here() { sed 's/ n2=.* n3=[^ ]*//; s,s3://bucket/shop,/mnt/backups,'; }
-prints 'n1: up to date.' page docs/operate/deployment.md Deployment 1
+prints 'n1: up to date.' page docs/operate/deploy.md 'Deploy a new cluster' 1
 cd shop || exit
 fails_with 'name it with --program' restreplicas cluster deploy
 request -X PUT https://10.0.0.1:8081/v1/books/edda --json '{}'

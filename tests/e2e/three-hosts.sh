@@ -2,7 +2,7 @@
 # TIER Extended
 # LIMIT 2400
 source tests/e2e/lib.bash
-# 'cluster deploy', as the README and docs/operate/deployment.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
+# 'cluster deploy', as the README and docs/operate/deploy.md tell it, on machines with a real systemd, sshd and sudo. Machine 5 is the balancer.
 
 publish=$(block docs/start/installation.md 'Single file' | grep ^dotnet)
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$publish"
@@ -59,17 +59,17 @@ prints 'n2: up to date.' restreplicas cluster deploy
 [[ $(</tmp/printed) != *Chang* ]]
 prints 'the folder adds: orders.' page docs/operate/security.md 'API keys' 1
 accepted_by orders "${all[@]}"
-prints '"items"' page docs/operate/security.md 'API keys' 2
+prints '"items"' page docs/operate/security.md 'API keys' 3
 prints 'Certificates: tls.pem.' page docs/operate/security.md 'Renewing certificates'
 cmp n1/tls.pem "$hosts/1/etc/restreplicas/tls.pem"
 [[ $(processes 1 2 3) == "$before" ]]
 
 step "A setting: the dry run changes no machine, and the leader is last"
 restreplicas cluster transfer n1
-sed -i "s/\"Documents\": {/& $(block docs/operate/deployment.md Settings 1)/" cluster.json
-[[ $(page docs/operate/deployment.md 'Deploying a change' 1) == "$(block docs/operate/deployment.md 'Deploying a change' 2)"* ]]
+sed -i "s/\"Documents\": {/& $(block docs/operate/deploy.md 'Change a setting' 1)/" cluster.json
+[[ $(page docs/operate/deploy.md 'Deploy a change' 1) == "$(block docs/operate/deploy.md 'Deploy a change' 2)"* ]]
 [[ $(processes 1 2 3) == "$before" ]]
-prints 'n1: up to date.' page docs/operate/deployment.md Settings 2
+prints 'n1: up to date.' page docs/operate/deploy.md 'Change a setting' 2
 [[ $(grep ^Changing /tmp/printed | tail -1) == 'Changing n1.' ]]
 until_true 30 is_well
 
@@ -107,7 +107,7 @@ accepted_by urgent 10.0.0.1 10.0.0.2
 on 3 systemctl start sshd
 
 step "A voter is added, and the machine that was down catches up"
-prints 'n4 is a voter.' page docs/operate/scaling.md 'Adding a node' 1
+prints 'n4 is a voter.' page docs/operate/add-or-remove-a-node.md 'Add a node' 1
 accepted_by urgent "${all[@]}" 10.0.0.4
 install_balancer
 until_true 60 is_well
@@ -117,8 +117,8 @@ cp ../restreplicas ../other
 printf '\267' | dd of=../other bs=1 seek=18 conv=notrunc
 fails_with 'is for aarch64' restreplicas cluster deploy --program ../other
 cp --remove-destination "$clone/artifacts/newer-file/restreplicas" ..
-prints 'Program: 9.0.0 in place of' page docs/operate/upgrades.md Upgrades 1
-prints 'all nodes have 9.0.0' page docs/operate/upgrades.md Upgrades 2
+prints 'Program: 9.0.0 in place of' page docs/operate/upgrade.md 'Upgrade the cluster' 3
+prints 'all nodes have 9.0.0' page docs/operate/upgrade.md 'Upgrade the cluster' 7
 fails_with 'this program is older' "$clone/artifacts/linux-x64/restreplicas" cluster deploy --replace
 
 step "Another address for SSH, with a password for sudo"

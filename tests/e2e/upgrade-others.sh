@@ -3,7 +3,7 @@
 # LIMIT 5400
 source tests/e2e/lib.bash
 source tests/e2e/upgrade.bash
-# docs/operate/upgrades.md, from the releases between the oldest and the newest, and the checks that need their builds.
+# docs/operate/upgrade.md, from the releases between the oldest and the newest, and the checks that need their builds.
 
 for released in 22a29c6 ad9369c 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175 1b186caa; do upgrade_from $released; done
 grow_with 1b186caa
