@@ -1,9 +1,11 @@
+using RestReplicas.Api.OpenApi;
+
 namespace RestReplicas.Api.Swagger;
 
 /// <summary>
-/// Rewrites the OpenAPI document for Swagger UI: groups and orders the operations as <see cref="PageOutline"/> says, and moves their
-/// <see cref="SharedParts"/> to the introduction. The other documents cannot do that, because generated clients depend on their tags
-/// and responses.
+/// Rewrites the OpenAPI document for Swagger UI: groups and orders the operations as <see cref="PageOutline"/> says, adds their rare cases,
+/// and moves their <see cref="SharedParts"/> to the introduction. The other documents cannot do that, because generated clients depend on
+/// their tags and responses.
 /// </summary>
 internal static class PageDocument
 {
@@ -23,11 +25,23 @@ internal static class PageDocument
         foreach (var operation in operations)
         {
             Place(operation);
+            AddRareCases(operation);
             shared.RemoveFrom(operation);
         }
     }
 
     private static JsonObject Tag(PageOutline.Group group) => new() { ["name"] = group.Name, ["description"] = group.Description };
+
+    /// <summary>Adds Markdown that is folded until the reader opens it.</summary>
+    private static void AddRareCases(JsonNode operation)
+    {
+        var cases = RareCase.Of((string)operation["operationId"]!).Select(rare => $"**{rare.Title}**\n\n{rare.TextWithoutLinks}").ToList();
+        if (cases is not [])
+        {
+            string[] blocks = [$"{operation["description"]}", "<details><summary>Rare cases</summary>", .. cases, "</details>"];
+            operation["description"] = string.Join("\n\n", blocks);
+        }
+    }
 
     private static void Place(JsonNode operation)
     {

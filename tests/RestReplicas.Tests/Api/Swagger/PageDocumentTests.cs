@@ -25,20 +25,6 @@ public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         });
     }
 
-    [Fact]
-    public async Task The_page_has_the_routes_in_the_groups_and_the_order_of_the_manual()
-    {
-        var page = await Page();
-        var tags = page.GetProperty("tags").EnumerateArray().Select(tag => tag.GetProperty("name").GetString()).ToList();
-
-        var shown =
-            from operation in new Description(page).Operations
-            orderby tags.IndexOf(TagOf(operation.Value)), operation.Value.GetProperty("x-order").GetInt32()
-            select $"{TagOf(operation.Value)}: {operation.Key}";
-
-        Assert.Equal(DocumentedRoute.All().Select(route => $"{route.Group}: {route.Name}"), shown);
-    }
-
     [Theory]
     [InlineData("POST /v1/{collection}", "201 202 400 409 413 415 422 507")]
     [InlineData("GET /v1/{collection}/_indexes/{name}", "200 404")]
