@@ -119,6 +119,8 @@ public sealed record BatchBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);
 
 /// <param name="Status">The status that the operation would have had as a single request.</param>
+/// <param name="Collection">The document's collection.</param>
+/// <param name="Id">The document's id.</param>
 /// <param name="Version">The document's new version; null if it was deleted.</param>
 /// <param name="Document">The stored document; only with Prefer: return=representation.</param>
 public sealed record BatchResultBody(

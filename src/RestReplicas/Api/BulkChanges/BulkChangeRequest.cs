@@ -88,9 +88,11 @@ public sealed record BulkChangeRequest(
 /// <summary>The response to a change of all documents that match filters.</summary>
 public sealed record BulkChangeBody
 {
+    /// <summary>The number of documents that were deleted; only for a deletion.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Deleted { get; init; }
 
+    /// <summary>The number of documents that were changed; only for a patch.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Patched { get; init; }
 
@@ -104,6 +106,7 @@ public sealed record BulkChangeBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnfitDocument>? UnfitDocuments { get; init; }
 
+    /// <summary>The number of documents that were restored; only for a restore.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Restored { get; init; }
 

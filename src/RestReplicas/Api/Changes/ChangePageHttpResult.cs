@@ -106,6 +106,8 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
     };
 }
 
+/// <param name="Collection">The document's collection.</param>
+/// <param name="Id">The document's id.</param>
 /// <param name="Kind"><c>created</c>, <c>replaced</c> or <c>deleted</c>.</param>
 /// <param name="Version">The document's new version; for a deleted one, the position of its deletion.</param>
 /// <param name="UpdatedAt">When the change was written, by the cluster's clock.</param>

@@ -5,8 +5,12 @@ namespace RestReplicas.Api.Cluster;
 /// <param name="Cluster">The cluster's id; null if it is not bootstrapped yet.</param>
 /// <param name="Node">The node that responds.</param>
 /// <param name="Leader">The name of the leader; null if none of the nodes that responded leads.</param>
+/// <param name="LeaderUrl">The leader's public URL; null without a leader.</param>
+/// <param name="Term">The leader's term, which rises with each election; null without a leader.</param>
+/// <param name="Voters">The number of voters.</param>
 /// <param name="Quorum">Whether a majority of the voters responds.</param>
 /// <param name="Tolerates">The number of voters that may still fail before writes stop.</param>
+/// <param name="Nodes">The voters and the learners.</param>
 public sealed record ClusterBody(
     string? Cluster,
     string Node,

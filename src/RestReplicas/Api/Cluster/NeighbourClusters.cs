@@ -82,8 +82,10 @@ public sealed class NeighbourClusters(ClusterOptions cluster, NodeCredentials cr
 }
 
 /// <summary>Another cluster on these machines (<c>Cluster:Neighbours</c>).</summary>
+/// <param name="Name">The neighbour's <c>Cluster:Name</c>.</param>
 /// <param name="Url">The URL of the neighbour's node on this machine.</param>
 /// <param name="Leader">The name of the neighbour's leader; null if none is known. Nodes on one machine have the same name.</param>
+/// <param name="LeaderUrl">The public URL of the neighbour's leader; null if none is known.</param>
 public sealed record NeighbourCluster(string Name, string Url, string? Leader = null, string? LeaderUrl = null)
 {
     /// <summary>The address at which the leader was last found.</summary>

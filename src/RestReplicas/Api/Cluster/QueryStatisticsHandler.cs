@@ -70,14 +70,21 @@ public sealed class QueryStatisticsHandler(QueryStatistics statistics, DocumentR
 }
 
 /// <summary>The queries that one node has run.</summary>
+/// <param name="Node">The node that responds.</param>
 /// <param name="Since">The time when the node began to count.</param>
+/// <param name="Items">The kinds of queries, the costliest first.</param>
 public sealed record QueryShapesBody(string Node, DateTimeOffset Since, IReadOnlyList<QueryShapeItem> Items);
 
 /// <summary>The totals of all queries that differ only in their values.</summary>
+/// <param name="Collection">The collection that the queries read.</param>
+/// <param name="FilteredBy">The paths in their filters.</param>
+/// <param name="SortedBy">The paths by which they sort.</param>
+/// <param name="GroupedBy">The paths by which they group.</param>
 /// <param name="Index">The indexes that the queries used; null if they used none.</param>
 /// <param name="Key">The name of the API key; null without one.</param>
 /// <param name="Count">The number of requests.</param>
 /// <param name="TotalMs">The time for which the queries ran, in milliseconds.</param>
+/// <param name="DocumentsRead">The number of documents that the queries read together.</param>
 /// <param name="SuggestedIndexes">Indexes that do not exist, and would serve these queries.</param>
 public sealed record QueryShapeItem(
     string Collection,
@@ -92,4 +99,6 @@ public sealed record QueryShapeItem(
     IReadOnlyList<SuggestedIndex> SuggestedIndexes);
 
 /// <summary>The name and the paths for a new index.</summary>
+/// <param name="Name">A name for the index.</param>
+/// <param name="Paths">The paths to index, in this order.</param>
 public sealed record SuggestedIndex(string Name, IReadOnlyList<string> Paths);

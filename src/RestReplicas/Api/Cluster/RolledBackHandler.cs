@@ -33,9 +33,11 @@ public static class RolledBackHandler
 }
 
 /// <summary>The writes that were rolled back on a node.</summary>
+/// <param name="Items">The writes, the newest first.</param>
 /// <param name="More">Whether there are older writes.</param>
 public sealed record RolledBackBody(IReadOnlyList<RolledBackItem> Items, bool More);
 
+/// <param name="Position">The position that the write had in the log.</param>
 /// <param name="Timestamp">When the write's leader accepted it, by the leader's clock.</param>
 /// <param name="Changes">The changes of the write, with the documents' bodies as strings.</param>
 public sealed record RolledBackItem(string Position, DateTimeOffset Timestamp, IReadOnlyList<object> Changes);

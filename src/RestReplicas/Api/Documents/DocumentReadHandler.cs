@@ -150,6 +150,7 @@ public sealed class DocumentReadHandler(
 }
 
 /// <summary>The response to <c>GET /v1</c>.</summary>
+/// <param name="Collections">The collections, with the numbers of their documents.</param>
 public sealed record CollectionsBody(IReadOnlyList<CollectionCount> Collections);
 
 /// <param name="Name">The collection.</param>

@@ -19,9 +19,11 @@ public sealed record IndexPath(
     IReadOnlyDictionary<string, JsonElement>? Filter = null);
 
 /// <summary>The response to <c>GET /v1/{collection}/_indexes</c>.</summary>
+/// <param name="Indexes">The indexes of the collection.</param>
 public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
 
 /// <summary>An index.</summary>
+/// <param name="Name">The index's name.</param>
 /// <param name="Path">The first of its paths.</param>
 /// <param name="Version">The position of the write that defined it.</param>
 /// <param name="State">

@@ -162,12 +162,15 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
 }
 
 /// <summary>A page of documents.</summary>
+/// <param name="Items">The matching documents of this page.</param>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 /// <param name="Count">With <c>Prefer: count=exact</c>: how many documents match, on all pages.</param>
 /// <param name="CountIsExact">False if there may be more, because the query's time was over.</param>
 /// <param name="Hint">Why the page may be empty or in an unexpected order, and what to write instead.</param>
 public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long? Count, bool? CountIsExact, string? Hint);
 
+/// <param name="Id">The document's id.</param>
+/// <param name="Version">The document's version, which is the position of its last write.</param>
 /// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
 /// <param name="Document">The document, byte for byte.</param>
 /// <param name="ExpiresAt">When the document expires; null if never.</param>

@@ -6,19 +6,25 @@ namespace RestReplicas.Replication.Peers;
 /// The status that a node reports, to its peers and in <c>GET /cluster</c>. Positions are written as <c>term.index</c>. A member is null if
 /// it does not apply to the node, or if the node did not answer.
 /// </summary>
+/// <param name="Name">The node's name.</param>
 public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
 {
+    /// <summary>The node's role, such as <c>leader</c>, <c>follower</c> or <c>learner</c>.</summary>
     public string? Role { get; init; }
 
     /// <summary>Whether the node leads, and has applied the first entry of its term.</summary>
     public bool? Serving { get; init; }
 
+    /// <summary>The id of the node's data directory. A node that starts with an empty directory gets a new id.</summary>
     public string? Disk { get; init; }
 
+    /// <summary>The highest term that the node has seen.</summary>
     public long? Term { get; init; }
 
+    /// <summary>The URL at which clients reach the node.</summary>
     public string? PublicUrl { get; init; }
 
+    /// <summary>The URL at which the other nodes reach the node.</summary>
     public string? PeerUrl { get; init; }
 
     /// <summary>The last position in the node's log.</summary>
@@ -53,6 +59,7 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>Whether the node is stopping.</summary>
     public bool? Draining { get; init; }
 
+    /// <summary>The node's last serious error since its start; null if there was none.</summary>
     public string? LastError { get; init; }
 
     /// <summary>Why the node's last campaign failed, or why it stepped down.</summary>

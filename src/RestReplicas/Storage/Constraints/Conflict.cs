@@ -1,6 +1,7 @@
 namespace RestReplicas.Storage.Constraints;
 
 /// <summary>A document that cannot be written, because it would break a unique index.</summary>
+/// <param name="Id">The document's id.</param>
 /// <param name="Index">The name of the index.</param>
 /// <param name="Holder">The id of the other document with the value; null if the document has too many values.</param>
 public sealed record Conflict(string Id, string Index, string? Holder)
