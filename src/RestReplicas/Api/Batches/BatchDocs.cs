@@ -21,6 +21,7 @@ public static class BatchDocs
         + "Each document may occur only once. If one operation fails, nothing is changed. "
         + "In the problem, 'operation' is its index, from 0, and 'path' points to it in the body.")
     {
+        Scope = "write (and read for an operation with `where`; for a check, read alone is enough)",
         Parameters = [.. SharedDocs.WriteParameters, SharedDocs.BodyCoding, SharedDocs.Actor],
         Bodies =
         [
@@ -89,6 +90,7 @@ public static class BatchDocs
 public sealed record BatchToRun(IReadOnlyList<BatchToRunOperation> Operations);
 
 /// <param name="Op">put, post, patch, delete or check.</param>
+/// <param name="Collection">The document's collection.</param>
 /// <param name="Id">The document's id. Not for post, which generates one.</param>
 /// <param name="Document">For put and post: a JSON object, stored byte for byte.</param>
 /// <param name="Patch">For patch: an object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>

@@ -32,6 +32,7 @@ public static class BulkChangeDocs
         + "unless `keep=indexes` is given. A filter that selects all documents because none has its field is refused, "
         + "unless `all=true` is also given.")
     {
+        Scope = "write (and read, if the request has filters)",
         Parameters =
         [
             .. Parameters,
@@ -67,6 +68,7 @@ public static class BulkChangeDocs
         + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its field is "
         + "refused, unless the patch sets that field or `all=true` is also given.")
     {
+        Scope = SharedDocs.ReadAndWrite,
         Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange],
         Bodies = DocumentDocs.Patch.Bodies,
         Responses =
@@ -89,6 +91,7 @@ public static class BulkChangeDocs
         Summary = "Delete the documents that match a query in JSON",
         Description = "The documents are deleted in steps, and each step is atomic. Indexes are kept. "
             + "Without a filter, or with one that holds only because no stored value is of its kind, the body needs `\"all\": true`.",
+        Scope = SharedDocs.ReadAndWrite,
         Parameters = [.. Serving, SharedDocs.BodyCoding, SharedDocs.Actor],
         Bodies = [SharedDocs.Query(typeof(DeleteQuery), $"{{{WhereOfChange}}}")],
         Problems = [.. Delete.Problems, .. SharedDocs.QueryProblems],

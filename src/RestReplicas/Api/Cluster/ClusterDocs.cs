@@ -23,22 +23,7 @@ public static class ClusterDocs
         "The status of every node",
         "Asks each node for its status. A node that does not respond within a second is listed as unreachable.")
     {
-        Responses =
-        [
-            new(200, "The nodes, in the order of their names.", """
-                {"cluster":"5f0c…","name":"restreplicas","node":"n2","leader":"n1","leaderUrl":"http://127.0.0.1:8081","term":7,
-                 "voters":3,"quorum":true,"tolerates":1,"level":2,"nextLevel":null,
-                 "nodes":[{"name":"n1","reachable":true,"voter":true,"lagEntries":0,"lagMs":12.5,"role":"leader","serving":true,
-                  "disk":"3625ba3b81594476931a68921fe79210","term":7,"publicUrl":"http://127.0.0.1:8081","peerUrl":"http://127.0.0.1:9081",
-                  "last":"7.48213","saved":48213,"commit":48213,"applied":"7.48213",
-                  "logFrom":40960,"digest":{"index":48213,"version":1,"sum":"9f2c4b0e6a1d8357c0e4f7a29b6d1e38"},"damage":null,
-                  "storageLow":false,"lease":"held","draining":false,"lastError":null,
-                  "lastRefusal":null,"configuredVoters":["n1","n2","n3"],
-                  "backup":{"name":"restreplicas-20261221T000004Z-7.48190.db","at":"2026-12-21T00:00:04Z","checkedAt":null,
-                  "restorableUntil":"2026-12-21T18:26:10Z"},"handedOver":null}],
-                 "neighbours":[{"name":"restreplicas-2","url":"http://127.0.0.1:8182","leader":"n3","leaderUrl":"http://127.0.0.1:8183"}]}
-                """, typeof(ClusterBody)),
-        ],
+        Responses = [new(200, "The nodes, in the order of their names.", ClusterExample.Json, typeof(ClusterBody))],
     };
 
     public static readonly RouteDocs Events = new(
@@ -124,7 +109,7 @@ public static class ClusterDocs
             "End an upgrade",
             "Turns on a new release's features once all nodes run it. They then write data that earlier releases cannot read, "
             + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not respond."),
-        new(200, "The upgrade is finished.", """{"position":"7.48214","level":2}""", typeof(LevelBody)),
+        new(200, "The upgrade is finished.", """{"position":"7.48214","level":8}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",
         NotInTime);
@@ -163,7 +148,11 @@ public static class ClusterDocs
         ],
         Responses =
         [
-            new(200, "The node uses the copy.", """{"node":"n2","bytesBefore":912000000,"bytesAfter":148000000}""", typeof(CompactionBody)),
+            new(
+                200,
+                "The node uses the copy.",
+                """{"node":"full-node","bytesBefore":912000000,"bytesAfter":148000000}""",
+                typeof(CompactionBody)),
         ],
         Problems =
         [

@@ -22,6 +22,7 @@ public static class RevocationDocs
         "Revokes the keys of a name, or those with the given hashes, on all nodes. That cannot be undone, not even by a restore. "
         + "The request needs another key, which has all four scopes.")
     {
+        Scope = "read, write, monitor and admin",
         Bodies = [new(RequestBodyReader.MediaType, "A name, hashes, or both.", """{"name":"leaked-key"}""", typeof(KeysToRevoke))],
         Responses =
         [

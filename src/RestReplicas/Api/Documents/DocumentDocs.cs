@@ -14,7 +14,8 @@ public static class DocumentDocs
     private const string UpdateExample = """{"$inc":{"pages":1}}""";
     private const string MergeExample = """{"pages":301,"draft":null}""";
 
-    private const string WrittenExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
+    private const string WrittenExample = """{"id":"edda","version":"7.48213"}""";
+    private const string CreatedExample = """{"id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"}""";
     private const string Document = """{"title":"Edda","author":"Snorri","pages":300}""";
 
     private static readonly BodyDocs DocumentToSend = new(
@@ -54,7 +55,7 @@ public static class DocumentDocs
             new(
                 200,
                 "The state of the write.",
-                """{"position":"7.48213","state":"committed","outcome":{"status":201,"id":"edda","version":"7.48213","type":null"""
+                """{"position":"1.2","state":"committed","outcome":{"status":201,"id":"edda","version":"1.2","type":null"""
                 + ""","current":null},"outcomeKept":true}""",
                 typeof(PositionBody)),
         ],
@@ -72,7 +73,7 @@ public static class DocumentDocs
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
-        Responses = [Written(201, "Stored.", WrittenExample, Location, ETag, Preference, Hint), Accepted(WrittenExample, Preference)],
+        Responses = [Written(201, "Stored.", CreatedExample, Location, ETag, Preference, Hint), Accepted(CreatedExample, Preference)],
         Problems = [.. UnconditionalProblems, .. BodyProblems, .. ConstraintProblems],
     };
 

@@ -14,6 +14,7 @@ public static class ErasureDocs
         "Erases all earlier versions of each document that has a matching version on any node, also of deleted documents. "
         + "Current documents stay, so delete them first. This cannot be undone: try it with `preview`.")
     {
+        Scope = SharedDocs.ReadAndWrite,
         Parameters =
         [
             .. BulkChangeDocs.DeleteWhere.Parameters.Where(each => each != SharedDocs.Actor && each.Name != IdempotencyKeyHeader.Name),

@@ -16,6 +16,7 @@ public static class FirstMatchDocs
         + "documents while there are enough, so this can take jobs from a queue. With `\"upsert\": true`, a missing document is created. "
         + "Then `where` must name one `.id`, or the values of a unique index.")
     {
+        Scope = SharedDocs.ReadAndWrite,
         Parameters =
         [
             SharedDocs.Collection, SharedDocs.CommittedAcks, .. SharedDocs.WriteParameters[1..^1], SharedDocs.BodyCoding, SharedDocs.Actor,

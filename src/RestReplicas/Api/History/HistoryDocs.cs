@@ -62,6 +62,7 @@ public static class HistoryDocs
         + "The query is in the body or in the URL, never in both. It needs the time: `at` in the body, or `.at` in the URL. "
         + "To undo one bulk change, batch or restore, send its Replica-Request as `request` or `.request` in place of a time.")
     {
+        Scope = ReadAndWrite,
         Parameters =
         [
             .. BulkChangeDocs.Delete.Parameters.Where(
@@ -119,9 +120,11 @@ public sealed record RestoreQuery(
     string? Request = null);
 
 /// <summary>A page of the versions of a document.</summary>
+/// <param name="Items">The versions, the newest first.</param>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 public sealed record VersionsBody(IReadOnlyList<VersionItem> Items, string? Next);
 
+/// <param name="Version">The position of the write that stored this version.</param>
 /// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
 /// <param name="Until">The time when the version was replaced or deleted; null for the present one.</param>
 /// <param name="Document">The document as it was stored, byte by byte.</param>

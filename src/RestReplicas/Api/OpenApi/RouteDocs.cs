@@ -1,3 +1,4 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 
 namespace RestReplicas.Api.OpenApi;
@@ -33,6 +34,12 @@ public sealed record RouteDocs(string Id, string Summary, string Description)
 
     /// <summary>Whether the route neither uses nor updates the session cookie.</summary>
     public bool IsOutOfSession { get; init; }
+
+    /// <summary>The scopes in words, if the handler demands more than the route's <see cref="KeyRequirement"/>.</summary>
+    public string? Scope { get; init; }
+
+    /// <summary>Returns the scopes that an API key needs, in words; null if the route needs no key.</summary>
+    public string? DescribeScope(KeyRequirement? requirement) => Scope ?? requirement?.Scopes.ToWords();
 }
 
 /// <param name="In"><c>query</c>, <c>header</c>, <c>path</c> or <c>cookie</c>.</param>

@@ -10,6 +10,9 @@ internal static class SharedDocs
 {
     public const string PositionPattern = @"^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)$";
 
+    /// <summary>The scopes of a write by a filter. Its result tells what the documents contain.</summary>
+    public const string ReadAndWrite = "read and write";
+
     public static readonly Position Sample = new(new(7), 48213);
 
     public static readonly ParameterDocs Collection = new(

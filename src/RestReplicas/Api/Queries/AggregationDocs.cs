@@ -60,8 +60,7 @@ public static class AggregationDocs
                 + "'skipped' counts the documents that have no number at a path, or one with more than 400 digits "
                 + "before or after the point. "
                 + "'hint' may say why there are no groups or numbers.",
-                """{"items":[{"by":{"date":"2026-12","status":"paid"},"count":312,"sum":{"price":34320.50},"max":{"price":149}"""
-                + ""","avg":{"price":110.711290322580645161},"skipped":{"price":2}}],"next":null}""",
+                """{"items":[{"by":{},"count":2,"sum":{"pages":550}}],"next":null}""",
                 typeof(AggregationBody)),
         ],
         Headers = [QueryDocs.Cost with { On = [200, 422, 429] }, AtHeader with { On = [200, 422] }],
@@ -81,6 +80,13 @@ public static class AggregationDocs
         Description = $"{Get.Description} This is a read: any node responds, and it can be repeated.",
         Parameters = [Collection, .. QueryDocs.TimedParameters, BodyCoding],
         Bodies = [Query(typeof(AggregationQuery), """{"where":{"pages":{"$gte":100}},"group":["author"],"avg":["pages"]}""")],
+        Responses =
+        [
+            Get.Responses[0] with
+            {
+                Example = """{"items":[{"by":{"author":"Snorri"},"count":2,"sum":{"pages":550},"avg":{"pages":275}}],"next":null}""",
+            },
+        ],
         Problems = [.. Get.Problems, .. QueryProblems],
     };
 }

@@ -18,7 +18,7 @@ internal static class PageOutline
 
     public const string KeyNeeded = "This cluster needs an API key: click **Authorize** first.";
 
-    /// <summary>The groups of docs/reference/routes.md. An example may need what an example above it has created.</summary>
+    /// <summary>The groups, also of the manual's reference. An example may need what an example above it has created.</summary>
     public static readonly Group[] Groups =
     [
         new(

@@ -55,7 +55,7 @@ public sealed class RouteOperationFilter(DocumentedLimits limits, AccessOptions 
         {
             docs = docs with
             {
-                Description = $"{docs.Description} The key needs the scope {keyScopes}.",
+                Description = $"{docs.Description} The key needs the scope {docs.DescribeScope(requirement)}.",
                 Problems = [.. docs.Problems, Problems.KeyRequired(wasSent: false), Problems.MissingScope("shop", keyScopes)],
             };
         }
