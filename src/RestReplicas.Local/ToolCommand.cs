@@ -20,7 +20,7 @@ internal static class ToolCommand
     /// <summary>Keeps the public ports of the last cluster below the peer ports of the first.</summary>
     private const int MaxClusters = 9;
 
-    private const string Examples = """
+    internal const string Examples = """
         Examples:
           restreplicas                                    three replicas, their own Redis, data kept under ./data
           restreplicas --fresh                            the same, but removes existing data first
@@ -116,7 +116,7 @@ internal static class ToolCommand
         }
     }
 
-    private static RootCommand CreateRootCommand()
+    internal static RootCommand CreateRootCommand()
     {
         var root = new RootCommand("Starts a cluster of RestReplicas on this machine and stops it again on Ctrl-C.")
         {

@@ -1,16 +1,14 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.Configuration;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.OpenApi;
-using RestReplicas.Configuration.Loading;
 using RestReplicas.Telemetry;
 using RestReplicas.Tests.Api.Access;
 using RestReplicas.Tests.Api.Swagger;
 
 namespace RestReplicas.Tests.Manual;
 
-/// <summary>The reference pages have what the code has, and nothing else. CommandPageTests does the same for commands.</summary>
+/// <summary>The reference pages that are written by hand have what the code has, and nothing else.</summary>
 [Tier(Tier.Full)]
 public sealed partial class ReferenceTests : FolderTest
 {
@@ -31,43 +29,6 @@ public sealed partial class ReferenceTests : FolderTest
         AssertSame(inRequests, Column(page, "Request headers", 0));
         AssertSame(inResponses, Column(page, "Response headers", 0));
     }
-
-    [Fact]
-    public async Task The_documented_routes_have_the_parameters_and_statuses_of_the_OpenAPI_document()
-    {
-        await using var node = await StartWithAllFeatures();
-        var description = await Description.Of(node);
-        var routes = DocumentedRoute.All().ToList();
-
-        var described = description.Operations.Keys.Where(route => route.Split(' ')[0] is not ("HEAD" or "OPTIONS"));
-        AssertSame(described, routes.Select(route => route.Name));
-        AssertSame(routes.SelectMany(route => route.Parameters), DocumentedRoute.ExplainedParameters());
-        Assert.All(routes, route =>
-        {
-            var operation = description.Operations[route.Name];
-            var parameters = Description.Parameters(operation)
-                .Where(parameter => parameter.GetProperty("in").GetString() == "query")
-                .Select(parameter => parameter.GetProperty("name").GetString()!);
-            var statuses = description.Responses(operation).Select(response => response.Status).Where(status => status[0] == '2');
-
-            Assert.Equal(parameters.Order(), route.Parameters.Order());
-            Assert.Equal(statuses.Order(), route.Statuses);
-        });
-    }
-
-    [Fact]
-    public void The_documented_routes_have_the_scopes_that_a_node_demands() => Assert.All(DocumentedRoute.All(), route =>
-    {
-        var scopes = KeyTableTests.Table.First(row => row.Route == route.Name).Scopes;
-        var expected = scopes switch
-        {
-            "" => "none",
-            "both" => "read and write",
-            "read write" => "read or write",
-            _ => scopes,
-        };
-        Assert.Equal(expected, route.Scope);
-    });
 
     [Fact]
     public async Task The_documented_metrics_match_the_metrics_of_a_node()
@@ -100,23 +61,6 @@ public sealed partial class ReferenceTests : FolderTest
     }
 
     [Fact]
-    public void The_documented_settings_and_defaults_match_the_code()
-    {
-        // SettingsTests compares the defaults in this file with those in the code.
-        var file = new ConfigurationBuilder().AddJsonFile(ManualPage.InRepository("appsettings.json")).Build();
-        var keys = typeof(Settings).GetProperties().SelectMany(section => section.PropertyType.GetProperties()
-            .Where(setting => setting.SetMethod is not null)
-            .Select(setting => $"{section.Name}:{setting.Name}"));
-
-        var page = new ManualPage("docs/reference/settings.md");
-        var documented = from section in page.Headings.Skip(1)
-                         from row in page.Rows(section)
-                         select $"{section}:{row[0].Trim('`')}={AsInSettingsFile(row[1])}";
-
-        AssertSame(keys.Select(key => $"{key}={file[key]}"), documented);
-    }
-
-    [Fact]
     public async Task The_documented_problem_types_match_the_code_and_the_HAProxy_configuration()
     {
         await using var node = await StartWithAllFeatures();
@@ -136,55 +80,6 @@ public sealed partial class ReferenceTests : FolderTest
         Assert.Empty(problems.Except(pairs));
         AssertSame(problems.Select(problem => problem.Split(' ')[1]), rows.SelectMany(row => ManualPage.CodeIn(row[1])));
     }
-
-    [Fact]
-    public void Every_route_that_needs_an_API_key_is_documented_under_its_scope()
-    {
-        var inCode = KeyTableTests.Table.Where(row => row.Scopes != "").Select(row => $"{TitleOf(row.Scopes)}: {row.Route}");
-        var onPage = from row in new ManualPage("docs/operate/security.md").Rows("Scopes")
-                     from route in RoutesIn(row[1])
-                     select $"{row[0]}: {route}";
-
-        // The table of keys has one row for this route: the deletion of all documents.
-        AssertSame(inCode.Append($"{TitleOf("both")}: DELETE /v1/{{collection}}"), onPage);
-
-        static string TitleOf(string scopes) => scopes switch
-        {
-            "both" => "`read` and `write`, both",
-            "all" => "`admin`, with the three others",
-            "read write" => "`read` or `write`",
-            _ => $"`{scopes}`",
-        };
-    }
-
-    /// <summary>Turns a default such as "1 MiB" or "5 s" into the form that appsettings.json has.</summary>
-    private static string AsInSettingsFile(string shown)
-    {
-        if (shown.Split(' ') is not [var digits, var unit])
-        {
-            return shown.Trim('`');
-        }
-
-        var number = long.Parse(digits, CultureInfo.InvariantCulture);
-        return unit switch
-        {
-            "KiB" => $"{number << 10}",
-            "MiB" => $"{number << 20}",
-            "GiB" => $"{number << 30}",
-            "ms" => $"00:00:00.{number:000}",
-            "s" => $"00:00:{number:00}",
-            "min" => $"00:{number:00}:00",
-            "day" or "days" => $"{number}.00:00:00",
-            _ => shown,
-        };
-    }
-
-    /// <summary>Returns each method with each path that follows it, as in "`PUT` and `DELETE /a`" or "`GET` of `/a`, `/b`".</summary>
-    private static IEnumerable<string> RoutesIn(string cell) =>
-        from match in MethodsAndPaths().Matches(string.Join(' ', ManualPage.CodeIn(cell)))
-        from method in match.Groups["method"].Captures
-        from path in match.Groups["path"].Captures
-        select $"{method.Value} {path.Value.Split('?')[0]}";
 
     private static IEnumerable<string> Column(ManualPage page, string heading, int column) =>
         page.Rows(heading).SelectMany(row => ManualPage.CodeIn(row[column]));
@@ -206,9 +101,6 @@ public sealed partial class ReferenceTests : FolderTest
         var type = constant.Success ? typeof(Problems).GetField(constant.Value)!.GetValue(null) : match.Groups["type"].Value;
         return $"{match.Groups["status"].Value} {type}";
     }
-
-    [GeneratedRegex(@"(?:(?<method>[A-Z]+) )+(?:(?<path>/\S*) ?)+")]
-    private static partial Regex MethodsAndPaths();
 
     [GeneratedRegex(@"- alert: (?<name>\w+)")]
     private static partial Regex Alert();

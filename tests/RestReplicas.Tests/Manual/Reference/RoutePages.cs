@@ -1,0 +1,159 @@
+using RestReplicas.Api.OpenApi;
+
+namespace RestReplicas.Tests.Manual.Reference;
+
+/// <summary>Makes the reference of the routes: an index, and a page for each group of Swagger UI.</summary>
+/// <param name="api">The OpenAPI document of Swagger UI.</param>
+internal sealed partial class RoutePages(List<Route> routes, JsonNode api)
+{
+    private const string Index = "docs/reference/routes.md";
+
+    /// <summary>The parameters that the index explains once.</summary>
+    private static readonly ParameterDocs[] Common =
+        [SharedDocs.Collection, SharedDocs.Id, .. SharedDocs.ReadParameters, .. SharedDocs.WriteParameters, SharedDocs.Actor];
+
+    private readonly SchemaFields _fields = new(api["components"]!["schemas"]!);
+
+    public IEnumerable<GeneratedPage> Generate() => routes.GroupBy(route => route.Page).Select(GenerateGroup).Prepend(GenerateIndex());
+
+    private static string LinkTo(Route route, string heading, string page) =>
+        $"{(route.Page == page ? "" : MarkdownText.LinkTo(route.Page, page))}#{MarkdownText.AnchorOf(heading)}";
+
+    private static JsonNode? FindParameter(Route route, ParameterDocs docs) =>
+        route.Operation["parameters"]?.AsArray().FirstOrDefault(parameter => (string?)parameter!["name"] == docs.Name);
+
+    private static string[] ToRow(ParameterDocs docs, JsonNode parameter)
+    {
+        var schema = parameter["schema"]!;
+        var values = string.Join(", ", docs.Values.Select(value => $"`{value}`"));
+        var range = schema["maximum"] is { } most ? $" From {schema["minimum"]} to {most}." : "";
+        var choices = values == "" ? "" : $" One of {values}.";
+        return [$"`{docs.Name}`", docs.In, $"{parameter["description"]}{range}{choices}"];
+    }
+
+    private static void AddErrors(MarkdownText text, Route route)
+    {
+        var errors = from response in route.Operation["responses"]!.AsObject()
+                     where response.Key[0] is '4' or '5'
+                     from line in ((string)response.Value!["description"]!).Split("\n\n")
+                     select line.Split(": ", 2).Prepend(response.Key).ToArray();
+        text.AddTable(["error", "type", "meaning"], errors);
+    }
+
+    private GeneratedPage GenerateIndex()
+    {
+        var text = new MarkdownText();
+        foreach (var group in routes.GroupBy(route => route.Group.Name))
+        {
+            text.Add($"## {group.Key}");
+            var rows = from route in @group
+                       select new[] { $"[`{route.Name}`]({LinkTo(route, route.Name, Index)})", route.Docs.Summary, route.Scope ?? "none" };
+            text.AddTable(["route", "what it does", "scope"], rows);
+        }
+
+        AddCommonParameters(text, "Parameters in the path", [SharedDocs.Collection, SharedDocs.Id]);
+        AddCommonParameters(text, "Parameters of reads", SharedDocs.ReadParameters);
+        AddCommonParameters(text, "Parameters of writes", [.. SharedDocs.WriteParameters, SharedDocs.Actor]);
+        text.Add("## Common errors and headers");
+        text.Add(SharedPart().Match((string)api["info"]!["description"]!).Groups["text"].Value);
+        return GeneratedPage.Within(Index, text);
+    }
+
+    private void AddCommonParameters(MarkdownText text, string heading, ParameterDocs[] parameters)
+    {
+        text.Add($"## {heading}");
+        var rows = from docs in parameters
+                   let user = routes.First(route => route.Docs.Parameters.Contains(docs))
+                   select ToRow(docs, FindParameter(user, docs)!);
+        text.AddTable(["parameter", "in", "meaning"], rows);
+    }
+
+    private GeneratedPage GenerateGroup(IGrouping<string, Route> group)
+    {
+        var text = new MarkdownText();
+        text.Add(
+            "[Routes](../routes.md) lists all routes, and explains the parameters, errors and headers that they have in common. "
+            + "In the examples, the node's address and the API key are left out.");
+        text.AddList(group.Select(route => $"[`{route.Name}`]({LinkTo(route, route.Name, group.Key)}): {route.Docs.Summary}"));
+        foreach (var route in group)
+        {
+            AddRoute(text, route);
+        }
+
+        return GeneratedPage.Whole(group.Key, group.First().Group.Name, text);
+    }
+
+    private void AddRoute(MarkdownText text, Route route)
+    {
+        text.Add($"## {route.Name}");
+        text.Add($"**{route.Docs.Summary}.** {route.Docs.Description}");
+        text.Add(route.Scope is null ? "The route needs no API key." : $"Scope of the API key: {route.Scope}.");
+        text.AddCode("http", RouteExample.RequestOf(route));
+        text.AddCode("http", RouteExample.ResponseOf(route));
+        AddParameters(text, route);
+        AddBodies(text, route);
+        AddResponses(text, route);
+        AddErrors(text, route);
+        AddRareCases(text, route);
+    }
+
+    private static void AddParameters(MarkdownText text, Route route)
+    {
+        var rows = from docs in route.Docs.Parameters.Except(Common)
+                   let parameter = FindParameter(route, docs)
+                   where parameter is not null
+                   select ToRow(docs, parameter);
+        text.AddTable(["parameter", "in", "meaning"], rows);
+        var common = route.Docs.Parameters.Intersect(Common).Where(docs => docs.In != "path").ToList();
+        if (common is not [])
+        {
+            var kind = common.Intersect(SharedDocs.ReadParameters).Any() ? "reads" : "writes";
+            var names = string.Join(", ", common.Select(docs => $"`{docs.Name}`"));
+            text.Add($"The route takes these [parameters of {kind}](../routes.md#parameters-of-{kind}): {names}.");
+        }
+    }
+
+    private void AddBodies(MarkdownText text, Route route)
+    {
+        foreach (var body in route.Docs.Bodies)
+        {
+            text.Add($"**Body** (`{body.MediaType}`{(route.Docs.IsBodyOptional ? ", optional" : "")}). {body.Description}");
+            var schema = route.Operation["requestBody"]!["content"]![body.MediaType]!["schema"];
+            text.AddTable(["field of the body", "type", "meaning"], _fields.ListRows(schema));
+        }
+    }
+
+    private void AddResponses(MarkdownText text, Route route)
+    {
+        var responses = route.Operation["responses"]!.AsObject().Where(response => response.Key[0] is '2' or '3').ToList();
+        text.AddTable(["status", "meaning"], responses.Select(response => new[] { response.Key, $"{response.Value!["description"]}" }));
+        var headers = responses.SelectMany(response => response.Value!["headers"]!.AsObject()).DistinctBy(header => header.Key);
+        var rows = headers.Select(header => new[] { $"`{header.Key}`", $"{header.Value!["description"]}" });
+        text.AddTable(["header of the response", "meaning"], rows);
+        var fields = responses.SelectMany(response => _fields.ListRows(response.Value!["content"]?["application/json"]?["schema"]));
+        text.AddTable(["field of the response", "type", "meaning"], fields.DistinctBy(row => row[0]));
+    }
+
+    /// <summary>A case stands under the first of its routes. The others link to it.</summary>
+    private void AddRareCases(MarkdownText text, Route route)
+    {
+        var cases = RareCase.Of(route.Docs.Id).ToLookup(rare => routes.Single(home => home.Docs.Id == rare.Routes[0]));
+        var links = from home in cases
+                    where home.Key != route
+                    from rare in home
+                    select $"[{rare.Title}]({LinkTo(home.Key, rare.Title, route.Page)})";
+        text.Add(links.Any() ? $"Rare cases that this route shares with others: {string.Join(", ", links)}." : null);
+        foreach (var rare in cases[route])
+        {
+            text.Add($"### {rare.Title}");
+            text.Add(LinkFromRoot().Replace(rare.Text, link => MarkdownText.LinkTo(link.Groups["file"].Value, route.Page)));
+        }
+    }
+
+    [GeneratedRegex(@"(?<=\]\()/(?<file>[^#)]+)")]
+    private static partial Regex LinkFromRoot();
+
+    /// <summary>The folded part of Swagger UI's introduction, without its links to the node's documents.</summary>
+    [GeneratedRegex(@"</summary>(?<text>.*)\[swagger\.json\]", RegexOptions.Singleline)]
+    private static partial Regex SharedPart();
+}
