@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Moves a collection to another cluster behind haproxy.cfg, while programs read and write it there: docs/operate/scaling.md.
+# Moves a collection to another cluster behind haproxy.cfg, while programs read and write it there: docs/operate/move-a-collection.md.
 #
 #   compose/move-collection.sh orders restreplicas-2
 #

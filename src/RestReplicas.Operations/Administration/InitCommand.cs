@@ -80,7 +80,7 @@ internal static class InitCommand
 
             Install it on the machines, over SSH:
               restreplicas cluster deploy {ShellWord.Of(output)}{ProgramPaths.DeployedProgram}
-            See docs/operate/deployment.md, or docs/operate/manual-setup.md for machines without SSH or systemd.
+            See docs/operate/deploy.md, or docs/operate/manual-setup.md for machines without SSH or systemd.
 
             {folder.OtherDeliveryAdvice()}
 

@@ -109,8 +109,8 @@ internal static class InstallChecks
                 $"{installed.Root} has another node: {installed.DescribeNode()}. This folder is for {source.DescribeNode()}"
                 + (SystemdService.IsInstalledFor(source.Settings) ? ", but comes from another 'cluster init'. " : ". ")
                 + $"First check the addresses in {FileNames.Description}, and that this is the right folder: that node may be in use. "
-                + "If you have lost its folder, see 'If the folder is lost' in docs/operate/deployment.md. To keep the data of another "
-                + "setup, or to give it up, see 'Taking over nodes' in docs/operate/manual-setup.md.");
+                + "If you have lost its folder, see 'If the folder is lost' in docs/operate/manage-the-folder.md. "
+                + "To keep the data of another setup, or to give it up, see 'Taking over nodes' in docs/operate/manual-setup.md.");
         }
     }
 

@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Membership;
 
 /// <summary>
-/// The procedures of docs/operate/scaling.md, "Nodes without a folder". A procedure changes only the settings of the node that it starts,
+/// The procedures of "Add or remove a node" in docs/operate/manual-setup.md. Each changes only the settings of the node that it starts,
 /// and asks no follower for its status. The nodes have the default timeouts, so any of them may lead at any time.
 /// </summary>
 /// <param name="machines">The nodes that the cluster may use. None runs yet.</param>

@@ -126,7 +126,7 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
         File.WriteAllText(
             Path.Combine(folder, "appsettings.json"),
             JsonSerializer.Serialize(new { Cluster = new { Voters = cluster.Nodes.ToDictionary(n => n.Name, n => n.Settings["Node__PeerUrl"]) } }));
-        var manual = File.ReadAllText(Path.Combine(Programs.Repository, "docs/operate/backup-and-restore.md"));
+        var manual = File.ReadAllText(Path.Combine(Programs.Repository, "docs/operate/manual-setup.md"));
         var block = manual.Split("### When all disks are lost")[1].Split("```sh\n")[1].Split("\n```")[0]
             .Replace("/etc/restreplicas", folder, StringComparison.Ordinal)
             .Replace("restreplicas recover", $"{Programs.DotNet} {Programs.Local} recover", StringComparison.Ordinal)

@@ -9,7 +9,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 [Collection(TimeLimits.Name)]
 public sealed class UpgradeTests : ClusterTest
 {
-    /// <summary>The newest level in docs/reference/levels.md, which an upgrade from any release must reach.</summary>
+    /// <summary>The newest level in docs/reference/upgrade-notes.md, which an upgrade from any release must reach.</summary>
     private const int OfferedLevel = 8;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);

@@ -19,8 +19,8 @@ public sealed class FolderDrillTests(CephServer ceph) : ClusterFolderTest, IClas
         var written = DateTime.UtcNow;
         await Eventually.Holds(async () => (DateTime?)(await WaitUntilWell())["restorableUntil"] > written);
 
-        var page = File.ReadLines(Path.Combine(Programs.Repository, "docs/operate/backup-and-restore.md"));
-        var drill = WordsOf("recover", page.SkipWhile(line => line != "### A drill"));
+        var page = File.ReadLines(Path.Combine(Programs.Repository, "docs/operate/restore.md"));
+        var drill = WordsOf("recover", page.SkipWhile(line => line != "## Run a drill"));
         var report = await Run(drill.Replace("--of restreplicas", "--of shop", StringComparison.Ordinal));
 
         var ports = Ports.Free(2);

@@ -6,6 +6,7 @@ public sealed partial class DotNetExampleTests
     [Theory]
     [InlineData("README.md", 1)]
     [InlineData("docs/clients/dotnet-client.md", 2)]
+    [InlineData("docs/clients/dotnet-serialization.md", 1)]
     [InlineData("docs/build/recipes.md", int.MaxValue)]
     public void The_first_examples_set_PreserveStoredValues(string page, int count)
     {

@@ -7,7 +7,8 @@ public sealed partial class LinkTests
     private static readonly string[] PrintedByReleases =
     [
         "docs/installation.md", "docs/load-balancing.md", "docs/monitoring.md", "docs/problem-types.md", "docs/tls.md",
-        "docs/troubleshooting.md",
+        "docs/troubleshooting.md", "docs/build/bulk-changes-and-undo.md", "docs/operate/backup-and-restore.md",
+        "docs/operate/deployment.md", "docs/operate/scaling.md",
     ];
 
     private static readonly string[] Specification =
@@ -40,7 +41,19 @@ public sealed partial class LinkTests
     public void The_table_of_contents_links_to_every_page()
     {
         var linked = new ManualPage(Contents).Links.Select(link => $"docs/{link}");
-        Assert.Empty(Chapters.Select(page => page.Name).Except(linked).Except(PrintedByReleases));
+        var routes = new ManualPage("docs/reference/routes.md").Links.Select(link => $"docs/reference/{link.Split('#')[0]}");
+        Assert.Empty(Chapters.Select(page => page.Name).Except(linked).Except(routes).Except(PrintedByReleases));
+    }
+
+    [Fact]
+    public void No_page_links_to_a_stub()
+    {
+        var stubs = PrintedByReleases.Select(name => Path.GetFullPath(ManualPage.InRepository(name))).ToHashSet();
+        var found = from page in ManualPage.All
+                    from link in page.Links.Where(IsLocal)
+                    where stubs.Contains(Path.GetFullPath(Path.Combine(ManualPage.InRepository(page.Name), "..", link.Split('#')[0])))
+                    select $"{page.Name}: {link}";
+        Assert.Empty(found);
     }
 
     [Fact]

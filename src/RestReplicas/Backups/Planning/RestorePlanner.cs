@@ -1,7 +1,7 @@
 namespace RestReplicas.Backups.Planning;
 
 /// <summary>
-/// Turns every source of a restore into a plan or a refusal ("Restore" in docs/operate/backup-and-restore.md). It does no IO.
+/// Turns every source of a restore into a plan or a refusal (docs/operate/restore.md). It does no IO.
 /// A plan is complete (exit code 0), or names what it lacks (3). After a refusal (1), nothing is changed.
 /// </summary>
 /// <remarks>
