@@ -100,7 +100,7 @@ internal sealed class SecretChange(ClusterFolder folder)
             {
                 throw new UserErrorException(
                     $"{FileNames.Description} has your own settings for the secret of {name}. Nothing was changed. "
-                    + "Remove them, or replace the secret by hand (docs/operate/security.md).");
+                    + "Remove them, or replace the secret by hand (docs/operate/manual-setup.md).");
             }
         }
     }

@@ -36,7 +36,7 @@ internal static partial class DeploymentChecks
         {
             throw new UserErrorException(
                 $"{newer.Name} has release {newer.Difference.ReplacedVersion}, and this program is older: {newer.Difference.Version}. "
-                + "Nothing was changed. Deploy with the newer program. To go back on purpose, see docs/operate/manual-setup.md.");
+                + "Nothing was changed. Deploy with the newer program. To go back on purpose, see docs/operate/upgrade.md.");
         }
 
         var conflicts = nodes.SelectMany(node => FindConflicts(node.Difference, history), (node, text) => (node.Name, Text: text))

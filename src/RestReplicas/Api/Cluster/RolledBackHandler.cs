@@ -38,6 +38,6 @@ public static class RolledBackHandler
 public sealed record RolledBackBody(IReadOnlyList<RolledBackItem> Items, bool More);
 
 /// <param name="Position">The position that the write had in the log.</param>
-/// <param name="Timestamp">When the write's leader accepted it, by the leader's clock.</param>
+/// <param name="Timestamp">When the write's leader accepted it, by the cluster's clock.</param>
 /// <param name="Changes">The changes of the write, with the documents' bodies as strings.</param>
 public sealed record RolledBackItem(string Position, DateTimeOffset Timestamp, IReadOnlyList<object> Changes);
