@@ -64,6 +64,7 @@ boot() {
     until_true 10 pgrep --parent $! --exact systemd >"$disk/pid"
     ip link add "$cable" type veth peer name eth0 address "02:00:00:00:00:0$1" netns "$(<"$disk/pid")"
     ip link set "$cable" master switch up
+    echo "$cable" >"$disk/cable"
     on "$1" sh -c "ip address add 10.0.0.$1/24 dev eth0 && ip address add fd00::$1/64 dev eth0 nodad && ip link set eth0 up"
     until_true 30 on "$1" systemctl is-active --quiet multi-user.target
 }
@@ -76,6 +77,8 @@ on() {
 destroy() {
     local process
     process=$(<"$hosts/$1/pid")
+    # Open connections keep a dead machine's network alive, which would refuse the connections to its successor.
+    ip link delete "$(<"$hosts/$1/cable")" || true
     kill -KILL "$process"
     until_true 30 test ! -e "/proc/$process"
     rm -rf "${hosts:?}/$1"
