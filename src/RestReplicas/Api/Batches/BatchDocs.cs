@@ -46,7 +46,7 @@ public static class BatchDocs
                 {"position":"7.48213","results":[
                   {"status":201,"collection":"books","id":"egil","version":"7.48213"},
                   {"status":201,"collection":"loans","id":"0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f","version":"7.48213"},
-                  {"status":200,"collection":"readers","id":"ari","version":"7.48213"}
+                  {"status":201,"collection":"readers","id":"ari","version":"7.48213"}
                 ]}
                 """,
                 typeof(BatchBody),

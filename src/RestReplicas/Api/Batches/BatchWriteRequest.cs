@@ -112,7 +112,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 /// <summary>The response to a batch.</summary>
 /// <param name="Position">The batch's position, which is also the version of every document that it wrote.</param>
 /// <param name="Results">A result for each operation, in their order.</param>
-/// <param name="Hint">A possible mistake in an operation; otherwise null.</param>
+/// <param name="Hint">A possible mistake in an operation; left out if there is none.</param>
 public sealed record BatchBody(
     string Position,
     IReadOnlyList<BatchResultBody> Results,

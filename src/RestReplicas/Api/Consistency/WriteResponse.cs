@@ -227,6 +227,6 @@ public sealed record EntryRange(Position First, Position Last);
 /// <summary>The body of the response to a write.</summary>
 /// <param name="Id">The document's id.</param>
 /// <param name="Version">The position of the write, which is the document's version.</param>
-/// <param name="Hint">A possible mistake in the request, such as a POST of a document that has an id of its own. Otherwise null.</param>
+/// <param name="Hint">A possible mistake, such as a POST of a document that has an id of its own; left out if there is none.</param>
 public sealed record WrittenBody(
     string Id, string Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);

@@ -28,7 +28,8 @@ internal static class RouteExample
 
     public static string ResponseOf(Route route)
     {
-        var response = route.Docs.Responses.MinBy(candidate => candidate.Status)!;
+        // Only acks=leader, which the request does not have, gets 202.
+        var response = route.Docs.Responses.First(candidate => candidate.Status != 202);
         var line = $"HTTP/1.1 {response.Status} {ReasonPhrases.GetReasonPhrase(response.Status)}";
         return response switch
         {
