@@ -255,7 +255,8 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
             Assert.Contains("WWW-Authenticate", description.Headers(answers["401"]).Keys);
         }
 
-        Assert.Contains("scope read or write", description.Operations["POST /v1/_batch"].GetProperty("description").GetString(), StringComparison.Ordinal);
+        var batch = description.Operations["POST /v1/_batch"].GetProperty("description").GetString();
+        Assert.Contains("scope write (and read for an operation with `where`", batch, StringComparison.Ordinal);
     }
 
     public sealed class KeyNode : WebNodeFixture
