@@ -36,7 +36,7 @@ internal static class FaultCompiler
         .. Directory.GetDirectories(ProtocolFolder).Prepend(ProtocolFolder).SelectMany(folder => Directory.GetFiles(folder, "*.cs"))
             .Concat(Directory.GetFiles(Path.Combine(Root, "tests/RestReplicas.Protocol.Tests/Simulation"), "*.cs"))
             .Concat(Directory.GetFiles(Path.Combine(Root, "tests/RestReplicas.Protocol.Tests/Simulation/Checks"), "*.cs"))
-            .Where(path => Path.GetFileName(path) != "SimulationTests.cs")
+            .Where(path => !path.EndsWith("Tests.cs", StringComparison.Ordinal))
             .Select(path => (Path.GetFileName(path), CSharpSyntaxTree.ParseText(File.ReadAllText(path), path: path))),
     ];
 
