@@ -141,12 +141,16 @@ public sealed class BrokenDependencyTests : ClusterTest
             check.State == "warning" && check.Name == fault.Check && check.Detail.ContainsAll(fault.Cause);
     }
 
-    /// <summary>The backups are on this machine, which may also be slow.</summary>
-    private Task WaitUntilWell() => WaitFor(
-        status => status.Tolerates == 1
-            && status.Checks!.All(check => check.Name == "speed" || check.State == (check.Name == "backups" ? "note" : "ok")),
-        "all is well",
-        Eventually.Limit);
+    private Task WaitUntilWell() => WaitFor(status => status.Tolerates == 1 && status.Checks!.All(IsWell), "all is well", Eventually.Limit);
+
+    /// <summary>The backups are on this machine, which may also be slow. A small disk is in memory.</summary>
+    private static bool IsWell(CheckResult check) => check.Name switch
+    {
+        "speed" => true,
+        "backups" => check.State == "note",
+        "storage" when check.State == "note" => check.Detail.Contains("is in memory", StringComparison.Ordinal),
+        _ => check.State == "ok",
+    };
 
     private Task WaitFor(Func<ClusterBody, bool> condition, string expected, TimeSpan limit)
     {
