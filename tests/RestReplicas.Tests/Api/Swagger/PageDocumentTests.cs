@@ -58,8 +58,9 @@ public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     public async Task The_introduction_and_the_operations_do_not_speak_of_cluster_levels()
     {
         var page = await Page();
+        var texts = $"{page.GetProperty("info")} {page.GetProperty("tags")} {page.GetProperty("paths")}";
 
-        Assert.DoesNotMatch(@"(?<!top) levels?\b(?! deep)", $"{page.GetProperty("info")} {page.GetProperty("tags")} {page.GetProperty("paths")}");
+        Assert.DoesNotMatch(@"(?<!top) levels?\b(?! deep)", texts);
     }
 
     private static string? TagOf(JsonElement operation) => operation.GetProperty("tags").EnumerateArray().Single().GetString();
