@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # TIER Extended
-# LIMIT 1200
+# LIMIT 1500
 source tests/e2e/lib.bash
 source tests/e2e/released-clients.bash
 # The packages and the first program of docs/clients/dotnet-client.md, and the shop of docs/build/recipes.md, in empty projects.
@@ -20,7 +20,7 @@ keeps_working() {
     step "A program that was compiled against $1 runs with the new assembly, and again with its own"
     dotnet new web --name earlier --output "$program" --no-restore
     cp tests/e2e/released-program.cs "$program/Program.cs"
-    [[ $1 == 5edd1175 || $1 == 1b186caa || $1 == 8ca6f05b ]] || cp tests/e2e/released-breaks.cs "$program"
+    [[ $1 != bbcd822e && $1 != 9bc78a8d ]] || cp tests/e2e/released-breaks.cs "$program"
     sed -i "s|<PropertyGroup>|&<DefineConstants>R$1</DefineConstants>|" "$program/earlier.csproj"
     sed -i "s|</Project>|<ItemGroup><Reference Include=\"$release/$assembly\" /></ItemGroup>&|" "$program/earlier.csproj"
     dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
@@ -49,6 +49,7 @@ else
     keeps_working 5edd1175
     keeps_working 1b186caa
     keeps_working 8ca6f05b
+    keeps_working 5bef82d0
 fi
 
 step "The first program compiles in an empty project, without a warning, and prints what the page shows"

@@ -12,7 +12,6 @@ fi
 released=$(sed -n 's/^released=//p' tests/e2e/upgrade-newest.sh)
 project=tests/RestReplicas.Clients.Tests
 filters=(-class '*.Tests.DotNet.*' -class '*.Tests.JavaScript*' -class '*.Tests.KeyedClientsTests' -trait- Tier=Release -trait- Tier=Extended)
-filters+=(-trait- Speed=Slow) # the tier of slow tests until 1.0.2216
 
 # leave_out FILE TEST: fails if the file has no such test, so that no exception outlives its test.
 leave_out() {

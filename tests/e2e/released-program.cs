@@ -43,10 +43,10 @@ internal static class Habits
         builder.Services.AddRestReplicas(options => options.Nodes = "http://127.0.0.1:8081");
         builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolver = Json.Default);
         await using var app = builder.Build();
-#if R5edd1175 || R1b186caa || R8ca6f05b
-        app.MapGet("/", () => some);
-#else
+#if Rbbcd822e || R9bc78a8d
         app.MapGet("/", () => query.Take(5));
+#else
+        app.MapGet("/", () => some);
 #endif
         await app.StartAsync();
         using var http = new HttpClient();
