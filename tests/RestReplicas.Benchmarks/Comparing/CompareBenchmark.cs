@@ -39,7 +39,16 @@ internal sealed class CompareBenchmark(ComparePlan plan)
             }
         }
 
-        await Write(machine, results, cancelled);
+        Directory.CreateDirectory(plan.Out);
+        if (results.FindAll(result => result.Row.Lag is null) is { Count: > 0 } loads)
+        {
+            await Write(machine, loads, cancelled);
+        }
+
+        if (results.FindAll(result => result.Row.Lag is not null) is { Count: > 0 } lags)
+        {
+            await WriteLags(machine, lags, cancelled);
+        }
     }
 
     private async Task<Measurement> Measure(ComparedStores stores, Row row, Side side, string round, CancellationToken cancelled)
@@ -51,7 +60,7 @@ internal sealed class CompareBenchmark(ComparePlan plan)
         var left = _spent / _done * (_turns - _done);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{_done,3} of {_turns}, {left.TotalMinutes:0} min left | {row.Name}, {round}: {side.Name} {InWords(measured)}"));
+            $"{_done,3} of {_turns}, {left.TotalMinutes:0} min left | {row.Name}, {round}: {side.Name} {InWords(row, measured)}"));
         return measured;
     }
 
@@ -92,15 +101,39 @@ internal sealed class CompareBenchmark(ComparePlan plan)
         }
 
         var closedLoops = results.FindAll(result => !result.Row.Setup.IsDistant);
-        Directory.CreateDirectory(plan.Out);
         await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare.md"), $"{text}\n", cancelled);
         await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare.svg"), CompareChart.Of(closedLoops), cancelled);
         Console.WriteLine($"\n{text}\n\nWritten to {plan.Out}: compare.md and compare.svg.");
     }
 
-    private static string InWords(Measurement m)
+    private async Task WriteLags(string machine, List<RowResult> results, CancellationToken cancelled)
+    {
+        var text = string.Create(CultureInfo.InvariantCulture, $"""
+            {LagTable.Of(results)}
+
+            {machine}
+
+            The figures are of all samples of {plan.Rounds} rounds, and the ranges are of single rounds. One earlier round was not counted.
+            In each round, one cluster after the other was measured for {plan.Time.TotalSeconds:0} s,
+            after {plan.WarmUp.TotalSeconds:0} s to warm up.
+            One thread creates a document at the leader, looks for it at one follower, and pauses for a random time
+            with a mean of {LagLoad.MeanPause.TotalMilliseconds} ms. The followers alternate, and all connections are kept.
+            Times count from the write's response to the feed's event, or to the response of the first read that has the document.
+            Reads are repeated after {FollowerProbe.PollPause.TotalMilliseconds} ms. An event that came before the response counts as 0.
+            For etcd, the read is a serializable range and the feed is a watch. The other writers are wrk's.
+            """);
+        await File.WriteAllTextAsync(Path.Combine(plan.Out, "compare-lag.md"), $"{text}\n", cancelled);
+        Console.WriteLine($"\n{text}\n\nWritten to {plan.Out}: compare-lag.md.");
+    }
+
+    private static string InWords(Row row, Measurement m)
     {
         var fault = m.Fault is null ? "" : $": INVALID, {m.Fault}";
+        if (row.Lag is not null)
+        {
+            return LagTable.InWords(row, m) + fault;
+        }
+
         var latency = double.IsNaN(m.P50) ? "" : string.Create(CultureInfo.InvariantCulture, $"p50 {m.P50:0.00} ms, p99 {m.P99:0.00} ms, ");
         return string.Create(
             CultureInfo.InvariantCulture,

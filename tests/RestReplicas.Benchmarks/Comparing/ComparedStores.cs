@@ -131,7 +131,7 @@ internal sealed class ComparedStores(Setup setup, ComparePlan plan) : IAsyncDisp
         var cpu = driven.Cpu ?? Cpu() - before;
         var errors = driven.Errors + looked.Errors;
         var fault = errors == 0 ? null : $"{errors} errors {looked.Refusal}".Trim();
-        return new(driven.Throughput, driven.P50, driven.P99, cpu * 10_000 / Math.Max(1, driven.Answers), fault);
+        return new(driven.Throughput, driven.P50, driven.P99, cpu * 10_000 / Math.Max(1, driven.Answers), fault) { Lags = driven.Lags };
     }
 
     private static async Task Inject(StoreCluster cluster, int follower, Followers followers)

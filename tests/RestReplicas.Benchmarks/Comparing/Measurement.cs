@@ -5,4 +5,8 @@ namespace RestReplicas.Benchmarks.Comparing;
 /// <param name="P99">The same.</param>
 /// <param name="Cpu">Seconds of processor time for 10,000 operations, of all processes of the cluster together.</param>
 /// <param name="Fault">Why it does not count; null: it does.</param>
-internal sealed record Measurement(double Throughput, double P50, double P99, double Cpu, string? Fault);
+internal sealed record Measurement(double Throughput, double P50, double P99, double Cpu, string? Fault)
+{
+    /// <summary>The samples of a <see cref="LagLoad"/>; empty for other loads.</summary>
+    public IReadOnlyList<float> Lags { get; init; } = [];
+}

@@ -104,6 +104,9 @@ internal sealed record Row(string Word, string Name, int Connections, IReadOnlyL
     /// <summary>The round trip to one of the followers.</summary>
     public TimeSpan FarRoundTrip { get; init; }
 
+    /// <summary>The kind of lag that the row measures; null for a row of throughput and latency.</summary>
+    public LagKind? Lag { get; init; }
+
     /// <summary>Adds a side like the first one, but for the other build.</summary>
     public Row WithOtherBuild() => this with
     {

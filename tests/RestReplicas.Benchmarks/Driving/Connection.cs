@@ -14,7 +14,33 @@ internal sealed class Connection : IDisposable
     }
 
     /// <exception cref="Refusal">The answer is no success, or none that this client understands, or the connection broke off.</exception>
-    public void Ask(ReadOnlySpan<byte> request)
+    public void Ask(ReadOnlySpan<byte> request) => RequireSuccess(Send(request));
+
+    /// <summary>Like <see cref="Ask"/>, but returns whether the response has a string in it, and false for a 404.</summary>
+    public bool Finds(ReadOnlySpan<byte> request, ReadOnlySpan<byte> text)
+    {
+        var response = Send(request);
+        if (response.StartsWith("HTTP/1.1 404"u8))
+        {
+            return false;
+        }
+
+        RequireSuccess(response);
+        return response.IndexOf(text) >= 0;
+    }
+
+    public void Dispose() => _socket.Dispose();
+
+    private void RequireSuccess(ReadOnlySpan<byte> response)
+    {
+        if (!response.StartsWith("HTTP/1.1 2"u8))
+        {
+            throw new Refusal($"{_socket.RemoteEndPoint} answers:\n{Encoding.UTF8.GetString(response)}");
+        }
+    }
+
+    /// <summary>Returns the response with its headers. It is valid until the next request.</summary>
+    private ReadOnlySpan<byte> Send(ReadOnlySpan<byte> request)
     {
         try
         {
@@ -27,23 +53,19 @@ internal sealed class Connection : IDisposable
             }
 
             var text = Encoding.ASCII.GetString(_buffer, 0, head + 2);
-            for (var all = head + 4 + BodyLength(text); have < all;)
+            var isChunked = text.Contains("\r\nTransfer-Encoding: chunked", StringComparison.OrdinalIgnoreCase);
+            while (isChunked ? !_buffer.AsSpan(0, have).EndsWith("\r\n0\r\n\r\n"u8) : have < head + 4 + BodyLength(text))
             {
                 have += Receive(have);
             }
 
-            if (!text.StartsWith("HTTP/1.1 2", StringComparison.Ordinal))
-            {
-                throw new Refusal($"{_socket.RemoteEndPoint} answers:\n{Encoding.UTF8.GetString(_buffer, 0, have)}");
-            }
+            return _buffer.AsSpan(0, have);
         }
         catch (SocketException error)
         {
             throw new Refusal($"{_socket.RemoteEndPoint} does not answer: {error.Message}");
         }
     }
-
-    public void Dispose() => _socket.Dispose();
 
     private static int BodyLength(string head)
     {

@@ -11,6 +11,9 @@ internal sealed record Driven(long Answers, double Seconds, double P50, double P
 
     /// <summary>Seconds of processor time, where more than these answers cost the servers some; null: all that they took meanwhile.</summary>
     public double? Cpu { get; init; }
+
+    /// <summary>The samples of a <see cref="LagLoad"/>; empty for other loads.</summary>
+    public IReadOnlyList<float> Lags { get; init; } = [];
 }
 
 /// <summary>

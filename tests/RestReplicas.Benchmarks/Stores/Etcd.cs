@@ -11,6 +11,10 @@ internal sealed class Etcd(Testbed testbed, string logs, int documentBytes = Sam
     public override Exchange Put { get; } =
         new("POST", "/v3/kv/put", $$"""{"key":"{{Exchange.Key}}","value":"{{Base64(Samples.OfLength(documentBytes))}}"}""", KeyDigits);
 
+    /// <summary>The range from a zero byte to a zero byte stands for all keys.</summary>
+    public override Exchange Watch { get; } =
+        new("POST", "/v3/watch", """{"create_request":{"key":"AA==","range_end":"AA=="}}""", KeyDigits, "created");
+
     /// <summary>What a member has, is called serializable there.</summary>
     public override Exchange Get(bool linearizable) =>
         new("POST", "/v3/kv/range", $$"""{"key":"{{Exchange.Key}}","serializable":{{(linearizable ? "false" : "true")}}}""", KeyDigits, "value");

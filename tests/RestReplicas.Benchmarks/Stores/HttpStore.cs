@@ -23,6 +23,9 @@ internal abstract class HttpStore(Testbed testbed, string logs) : StoreCluster(t
     /// <summary>Writes a document, answered when a majority has it on disk.</summary>
     public abstract Exchange Put { get; }
 
+    /// <summary>Opens a stream of all later changes, with their documents.</summary>
+    public abstract Exchange Watch { get; }
+
     public abstract Exchange Get(bool linearizable);
 
     public abstract HttpRequestMessage Write(Uri member, string key, string value);

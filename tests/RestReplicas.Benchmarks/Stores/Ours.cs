@@ -37,6 +37,9 @@ internal class Ours(
 
     public override Exchange Put { get; } = new("PUT", AnyDocument, Samples.OfLength(documentBytes), KeyDigits);
 
+    public override Exchange Watch { get; } =
+        new("GET", "/v1/bench/_changes?include=document", null, KeyDigits, "retry:") { Accept = "text/event-stream" };
+
     public override Exchange Get(bool linearizable) =>
         new("GET", linearizable ? $"{AnyDocument}?consistency=linearizable" : AnyDocument, null, KeyDigits, Samples.Name);
 
