@@ -17,6 +17,10 @@ namespace RestReplicas.Api.Consistency;
 /// </summary>
 public sealed class ReadCoordinator(Node node, ReadWaiter waiter, SessionCookie session, ReadOptions options, LeaderRouter router)
 {
+    private const string MayBeBehind =
+        "This node is not the leader, so it may be behind. "
+        + "To be sure, read with consistency=linearizable, or pass the Replica-Position of your write as minPosition.";
+
     /// <summary>Serves a read that has no other parameters than its requirements.</summary>
     public Task<IResult> Serve(HttpContext context, Func<(Position Applied, IResult Response)> read)
     {
@@ -128,6 +132,11 @@ public sealed class ReadCoordinator(Node node, ReadWaiter waiter, SessionCookie 
             if (answer is not Problem { Status: StatusCodes.Status429TooManyRequests }) // a 429 contains no data, so it needs no position
             {
                 ReplicaHeaders.Of(context)?.Read(applied, permit.Staleness, inSession);
+            }
+
+            if (permit.MayBeBehind && answer is Problem { Status: StatusCodes.Status404NotFound } missing)
+            {
+                return missing with { Detail = $"{missing.Detail} {MayBeBehind}" };
             }
 
             return answer;

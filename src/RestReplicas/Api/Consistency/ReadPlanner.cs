@@ -54,6 +54,10 @@ internal static class ReadPlanner
     public static bool EndsWait(ReadRequirements read, ReadProgress progress, in ReadFacts node) =>
         node.IsDamaged || IsRecentEnough(read, progress, node) || (read.Consistency == ReadConsistency.Leader && !node.Leads);
 
+    /// <summary>Whether a read that is served may miss writes that the client expects. With a position, the client names them.</summary>
+    public static bool MayBeBehind(ReadRequirements read, ReadProgress progress, in ReadFacts node) =>
+        !node.Leads && !progress.IsConfirmed && read is { MinPosition: null, At: null };
+
     /// <summary>An empty state is no fallback for a current read: it would deny documents that exist. A stream can wait for them.</summary>
     private static bool LacksData(ReadRequirements read, in ReadFacts node) =>
         node.AwaitsData

@@ -10,7 +10,8 @@ namespace RestReplicas.Api.Consistency;
 
 /// <param name="Refusal">Null if the read may be served.</param>
 /// <param name="Staleness">The staleness bound; null if unknown.</param>
-internal readonly record struct ReadPermit(IResult? Refusal, TimeSpan? Staleness = null);
+/// <param name="MayBeBehind">Whether the leader may have what this read does not find.</param>
+internal readonly record struct ReadPermit(IResult? Refusal, TimeSpan? Staleness = null, bool MayBeBehind = false);
 
 /// <summary>Executes the steps that <see cref="ReadPlanner"/> chooses, until this node may serve a read or gives it up.</summary>
 public sealed class ReadWaiter(Node node, DocumentReader reader, RestorePointWaiter restorePoints, ClusterClock clock, ReadOptions options)
@@ -31,7 +32,7 @@ public sealed class ReadWaiter(Node node, DocumentReader reader, RestorePointWai
             switch (step)
             {
                 case ReadStep.Serve:
-                    return Permit(requirements, progress.IsConfirmed ? TimeSpan.Zero : facts.Staleness);
+                    return Permit(requirements, progress, facts);
                 case ReadStep.Forward:
                     return new ReadPermit(new FallbackResponse(ReadRefusals.Of(obstacle, requirements, node)));
                 case ReadStep.Refuse:
@@ -91,8 +92,14 @@ public sealed class ReadWaiter(Node node, DocumentReader reader, RestorePointWai
         && !clock.MayBeAmbiguous(at.Time);
 
     /// <summary>Checks the one thing that only the stored log can tell: whether another write has taken the required position.</summary>
-    private ReadPermit Permit(ReadRequirements requirements, TimeSpan? staleness) =>
-        requirements.MinPosition is { } position && reader.StateOf(position) is PositionState.Lost
-            ? new ReadPermit(Problems.WriteLost(position))
-            : new ReadPermit(Refusal: null, staleness);
+    private ReadPermit Permit(ReadRequirements requirements, ReadProgress progress, in ReadFacts facts)
+    {
+        if (requirements.MinPosition is { } position && reader.StateOf(position) is PositionState.Lost)
+        {
+            return new ReadPermit(Problems.WriteLost(position));
+        }
+
+        var staleness = progress.IsConfirmed ? TimeSpan.Zero : facts.Staleness;
+        return new ReadPermit(Refusal: null, staleness, ReadPlanner.MayBeBehind(requirements, progress, facts));
+    }
 }

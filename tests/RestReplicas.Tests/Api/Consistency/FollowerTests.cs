@@ -39,6 +39,38 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
         Assert.Equal(_leader.Url + "/v1/redirects", (await _follower.Post("/v1/redirects", "{}")).Is(307)["Location"]);
     }
 
+    [Theory]
+    [InlineData("/v1/missing/x")]
+    [InlineData("/v1/missing/x?consistency=local")]
+    [InlineData("/v1/missing/_schema")]
+    [InlineData("/v1/missing/_indexes/x")]
+    public async Task Only_a_follower_adds_to_a_404_that_it_may_be_behind(string path)
+    {
+        var atLeader = (await _leader.Get(path)).IsProblem(404, "not-found");
+        var atFollower = (await _follower.Get(path)).IsProblem(404, "not-found");
+
+        Assert.DoesNotContain("behind", atLeader.Text, StringComparison.Ordinal);
+        Assert.Equal(
+            $"{atLeader.Json.GetProperty("detail")} This node is not the leader, so it may be behind. "
+            + "To be sure, read with consistency=linearizable, or pass the Replica-Position of your write as minPosition.",
+            atFollower.Json.GetProperty("detail").GetString());
+        Assert.Equal(atFollower["Content-Length"], (await _follower.Send("HEAD", path)).Is(404)["Content-Length"]);
+    }
+
+    [Theory]
+    [InlineData("consistency=linearizable")]
+    [InlineData("minPosition={position}")]
+    [InlineData(".at={position}")]
+    public async Task A_404_of_a_read_that_is_confirmed_or_has_a_position_does_not_say_that_the_follower_may_be_behind(string query)
+    {
+        var position = (await _leader.Post("/v1/missing", "{}")).Is(201)["Replica-Position"];
+        await _follower.CatchesUpWith(_leader);
+
+        var answer = await _follower.Get($"/v1/missing/x?{query.Replace("{position}", position, StringComparison.Ordinal)}");
+
+        Assert.DoesNotContain("behind", answer.IsProblem(404, "not-found").Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_write_lost_in_a_leader_change_is_redirected_to_the_new_leader()
     {

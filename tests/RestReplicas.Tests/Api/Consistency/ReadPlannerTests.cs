@@ -49,6 +49,19 @@ public sealed class ReadPlannerTests
         ["seeking"] = Follower with { SeeksLeader = true },
     };
 
+    [Theory]
+    [InlineData("local", "follower", false, true)]
+    [InlineData("local", "leader", false, false)]
+    [InlineData("current", "follower", false, true)]
+    [InlineData("current", "follower", true, false)]
+    [InlineData("1 s", "follower", false, true)]
+    [InlineData("0 s", "follower", true, false)]
+    [InlineData("2.10", "follower", false, false)]
+    [InlineData("at noon", "follower", false, false)]
+    public void A_follower_may_be_behind_unless_the_read_is_confirmed_or_names_its_state(
+        string read, string node, bool isConfirmed, bool expected) =>
+        Assert.Equal(expected, ReadPlanner.MayBeBehind(Reads[read], new ReadProgress(isConfirmed), Nodes[node]));
+
     /// <summary>The node's state stays as it is. The Boolean says whether a leader confirms the read when it is asked.</summary>
     [Theory]
     [InlineData("local", "follower", false, "Serve")]
