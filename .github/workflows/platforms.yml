@@ -43,8 +43,8 @@ jobs:
             sleep 1
           done
           grep '^Redis: Garnet' local.log
-          curl -fsSL -X PUT 'http://127.0.0.1:8082/v1/books/edda?timeout=60000' -H 'Content-Type: application/json' -d '{"title":"Edda"}'
-          curl -fsSL 'http://127.0.0.1:8083/v1/books/edda?consistency=linearizable&timeout=60000' | grep Edda
+          curl -fsSL -X POST 'http://127.0.0.1:8082/v1/books?timeout=60000' -H 'Content-Type: application/json' -d '{"title":"Edda"}'
+          curl -fsSL 'http://127.0.0.1:8083/v1/books?consistency=linearizable&timeout=60000' | grep Edda
           dotnet run --no-build --project src/RestReplicas.Local -- backup --from http://127.0.0.1:8081
 
       - name: Show the cluster's logs

@@ -23,8 +23,8 @@ stop "${plain[@]}"
 step "README.md: three nodes, a document, a query on another node"
 page README.md RestReplicas 1 >/tmp/replicas &
 until_true 180 curl -sf http://127.0.0.1:8081/health/ready
-page README.md RestReplicas 2
-is_found() { [[ $(page README.md RestReplicas 4) == *'"id":"edda"'* ]]; }
+[[ $(page README.md RestReplicas 2) == *' 201 '* ]]
+is_found() { [[ $(page README.md RestReplicas 4) == *'"title":"Edda"'* ]]; }
 until_true 60 is_found
 
 step "docs/build/import-and-export.md: a file in, a table out"
@@ -53,13 +53,32 @@ is_read() { [[ $(tutorial 'Read the staleness' 1) == *'Replica-Staleness: '[0-9]
 until_true 60 is_read
 [[ $(tutorial 'Read the staleness' 3) == '{"room":12}' ]]
 
-step "docs/start/tutorial.md: the leader is killed, and comes back"
+step "docs/start/tutorial.md: acks decides for how many frozen followers a write waits"
 leader_of() { curl -sf "$1/cluster" | grep -oP '"leader":"\K[^"]+' | head -n 1; }
+process_of() { awk -F│ -v name="$1" '$2 ~ name { print $5 + 0 }' /tmp/replicas | grep -E '^[1-9][0-9]+$'; }
+# shellcheck disable=SC2317,SC2329 # page calls it.
+here() { sed "s/12346/${frozen[0]-}/; s/12347/${frozen[1]-}/"; }
+# freezes COMMAND PATTERN: on a busy machine, any write can miss the page's half second.
+freezes() {
+    local name leader=''
+    frozen=()
+    tutorial 'Freeze a follower' 1
+    [[ -n $leader ]] || return 1
+    for name in n1 n2 n3; do
+        [[ $leader == *"${name#n}" ]] || frozen+=("$(process_of $name)")
+    done
+    "$1" | xargs | grep -E "$2"
+}
+freeze_one() { tutorial 'Freeze a follower' 2; }
+freeze_both() { tutorial 'Freeze a follower' 4; }
+until_true 60 freezes freeze_one 'leader: 202 .*majority: 201 .*all: 504 '
+until_true 60 freezes freeze_both 'leader: 202 .*majority: 504 '
+
+step "docs/start/tutorial.md: the leader is killed, and comes back"
 # The follower of the page must survive, also if the leader has changed since it was found.
 choose() { tutorial 'Write at a follower' 1 && killed=$(leader_of "$follower") && [[ $follower != *"${killed#n}" ]]; }
 until_true 60 choose
-process=$(awk -F│ -v name="$killed" '$2 ~ name { print $5 + 0 }' /tmp/replicas)
-((process > 1))
+process=$(process_of "$killed")
 here() { sed "s/12345/$process/; s/start n1/start $killed/; s/^dotnet run/& --no-build/"; }
 tutorial 'Kill the leader' 1
 until_true 60 grep 'was ended by signal 9' /tmp/replicas
@@ -80,3 +99,17 @@ tutorial 'Delete by mistake' 1 >/tmp/deleted
 grep -F '{"deleted":2,"next":null}' /tmp/deleted
 [[ $(tutorial Undo 1) == *'"id":"ann"'*'"id":"bob"'* ]]
 [[ $(tutorial Undo 2) == *'"restored":2'*'"id":"ann"'*'"id":"bob"'*'"id":"eve"'* ]]
+
+step "docs/start/tutorial.md: the balancer sends writes to the leader and reads to all nodes, and finds the next leader"
+tutorial 'Add a load balancer' 1 &
+is_balanced() {
+    tutorial 'Add a load balancer' 2 >/tmp/balanced
+    cat /tmp/balanced
+    killed=$(sed -n '1s/.* 20[01] .*: //p' /tmp/balanced)
+    [[ -n $killed && $(sed -n '2,$s/.* 200 .*: //p' /tmp/balanced | sort | xargs) == 'n1 n2 n3' ]]
+}
+until_true 60 is_balanced
+process=$(ss -Hltnp "sport = :808${killed#n}" | grep -oP 'pid=\K\d+') # the table lacks the process of the restarted node
+tutorial 'Add a load balancer' 4
+is_written() { ask -X PUT -H 'Content-Type: application/json' -d '{}' | grep " 200 .*: n[^${killed#n}]"; }
+until_true 60 is_written
