@@ -15,6 +15,9 @@ public sealed partial class Replica
         _ => null,
     };
 
+    /// <summary>The time when a delayed message needs a <see cref="Tick"/>, whatever else holds; null if none is delayed.</summary>
+    public TimeSpan? DelayedUntil => _leader?.DelayedUntil;
+
     /// <summary>Whether this replica leads. This is cheaper than reading the role from <see cref="View"/>.</summary>
     public bool IsLeader => _leader is not null;
 

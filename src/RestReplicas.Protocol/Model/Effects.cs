@@ -28,13 +28,15 @@ public sealed record HandsOver(NodeName To, string Why) : Effect;
 /// number. Only a batch may be retried.
 /// </summary>
 /// <param name="Through">
-/// If this is above the previous index of an append, the append is a batch: the node adds the entries after the previous index,
-/// up to and including this one, as many as fit. It may report where the batch ends, with <see cref="BatchStreamed"/>.
+/// 0 unless the request is a batch. For a batch, the node adds the entries after the previous index, up to and including this one, as
+/// many as fit. It may report where the batch ends, with <see cref="BatchStreamed"/>. An empty batch only brings the commit index.
 /// </param>
 /// <param name="Follows">Whether the batch continues earlier ones without a response. It must go on their stream, or fail.</param>
 public sealed record Send(NodeName To, long Sequence, Request Request, long Through = 0, bool Follows = false) : Effect
 {
-    public bool IsBatch => Request is AppendRequest append && Through > append.Previous.Index;
+    public bool IsBatch => Through > 0;
+
+    public bool HasEntries => Request is AppendRequest append && Through > append.Previous.Index;
 }
 
 /// <summary>Reply to the <see cref="RequestReceived"/> with the same correlation number.</summary>

@@ -26,8 +26,11 @@ public sealed record ReplicaOptions
     /// </summary>
     public TimeSpan QuietHeartbeat => TimeSpan.FromTicks(Math.Clamp((QuorumTimeout / 4).Ticks, Heartbeat.Ticks, (Heartbeat * 2).Ticks));
 
-    /// <summary>The minimum interval between batches to a follower that is not needed for a majority.</summary>
-    public TimeSpan SpareBatchEvery => Heartbeat / 4;
+    /// <summary>How long a message that nobody waits for is delayed, while there is more than one write in that time.</summary>
+    public TimeSpan MessageDelay { get; init; } = WriteRate.DefaultInterval;
+
+    /// <summary>The number of writes beyond that rate that delay no message.</summary>
+    public int WriteBurst { get; init; } = WriteRate.DefaultBurst;
 
     /// <summary>The most batches to one follower that may be without a response.</summary>
     public int WindowBatches { get; init; } = DefaultWindowBatches;

@@ -9,7 +9,6 @@ internal sealed partial class Leader
         EndIdle();
         if (isConfirmed)
         {
-            SendCommitIndex();
             _reads.Complete(read, _local.Commit);
         }
         else

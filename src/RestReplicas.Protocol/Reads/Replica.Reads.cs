@@ -24,7 +24,7 @@ public sealed partial class Replica
     private void OnReadIndexRequest(long correlation, Header sender)
     {
         var read = new WaitingRead(correlation, Remote: true);
-        _leader?.Followers.Find(sender.From)?.RequiredIndex = _local.Log.LastIndex;
+        _leader?.Followers.Find(sender.From)?.EndDelay(Clock); // its readers wait for the entries and their commit
         if (_leader is { Serving: true })
         {
             // The terms may differ: it is enough that this node is confirmed as leader after the request arrived. If the terms are equal,

@@ -20,6 +20,9 @@ internal sealed class BatchWindow(ReplicaOptions options)
     /// <summary>The last index of the newest batch; null if that is unknown, or the window is empty.</summary>
     public long? End { get; private set; }
 
+    /// <summary>Whether the newest batch went on a stream that also takes batches without entries.</summary>
+    public bool TakesEmptyBatch { get; private set; }
+
     public bool HasRoom => Count == 0 || (End is not null && !_hasGap && Count < options.WindowBatches && Bytes < options.WindowBytes);
 
     public void Add(long sequence)
@@ -27,20 +30,21 @@ internal sealed class BatchWindow(ReplicaOptions options)
         _batches.Add(sequence, 0);
         _newest = sequence;
         End = null;
+        TakesEmptyBatch = false;
     }
 
-    /// <summary>Returns false if the report is late, because its batch has ended.</summary>
-    public bool RecordStreamed(BatchStreamed streamed)
+    /// <summary>Ignores a report that is late, because its batch has ended.</summary>
+    public void RecordStreamed(BatchStreamed streamed)
     {
         if (streamed.Sequence != _newest || !_batches.ContainsKey(_newest))
         {
-            return false;
+            return;
         }
 
         _batches[_newest] = streamed.Bytes;
         Bytes += streamed.Bytes;
         End = streamed.Through;
-        return true;
+        TakesEmptyBatch = streamed.TakesEmptyBatch;
     }
 
     /// <param name="isAccepted">False if the batch got no response, or did not match the follower's log.</param>

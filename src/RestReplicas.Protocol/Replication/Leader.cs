@@ -19,6 +19,7 @@ internal sealed partial class Leader
         _reads = reads;
         _snapshot = snapshot;
         _lease = lease;
+        _writeRate = new(local.Options.MessageDelay, local.Options.WriteBurst);
         Followers = new(local);
         Clock = new(local, Followers);
         Slowness = new(local, Followers);
@@ -66,8 +67,8 @@ internal sealed partial class Leader
     /// </summary>
     private TimeSpan QuorumTimeout => Options.QuorumTimeout * (_local.Applied >= NoopIndex ? 1 : 2);
 
-    /// <summary>Whether there is nothing to send before the next heartbeats.</summary>
-    public bool IsQuiet => _local.Commit == Log.LastIndex && Followers.All.All(HasCommitIndex);
+    /// <summary>Whether all entries are committed, so that no deadline of a write needs ticks.</summary>
+    public bool IsQuiet => _local.Commit == Log.LastIndex;
 
     /// <summary>Whether a disk is low, and no majority of healthy voters has enough space. Only deletes are accepted then.</summary>
     public bool IsStorageFull => Serving
@@ -94,6 +95,7 @@ internal sealed partial class Leader
         }
 
         EndIdle();
+        _writeRate.Record(proposal.Payloads.Count, _local.Clock);
         var first = Append(EntryKind.Command, proposal.Payloads);
         if (proposal.ToAll)
         {
@@ -115,7 +117,7 @@ internal sealed partial class Leader
         }
     }
 
-    /// <summary>Runs after every step: commits what a majority has saved, confirms reads, and sends new entries.</summary>
+    /// <summary>Runs after every step: commits what a majority has saved, confirms reads, and sends what followers lack.</summary>
     public void Replicate()
     {
         // Step 6 of PROTOCOL.md, The life of a write. A leader commits only entries of its own term by counting (dissertation §3.6.2).
@@ -129,10 +131,7 @@ internal sealed partial class Leader
         OrderTransfer();
         foreach (var follower in Followers.All)
         {
-            if (HasBatchFor(follower) && !CanDelayBatch(follower))
-            {
-                SendBatch(follower);
-            }
+            SendChanges(follower);
         }
     }
 
@@ -160,10 +159,6 @@ internal sealed partial class Leader
         else if (_local.Clock >= HeartbeatAt)
         {
             SendHeartbeats();
-        }
-        else
-        {
-            SendCommitIndex();
         }
 
         return TryLeaveUnfit();
@@ -226,29 +221,6 @@ internal sealed partial class Leader
         ? !_local.Machine.IsStorageLow
         : Followers.Find(voter.Name) is { Report.Low: false } follower && Followers.IsHealthy(follower);
 
-    /// <summary>
-    /// Whether there are entries that can be sent now. A follower low on storage gets no entries while a majority has space, and a follower
-    /// that is behind gets no entries while a majority keeps up. A follower that cannot read the log's level never gets any.
-    /// </summary>
-    private bool HasBatchFor(Progress follower) =>
-        !follower.IsPaused
-        && HasUnsent(follower)
-        && !IsSpared(follower)
-        && (!follower.Report.Low || IsStorageFull)
-        && Followers.CanRead(follower);
-
-    private bool HasUnsent(Progress follower) => follower.NextToSend <= Log.LastIndex;
-
-    /// <summary>
-    /// Whether new entries for this follower can wait. They go immediately only to the fastest followers that a majority needs, and to the
-    /// others in larger, less frequent batches. That costs all nodes less (<em>thrifty</em>: Moraru et al., There Is More Consensus in
-    /// Egalitarian Parliaments, SOSP 2013). If one of the fastest fails, another follower soon takes its place.
-    /// </summary>
-    private bool CanDelayBatch(Progress follower) =>
-        _local.Clock - follower.AllSentAt < Options.SpareBatchEvery
-        && follower.Match >= follower.RequiredIndex
-        && Followers.All.Count(f => Followers.Counts(f) && f.IsAheadOf(follower)) >= Followers.Required;
-
     /// <summary>Runs the checks that go with each round of heartbeats, and sends the heartbeats.</summary>
     private void SendHeartbeats()
     {
@@ -266,53 +238,5 @@ internal sealed partial class Leader
             follower.EndProbe();
             SendHeartbeat(follower, MessageKind.RegularHeartbeat);
         }
-    }
-
-    /// <summary>Sends a new commit index to followers that get no batch, so that they apply it before the next heartbeat.</summary>
-    private void SendCommitIndex()
-    {
-        foreach (var follower in Followers.All)
-        {
-            if (!HasCommitIndex(follower))
-            {
-                SendHeartbeat(follower, MessageKind.ExtraHeartbeat);
-            }
-        }
-    }
-
-    /// <summary>Whether a message with the current commit index was sent to the follower, or a batch will soon bring it.</summary>
-    private bool HasCommitIndex(Progress follower) =>
-        (follower.HasBatchInFlight && HasUnsent(follower))
-        || HasBatchFor(follower)
-        || follower.SentCommit >= Math.Min(_local.Commit, follower.Match);
-
-    private void SendBatch(Progress follower)
-    {
-        var request = AppendRequestTo(follower, previous: follower.NextToSend - 1, offer: null, mismatch: null);
-        var sequence = _local.Send(follower.Name, request, through: Log.LastIndex, follows: follower.HasBatchInFlight);
-        follower.Sent(sequence, MessageKind.Batch, _local.Now, commit: _local.Commit);
-    }
-
-    private void SendHeartbeat(Progress follower, MessageKind kind)
-    {
-        if (follower.CanSend(kind))
-        {
-            var request = AppendRequestTo(follower, previous: follower.Match, OfferTo(follower), follower.DigestMismatch);
-            var isVoter = Configuration.Find(follower.Name) is not null;
-            var sequence = _local.Send(follower.Name, request with { KeepAfter = isVoter ? Retention.KeepAfter : null });
-            follower.Sent(sequence, kind, _local.Now, commit: Math.Min(_local.Commit, follower.Match));
-        }
-    }
-
-    /// <summary>
-    /// Builds an append request. A message has an echo only if this node is serving, because its commit index must cover all acknowledged
-    /// writes (PROTOCOL.md, Reading).
-    /// </summary>
-    private AppendRequest AppendRequestTo(Progress follower, long previous, SnapshotOffer? offer, StateDigest? mismatch)
-    {
-        var quorumAge = Followers.QuorumReading is { } reading ? _local.Now.Since(reading) : null;
-        Echo? echo = Serving && quorumAge is { } age && follower.Stamp is { } stamp ? new(stamp, age) : null;
-        var position = _local.PositionAt(previous);
-        return new(_local.Header, Options.Address, position, [], _local.Commit, echo, _lease.Token, offer, mismatch, _announcedIdle);
     }
 }

@@ -20,7 +20,7 @@ internal enum MessageKind
     /// <summary>A heartbeat of the rounds that go to all followers.</summary>
     RegularHeartbeat,
 
-    /// <summary>A heartbeat that confirms reads, or brings a new commit index.</summary>
+    /// <summary>A heartbeat that confirms reads, or brings a new commit index where an empty batch cannot.</summary>
     ExtraHeartbeat,
 }
 
@@ -63,14 +63,14 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// <summary>The time when <see cref="Match"/> reached its value.</summary>
     public TimeSpan MatchedAt { get; private set; }
 
-    /// <summary>The time when the last batch was sent; null if it was cut short, or the follower has got none.</summary>
-    public TimeSpan? AllSentAt { get; private set; }
-
     /// <summary>A time at which the leader's log had only entries that the follower has acknowledged; null if none is known.</summary>
     public TimeSpan? LastCaughtUpTime { get; private set; }
 
-    /// <summary>Entries up to here are sent without delay: a read, a client with <c>acks=all</c> or a transfer waits for them.</summary>
+    /// <summary>Entries up to here are sent without delay, for example because a client with <c>acks=all</c> waits.</summary>
     public long RequiredIndex { get; set; }
+
+    /// <summary>The time when the follower gets the entries or the commit index that it lacks; null if nothing is delayed.</summary>
+    public TimeSpan? DelayedUntil { get; set; }
 
     /// <summary>Raft's nextIndex: the first index of the next batch if none is under way, as after a failure.</summary>
     public long Next { get; private set; } = next;
@@ -137,6 +137,9 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
 
     public bool HasBatchInFlight => _window.Count > 0;
 
+    /// <inheritdoc cref="BatchWindow.TakesEmptyBatch"/>
+    public bool TakesEmptyBatch => _window.TakesEmptyBatch;
+
     /// <summary>Whether the follower must not get a batch now.</summary>
     public bool IsPaused => State != ProgressState.Replicate || !_window.HasRoom;
 
@@ -162,13 +165,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     }
 
     /// <summary>Records where a batch ends, so that the next one can follow it.</summary>
-    public void RecordStreamed(BatchStreamed streamed)
-    {
-        if (_window.RecordStreamed(streamed))
-        {
-            RecordEnd(_outstanding[streamed.Sequence], streamed.Through);
-        }
-    }
+    public void RecordStreamed(BatchStreamed streamed) => _window.RecordStreamed(streamed);
 
     /// <summary>Records that a message got no reply.</summary>
     public void Failed(long sequence)
@@ -178,6 +175,13 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
             _window.Remove(sequence, isAccepted: false);
             State = ProgressState.Probe;
         }
+    }
+
+    /// <summary>Makes the entries and the commit index that the follower lacks due.</summary>
+    public void EndDelay(TimeSpan now)
+    {
+        RequiredIndex = log.LastIndex;
+        DelayedUntil = now;
     }
 
     public void EndProbe() => State = ProgressState.Replicate;
@@ -314,11 +318,6 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
                 Next = Match + 1;
                 EndProbe();
             }
-
-            if (sent.IsBatch && !HasBatchInFlight)
-            {
-                RecordEnd(sent, Match);
-            }
         }
         else if (sent.IsBatch)
         {
@@ -339,8 +338,6 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
         // where to continue. Send at least the last entry, even if the follower has it, because only its acknowledgement counts.
         Next = Math.Max(Next, Math.Min(Report.Applied, Math.Max(log.Base, log.LastIndex - 1)) + 1);
     }
-
-    private void RecordEnd(Outstanding batch, long end) => AllSentAt = end >= batch.LastIndex ? batch.At.Clock : null;
 
     /// <param name="LastIndex">The end of the leader's log when the message was sent.</param>
     private readonly record struct Outstanding(MessageKind Kind, ClockReading At, long LastIndex, long Commit, DiskId? Disk)

@@ -11,7 +11,7 @@ internal sealed class AppendBatchSource(LogTail tail, DatabaseWriter store, int 
     public int Era => tail.Era;
 
     /// <summary>True if the request can be filled without waiting for the disk.</summary>
-    public bool IsInMemory(Send send) => !send.IsBatch || ((AppendRequest)send.Request).Previous.Index + 1 >= tail.First;
+    public bool IsInMemory(Send send) => !send.HasEntries || ((AppendRequest)send.Request).Previous.Index + 1 >= tail.First;
 
     /// <summary>The request with its entries. Null if the log has changed since the replica asked for the batch.</summary>
     /// <param name="era">The era of the log tail when the replica asked for the batch.</param>

@@ -132,14 +132,33 @@ public sealed partial class Node
                 _tickAt = idleUntil.Value;
             }
         }
-        else if (ticked || (idleUntil is null && _tickAt > _now.Clock + _tickEvery))
+        else if (ticked)
         {
             _tickAt = _now.Clock + _tickEvery;
-            if (!ticked)
-            {
-                // Wake the node's own thread, which would otherwise sleep for too long.
-                _wake.Set();
-            }
+        }
+        else if (idleUntil is null)
+        {
+            TickNoLaterThan(_now.Clock + _tickEvery);
+        }
+
+        if (_replica?.DelayedUntil is { } due)
+        {
+            TickNoLaterThan(due);
+        }
+    }
+
+    private void TickNoLaterThan(TimeSpan time)
+    {
+        if (time >= _tickAt)
+        {
+            return;
+        }
+
+        _tickAt = time;
+        if (Thread.CurrentThread != _thread)
+        {
+            // Wake the node's own thread, which would otherwise sleep for too long.
+            _wake.Set();
         }
     }
 

@@ -129,9 +129,8 @@ public sealed class PipeliningTests : ReplicaTestBase
     {
         var first = WriteAndStream();
         WriteAndStream();
-        Driver.Ack(2, first);
 
-        var heartbeat = Assert.Single(Driver.Tick().OfType<Send>());
+        var heartbeat = Assert.Single(Driver.Ack(2, first).OfType<Send>());
 
         Assert.Equal(first.Through, ((AppendRequest)heartbeat.Request).Commit);
     }
@@ -155,16 +154,15 @@ public sealed class PipeliningTests : ReplicaTestBase
     [Fact]
     public void A_follower_that_no_majority_needs_gets_few_batches_also_while_its_last_one_is_under_way()
     {
-        Driver = new(terms: [1]);
+        Driver = new(terms: [1], with: options => options with { WriteBurst = 1 });
         Driver.ElectAndServe();
-        Driver.AdvanceClock(50);
         var both = Write();
         both.ForEach(batch => Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1)));
         Driver.Ack(2, Driver.LastBatch(2));
 
         Assert.Equal(2, both.Count);
         Assert.Equal(Peers.Name(2), WriteAndStream().To);
-        Driver.AdvanceClock(25);
+        Driver.AdvanceClock(4);
         Assert.Equal(Peers.Name(3), Assert.Single(Batches(Driver.Tick())).To);
     }
 

@@ -39,6 +39,7 @@ public sealed class ReadingTests : ReplicaTestBase
     {
         Driver = new(terms: [1], voters: 2, with: options => options with { ReadRounds = 100 });
         Driver.ElectAndServe();
+        Driver.Ack(2, Driver.LastHeartbeat(2));
         var sent = Enumerable.Range(1, 100).SelectMany(id => Driver.Step(new Read(id))).OfType<Send>().ToList();
         Assert.Equal(24, sent.Count);
 

@@ -71,6 +71,8 @@ internal sealed partial class ReplicaDriver
 
     public ReplicaView View => _replica.View;
 
+    public TimeSpan? DelayedUntil => _replica.DelayedUntil;
+
     /// <summary>What the last <see cref="Step"/> asked of the world.</summary>
     public List<Effect> Effects { get; private set; } = [];
 

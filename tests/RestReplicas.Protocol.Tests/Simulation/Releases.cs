@@ -14,10 +14,22 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
     private readonly bool _areMixed = random.Chance(0.3);
     private (TimeSpan At, ClusterConfiguration Configuration)? _levelRaise;
 
+    /// <summary>
+    /// The delay and the burst above which leaders save messages: as in production, with a rate that the simulated clients cross often,
+    /// or always.
+    /// </summary>
+    private readonly (int Delay, int Burst) _saving = random.Pick([(4, 100), (20, 2), (25, 0)]);
+
     /// <summary>A run is short, so all that levels wait for is, too.</summary>
-    public ReplicaOptions Of(ReplicaOptions options, int reads) => _areMixed
-        ? options with { MaxLevel = reads, QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 }
-        : options with { MaxLevel = reads };
+    public ReplicaOptions Of(ReplicaOptions options, SimNode node)
+    {
+        var (delay, burst) = IsEarlier(node) ? (25, 0) : _saving;
+        options = options with { MaxLevel = node.MaxLevel, MessageDelay = TimeSpan.FromMilliseconds(delay), WriteBurst = burst };
+        return _areMixed ? options with { QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 } : options;
+    }
+
+    /// <summary>Whether the node has the earlier release. It always saves messages, and neither sends nor takes empty batches.</summary>
+    public bool IsEarlier(SimNode node) => _areMixed && node.MaxLevel < ClusterLevel.Newest;
 
     public int Draw() => _areMixed && random.Chance(0.85) ? ClusterLevel.Newest : ClusterLevel.First;
 
@@ -72,7 +84,7 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
     /// <summary>All get the new release, as operators are told to end an upgrade.</summary>
     public void End()
     {
-        foreach (var node in cluster.Nodes.Where(node => _areMixed && node.MaxLevel < ClusterLevel.Newest))
+        foreach (var node in cluster.Nodes.Where(IsEarlier))
         {
             if (node.IsRunning)
             {

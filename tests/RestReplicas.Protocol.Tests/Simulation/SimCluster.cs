@@ -194,7 +194,7 @@ internal sealed class SimCluster
         return Schedule.Now - start;
     }
 
-    public ReplicaOptions OptionsOf(SimNode node) => Releases.Of(Timing, node.MaxLevel) with
+    public ReplicaOptions OptionsOf(SimNode node) => Releases.Of(Timing, node) with
     {
         Name = node.Name,
         Address = new($"http://{node}", $"http://{node}:9"),

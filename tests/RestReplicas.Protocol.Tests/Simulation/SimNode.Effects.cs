@@ -171,13 +171,19 @@ internal sealed partial class SimNode
     private void SendBatch(Send send)
     {
         var append = (AppendRequest)send.Request;
-        var entries = Batch(append.Previous.Index, send.Through);
+        var entries = send.HasEntries ? Batch(append.Previous.Index, send.Through) : [];
         var bytes = entries.Sum(entry => entry.Payload.Length + 1);
         if (_window.Sent(send, bytes) > 2)
         {
             cluster.Observer.Count(Observer.PipelinedBatches);
         }
 
+        if (entries.Count == 0)
+        {
+            cluster.Observer.Count(Observer.EmptyBatches);
+        }
+
+        var takesEmptyBatch = !cluster.Releases.IsEarlier(this) && !cluster.Releases.IsEarlier(cluster.Nodes.Find(n => n.Name == send.To)!);
         var isStreamed = send.Follows || cluster.HasStream();
         Exchange(send, append with { Entries = entries }, isStreamed);
         if (isStreamed)
@@ -185,7 +191,7 @@ internal sealed partial class SimNode
             Later(cluster.Random.Delay(0.2), () =>
             {
                 _window.Streamed(send);
-                Step(new BatchStreamed(send.To, send.Sequence, entries[^1].Index, bytes));
+                Step(new BatchStreamed(send.To, send.Sequence, append.Previous.Index + entries.Count, bytes, takesEmptyBatch));
             });
         }
     }

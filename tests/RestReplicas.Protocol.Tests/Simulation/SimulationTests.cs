@@ -35,6 +35,7 @@ public sealed class SimulationTests
             Assert.True(steps >= 1_000_000 || Steps * seeds.Length < 1_000_000, $"only {steps} steps were run");
             string[] all = ["hard states", "elections", "acknowledged writes", "linearizable reads", "bounded reads", "position reads", "trims", "snapshots installed"];
             Assert.True(counters.GetValueOrDefault(Observer.PipelinedBatches) > 1000, "hardly any batches were pipelined");
+            Assert.True(counters.GetValueOrDefault(Observer.EmptyBatches) > 1000, "hardly any empty batches were sent");
             Assert.All(all, what => Assert.True(counters.GetValueOrDefault(what) > 100, $"hardly any {what} were checked"));
             string[] rare = ["repairs", "wiped disks", "transfers", "changes of voters", "yields", "levels raised", "jumps of all clocks", "writes that are too large", Observer.DegradedLeaders];
             Assert.All(rare, what => Assert.True(counters.GetValueOrDefault(what) > 5, $"hardly any {what} were seen"));

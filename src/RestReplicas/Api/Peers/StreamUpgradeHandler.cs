@@ -29,7 +29,10 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
         context.Response.Headers[StreamProtocol.DiskLoadHeader] = "true";
         var isPipelined = context.Request.Headers[StreamProtocol.PipeliningHeader] == "true";
         var connection = context.Features.GetRequiredFeature<OpenConnection>();
-        var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort, isPipelined);
+        var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort, isPipelined)
+        {
+            TakesEmptyBatch = context.Request.Headers[StreamProtocol.EmptyBatchesHeader] == "true",
+        };
         var stopping = context.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
         await using var closesAtShutdown = stopping.Register(stream.Close);
         await using var closesAtChange = credentialsChanged.Register(stream.Close);

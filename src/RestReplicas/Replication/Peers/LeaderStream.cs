@@ -15,6 +15,9 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
 
     public bool IsClosed => _isClosed;
 
+    /// <summary>Whether the follower has offered to take batches without entries.</summary>
+    public bool TakesEmptyBatch { get; init; }
+
     /// <summary>Reads the follower's frames until the stream ends.</summary>
     /// <param name="opened">Called when a frame has passed in each direction, which a proxy may prevent.</param>
     public async Task Run(Action<LeaderStream> opened, TimeProvider time)
@@ -40,10 +43,15 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
         }
     }
 
-    /// <summary>Sends a batch. Returns null if the stream is closed, or cannot take a batch now.</summary>
+    /// <summary>Sends a batch. Returns null if the stream is closed, or cannot take this batch now.</summary>
     /// <param name="written">Called with the size of the frame as soon as another batch may follow it.</param>
     public StreamedBatch? TrySend(BatchFrame batch, Action<int> written)
     {
+        if (batch.IsEmpty && !TakesEmptyBatch)
+        {
+            return null;
+        }
+
         var sent = new StreamedBatch(this);
         lock (_lock)
         {

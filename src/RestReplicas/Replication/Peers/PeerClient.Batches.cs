@@ -35,6 +35,11 @@ public sealed partial class PeerClient
         {
             // If Polly made no attempt, nobody has waited for the streamed batch.
             streamed?.Abandon();
+            if (batch.IsEmpty)
+            {
+                // The replica does not send an empty batch again, so no later success might end a series of retries.
+                link.Retries.GiveUp();
+            }
         }
 
         Task<Response> Attempt(CancellationToken attempt)
@@ -65,7 +70,9 @@ public sealed partial class PeerClient
     private async Task<Response?> SendBatch(
         PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
     {
-        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
+        var append = (AppendRequest)send.Request;
+        var filled = send.HasEntries ? fill(append) : append;
+        if (filled is null || replaced.IsCancellationRequested)
         {
             return null;
         }
@@ -73,7 +80,9 @@ public sealed partial class PeerClient
         using var spans = BatchSpans.Send(Traces, filled, link.Name);
         var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
         var through = filled.Previous.Index + filled.Entries.Count;
-        var streamed = link.Stream.Current?.TrySend(batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes)));
+        var stream = link.Stream.Current;
+        var streamed = stream?.TrySend(
+            batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes, stream.TakesEmptyBatch)));
 
         // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
         var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();

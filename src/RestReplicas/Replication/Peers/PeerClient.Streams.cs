@@ -14,6 +14,7 @@ public sealed partial class PeerClient
         request.Headers.Upgrade.ParseAdd(StreamProtocol.Name);
         request.Headers.Add(StreamProtocol.InvitationHeader, invitation);
         request.Headers.Add(StreamProtocol.PipeliningHeader, "true");
+        request.Headers.Add(StreamProtocol.EmptyBatchesHeader, "true");
         return request;
     }
 }

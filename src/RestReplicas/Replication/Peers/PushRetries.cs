@@ -55,7 +55,7 @@ internal sealed class PushRetries(NodeName follower, ILogger log)
 
     public void RecordSuccess() => EndSeries("succeed again");
 
-    /// <summary>Ends the series, because this node no longer leads that follower.</summary>
+    /// <summary>Ends the series, because this node no longer leads that follower, or has nothing to push.</summary>
     public void GiveUp() => EndSeries("are no longer needed");
 
     private void EndSeries(string outcome)

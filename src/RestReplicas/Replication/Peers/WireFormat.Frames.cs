@@ -13,6 +13,12 @@ internal static partial class WireFormat
         writer.Int(append.Header.Level);
         writer.Text(batch.RestoredFrom ?? "");
         writer.Text(batch.Traces ?? "");
+        if (append.KeepAfter is { } index)
+        {
+            // Only an empty batch has this field, so only a follower that has sent StreamProtocol.EmptyBatchesHeader gets it.
+            writer.Long(index);
+        }
+
         return Seal(writer);
     }
 
@@ -22,7 +28,10 @@ internal static partial class WireFormat
         Ensure.That(kind == Kind.StreamedAppend, "a leader's frame contains a batch");
         var append = ReadAppend(reader);
         var header = append.Header with { MaxLevel = reader.Int(), Level = reader.Int() };
-        return new BatchFrame(append with { Header = header }, ReadOptionalText(reader), ReadOptionalText(reader));
+        var restoredFrom = ReadOptionalText(reader);
+        var traces = ReadOptionalText(reader);
+        long? keepAfter = reader.AtEnd ? null : reader.Long();
+        return new BatchFrame(append with { Header = header, KeepAfter = keepAfter }, restoredFrom, traces);
     });
 
     /// <param name="withLoad">Whether the leader has sent <see cref="StreamProtocol.DiskLoadHeader"/>.</param>

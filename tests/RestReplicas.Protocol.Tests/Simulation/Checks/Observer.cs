@@ -28,6 +28,8 @@ internal sealed class Observer(Schedule schedule)
     public const string DegradedLeaders = "handovers from degraded machines";
     public const string PipelinedBatches = "batches behind two others";
 
+    public const string EmptyBatches = "empty batches";
+
     public long Handovers => Counters.GetValueOrDefault(DegradedLeaders);
 
     public void HardStateSaved(DiskId disk, Term oldTerm, DiskId? oldVote, HardState hard)

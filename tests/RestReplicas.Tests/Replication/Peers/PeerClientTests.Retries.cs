@@ -26,6 +26,18 @@ public sealed partial class PeerClientTests
         Assert.Equal(expected, PushLines);
     }
 
+    [Fact]
+    public void A_failed_empty_batch_leaves_no_series_of_retries_open()
+    {
+        _wire.Answer = _ => new(HttpStatusCode.BadGateway);
+
+        _client.Send(new(Peer, 1, Messages.Append(), Through: Messages.Append().Previous.Index), _ => null, _inputs.Add);
+
+        Assert.Equal(new RequestFailed(Peer, 1), Next());
+        Assert.NotEmpty(_wire.Sent);
+        Assert.False(_client.PushesTo(Peer)!.Failing);
+    }
+
     [Theory]
     [InlineData(HttpStatusCode.BadGateway, 3, 1)]
     [InlineData(HttpStatusCode.Unauthorized, 4, 0)]

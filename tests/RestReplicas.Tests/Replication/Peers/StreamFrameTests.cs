@@ -25,6 +25,19 @@ public sealed class StreamFrameTests
         Assert.Equal(traces, received.Traces);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(5L)]
+    public void An_empty_batch_keeps_the_index_after_which_the_log_is_needed(long? keepAfter)
+    {
+        var empty = Append with { Entries = [], KeepAfter = keepAfter };
+
+        var received = WireFormat.DecodeStreamedBatch(WireFormat.EncodeForStream(new BatchFrame(empty, null, null)));
+
+        Assert.True(received.IsEmpty);
+        Assert.Equal(empty, received.Request with { Entries = empty.Entries });
+    }
+
     [Fact]
     public void A_response_keeps_its_level_and_machine_report() =>
         Assert.Equal(Reply, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(Reply)));

@@ -23,6 +23,9 @@ public enum UpgradeSupport
 
     /// <summary>The follower seems to be of release 1.0.1785.</summary>
     WithoutPipelining,
+
+    /// <summary>The follower seems to be of release 1.0.2424.</summary>
+    WithoutEmptyBatches,
 }
 
 /// <summary>A proxy before a peer port. It passes all requests, and breaks or holds back frames of a stream on command.</summary>
@@ -36,6 +39,7 @@ internal sealed class StreamProxy : IDisposable
     private Stream? _toFollower;
     private int _upgrades;
     private int _batches;
+    private int _emptyBatches;
 
     public StreamProxy(UpgradeSupport support)
     {
@@ -51,8 +55,10 @@ internal sealed class StreamProxy : IDisposable
     /// <summary>The number of requests for an upgrade that were answered.</summary>
     public int Upgrades => Volatile.Read(ref _upgrades);
 
-    /// <summary>The number of frames with a batch.</summary>
+    /// <summary>The number of frames with entries.</summary>
     public int Batches => Volatile.Read(ref _batches);
+
+    public int EmptyBatches => Volatile.Read(ref _emptyBatches);
 
     public bool HasPendingFault => !_faults.IsEmpty;
 
@@ -67,7 +73,7 @@ internal sealed class StreamProxy : IDisposable
         }
     }
 
-    /// <summary>Keeps the leader's next frames until <see cref="Release"/>.</summary>
+    /// <summary>Keeps the leader's frames, from the next one with entries on, until <see cref="Release"/>.</summary>
     public void Hold() => Volatile.Write(ref _holds, true);
 
     /// <summary>Passes the held frames on with one write, and holds no more.</summary>
@@ -154,6 +160,11 @@ internal sealed class StreamProxy : IDisposable
             head = head.Replace($"{StreamProtocol.PipeliningHeader}: true\r\n", "", StringComparison.Ordinal);
         }
 
+        if (_support is UpgradeSupport.WithoutPipelining or UpgradeSupport.WithoutEmptyBatches)
+        {
+            head = head.Replace($"{StreamProtocol.EmptyBatchesHeader}: true\r\n", "", StringComparison.Ordinal);
+        }
+
         await leader.WriteAsync(Encoding.ASCII.GetBytes(head));
         await follower.WriteAsync(Encoding.ASCII.GetBytes(await ReadHead(leader)));
         Interlocked.Increment(ref _upgrades);
@@ -172,12 +183,14 @@ internal sealed class StreamProxy : IDisposable
                 return;
             }
 
-            if (message.Length > 0 && ofLeader)
+            var batch = message.Length > 0 && ofLeader ? WireFormat.DecodeStreamedBatch(message) : null;
+            if (batch is not null)
             {
-                Interlocked.Increment(ref _batches);
+                Interlocked.Increment(ref batch.IsEmpty ? ref _emptyBatches : ref _batches);
             }
 
-            if (!ofLeader || !TryHold(message, to))
+            var mayHold = batch is { IsEmpty: false } || (ofLeader && HeldBatches > 0);
+            if (!mayHold || !TryHold(message, to))
             {
                 await to.WriteAsync(StreamProtocol.Frame(message));
             }

@@ -33,6 +33,38 @@ public sealed partial class StreamTests : FolderTest
     }
 
     [Theory]
+    [InlineData(UpgradeSupport.Full, true)]
+    [InlineData(UpgradeSupport.WithoutEmptyBatches, false)]
+    public async Task A_commit_travels_on_the_stream_only_if_the_follower_offers_that(UpgradeSupport support, bool isStreamed)
+    {
+        var proxy = await StartBehindProxies(support, NoBatchTimeout);
+        await WriteUntilStreamIsOpen();
+
+        var end = _writes + 10;
+        await WriteUntil(() => _writes == end);
+
+        Assert.Equal(isStreamed, proxy.EmptyBatches > 0);
+    }
+
+    [Fact]
+    public async Task The_last_commit_of_a_burst_reaches_the_follower_without_a_heartbeat()
+    {
+        await Start(WebNode.Voters(2), _ => []);
+        await WriteUntilStreamIsOpen();
+        var heartbeat = TimeSpan.FromMilliseconds(100);
+        var waits = new List<TimeSpan>();
+        for (var burst = 0; burst < 15; burst++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 300).Select(i => _leader.Write($"d{i}").AsTask()));
+            var written = Stopwatch.StartNew();
+            Assert.True(SpinWait.SpinUntil(() => _follower.Status.View.Commit == _leader.Status.View.Commit, Eventually.Limit));
+            waits.Add(written.Elapsed);
+        }
+
+        Assert.InRange(waits.Order().ElementAt(waits.Count / 2), TimeSpan.Zero, heartbeat / 4);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_broken_frame_ends_the_stream_and_its_batch_is_repeated(bool ofLeader)
