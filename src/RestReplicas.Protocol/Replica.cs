@@ -117,6 +117,7 @@ public sealed partial class Replica
             case Yield yields: OnYield(yields.Why); break;
             case LeaseResponse answer: OnLeaseResponse(answer); break;
             case LeaseFreed: RetryLeaseNow(); break;
+            case RedisChecked check: _lease.OnRedisChecked(check.SilentSince); break;
             case ConnectionEnded ended: _contact?.OnConnectionEnded(ended.Peer); break;
             case ConnectionRefused refused: OnConnectionRefused(refused.Peer); break;
             default: throw new InvariantBrokenException($"input {input} is known");

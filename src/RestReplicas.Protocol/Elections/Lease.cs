@@ -17,13 +17,18 @@ internal sealed class Lease(LocalState local)
     private TimeSpan? _callStartedAt;
     private TimeSpan _nextCallAt;
     private bool _lastCallFailed;
-    private TimeSpan? _silentSince;
+
+    /// <summary>Since when this node's calls have failed, while it heard no leader.</summary>
+    private TimeSpan? _callsFailSince;
+
+    /// <summary>Since when the node's checks have found Redis silent. A follower makes no calls, so only the checks can tell it.</summary>
+    private TimeSpan? _checksFailSince;
 
     /// <summary>The token of this node's lease; null if it holds none.</summary>
     public string? Token => _own?.Token;
 
     /// <summary>Whether a campaign needs the lease. It does not if Redis is not configured, or has been silent for too long.</summary>
-    public bool IsNeeded => Rules is { } rules && (rules.StepDownOnLoss || !(local.Clock - _silentSince >= rules.GiveUpAfter));
+    public bool IsNeeded => Rules is { } rules && (rules.StepDownOnLoss || !HasBeenSilentFor(rules.GiveUpAfter));
 
     private LeaseRules? Rules => local.Options.Lease;
 
@@ -93,10 +98,12 @@ internal sealed class Lease(LocalState local)
     /// <param name="token">The token of the leader's lease; null if it holds none.</param>
     public void OnLeaderHeard(string? token)
     {
-        _silentSince = null;
+        _callsFailSince = null;
         _predecessorsToken = null;
         RecordOther(token);
     }
+
+    public void OnRedisChecked(TimeSpan? silentSince) => _checksFailSince = silentSince;
 
     public void OnAnswer(LeaseResponse answer)
     {
@@ -105,11 +112,12 @@ internal sealed class Lease(LocalState local)
         _lastCallFailed = answer is LeaseResponse.Unknown;
         if (_lastCallFailed)
         {
-            _silentSince ??= startedAt;
+            _callsFailSince ??= startedAt;
             return;
         }
 
-        _silentSince = null;
+        _callsFailSince = null;
+        _checksFailSince = null;
         _predecessorsToken = null;
         switch (answer)
         {
@@ -125,6 +133,8 @@ internal sealed class Lease(LocalState local)
             default: break;
         }
     }
+
+    private bool HasBeenSilentFor(TimeSpan time) => local.Clock - _callsFailSince >= time || local.Clock - _checksFailSince >= time;
 
     private bool IsNew(Leader leader) => local.Clock - leader.Since < local.Options.CampaignLimit;
 

@@ -136,6 +136,10 @@ public abstract record LeaseResponse : Input
 /// <summary>Redis published that the lease was released.</summary>
 public sealed record LeaseFreed : Input;
 
+/// <summary>The node has checked the Redis servers. It does so regularly, also while the replica calls none.</summary>
+/// <param name="SilentSince">Since when no majority of the servers has answered (monotonic clock); null if one has answered now.</param>
+public sealed record RedisChecked(TimeSpan? SilentSince) : Input;
+
 /// <summary>
 /// A connection on which that node sent appends was closed. The node's process may have ended, or the connection was unused.
 /// </summary>

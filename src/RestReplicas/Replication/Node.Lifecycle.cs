@@ -78,7 +78,7 @@ public sealed partial class Node
                 _name,
                 () => NodeClock.Elapsed,
                 () => _status.Latest?.View.Configuration?.Cluster,
-                () => Post(() => Step(new LeaseFreed())),
+                input => Post(() => Step(input)),
                 Warnings.Set,
                 new CategoryLogger<LeaseClient>(_logs));
             _lease = new LeaseClient(lease, _leaseOptions.Ttl) { Name = leaseName };

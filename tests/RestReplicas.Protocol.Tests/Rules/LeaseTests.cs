@@ -155,6 +155,41 @@ public sealed class LeaseTests : ReplicaTestBase
         Assert.True(waits.Count > 4, "each draws its own wait");
     }
 
+    [Theory]
+    [InlineData(60_000, 0)]
+    [InlineData(1500, 500)]
+    public void GiveUpAfter_counts_from_the_failure_of_Redis_also_if_a_leader_was_heard_since(int silentFor, int rest)
+    {
+        var withoutRedis = new ReplicaDriver(terms: [1], with: o => o with { Lease = null });
+        withoutRedis.ReceiveHeartbeat();
+        Driver.Step(new RedisChecked(SilentSince: Driver.Now.Clock - TimeSpan.FromMilliseconds(silentFor)));
+        Driver.ReceiveHeartbeat();
+
+        Assert.Equal(withoutRedis.TickUntil(Peers.IsVoteRequest) + rest, Driver.TickUntil(Peers.IsVoteRequest));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_answer_of_Redis_to_a_check_or_a_call_ends_its_silence(bool isCheck)
+    {
+        Driver.Step(new RedisChecked(SilentSince: TimeSpan.Zero));
+        Driver.Tick();
+
+        Driver.Step(isCheck ? new RedisChecked(SilentSince: null) : new LeaseResponse.HeldByOther("t9", TimeSpan.FromSeconds(5)));
+
+        Assert.DoesNotContain(Driver.TickFor(2900), Peers.IsVoteRequest);
+    }
+
+    [Fact]
+    public void With_StepDownOnLoss_a_voter_needs_the_lease_however_long_the_checks_have_failed()
+    {
+        Driver = new(terms: [1], with: WithStepDownOnLoss);
+        Driver.Step(new RedisChecked(SilentSince: TimeSpan.Zero));
+
+        Assert.DoesNotContain(Driver.TickFor(10_000), Peers.IsVoteRequest);
+    }
+
     [Fact]
     public void A_voter_does_not_campaign_without_a_lease_while_Redis_responds_occasionally()
     {

@@ -85,6 +85,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
         _window = new(cluster.Timing);
         _replica = new(cluster.OptionsOf(this), boot, Now);
         Tick(Process);
+        CheckRedis(silentSince: null);
         if (Disk.IsCorrupt && !Disk.IsMarkedDamaged && _evident)
         {
             NoticeDamage();
@@ -254,6 +255,16 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
             Step(new Tick(TickDelay));
             Tick(process);
         }));
+
+    private void CheckRedis(TimeSpan? silentSince) => Later(TimeSpan.FromSeconds(1), () =>
+    {
+        var since = cluster.Redis.Silent ? silentSince ?? Now.Clock : (TimeSpan?)null;
+        CheckRedis(since);
+        if (!cluster.Releases.IsEarlier(this))
+        {
+            Step(new RedisChecked(since));
+        }
+    });
 
     private void IfSameProcess(int process, Action act)
     {

@@ -1,6 +1,8 @@
 namespace RestReplicas.Replication.Lease;
 
-/// <summary>Checks all Redis servers, so that operators learn of a server that would refuse the lease before a leader fails.</summary>
+/// <summary>
+/// Checks all Redis servers, so that operators and the replica learn of servers that would not grant the lease before a leader fails.
+/// </summary>
 internal sealed class LeaseMonitor : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -19,21 +21,35 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     private readonly string _lease;
     private readonly Func<string?> _cluster;
     private readonly Action<Topic, Trouble?> _warn;
+    private readonly Func<TimeSpan> _clock;
+    private readonly Action<RedisChecked> _report;
     private readonly RedisServer[] _servers;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _checking;
     private LeaseHolder? _otherCluster;
     private long _otherClusterSeenAt;
+    private TimeSpan? _silentSince;
 
     /// <param name="cluster">Returns the id of this node's cluster, or null if it has none yet.</param>
     /// <param name="warn">Receives a topic and a problem that an operator should fix, or null if there is none.</param>
-    public LeaseMonitor(RedisServer[] servers, LeaseOptions options, string lease, Func<string?> cluster, Action<Topic, Trouble?> warn)
+    /// <param name="clock">The replica's monotonic clock.</param>
+    /// <param name="report">Receives the result of each round of checks.</param>
+    public LeaseMonitor(
+        RedisServer[] servers,
+        LeaseOptions options,
+        string lease,
+        Func<string?> cluster,
+        Action<Topic, Trouble?> warn,
+        Func<TimeSpan> clock,
+        Action<RedisChecked> report)
     {
         _servers = servers;
         _options = options;
         _lease = lease;
         _cluster = cluster;
         _warn = warn;
+        _clock = clock;
+        _report = report;
         _checking = Task.Run(CheckServers);
     }
 
@@ -49,7 +65,10 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     {
         while (!_stop.IsCancellationRequested)
         {
+            var startedAt = _clock();
             var holders = await Task.WhenAll(_servers.Select(s => s.Check()));
+            _silentSince = Connected > _servers.Length / 2 ? null : _silentSince ?? startedAt;
+            _report(new RedisChecked(_silentSince));
             RecordOtherCluster(holders.FirstOrDefault(n => n?.Cluster is { } theirs && _cluster() is { } ours && theirs != ours));
             _warn(Topics.Lease, Warning(DescribeRefusal));
             _warn(Topics.LeaseConnection, Warning(DescribeOutage));

@@ -24,8 +24,9 @@ public sealed partial class RedisLease : IAsyncDisposable
     /// <param name="name">The name of the lease. Nodes with the same name compete for it.</param>
     /// <param name="clock">The node's monotonic clock, which its replica uses too.</param>
     /// <param name="cluster">Returns the cluster's id, or null if it has none yet.</param>
-    /// <param name="freed">
-    /// Called when another node has released or replaced the lease, once for each server, on any thread. Must not block.
+    /// <param name="report">
+    /// Receives <see cref="RedisChecked"/>, and a <see cref="LeaseFreed"/> from each server when another node has released or replaced the
+    /// lease. It is called on any thread, and must not block.
     /// </param>
     /// <param name="warn">Receives a topic and a problem that an operator should fix, or null if there is none.</param>
     public RedisLease(
@@ -34,7 +35,7 @@ public sealed partial class RedisLease : IAsyncDisposable
         NodeName node,
         Func<TimeSpan> clock,
         Func<ClusterId?> cluster,
-        Action freed,
+        Action<Input> report,
         Action<Topic, Trouble?> warn,
         ILogger logger)
     {
@@ -46,10 +47,10 @@ public sealed partial class RedisLease : IAsyncDisposable
         _logger = logger;
         var authority = options.Authority is { } file ? CertificateAuthority.Load(file).Value : null;
         _servers = [.. options.Redis.Select(Connect)];
-        _monitor = new(_servers, options, name, () => cluster()?.ToString(), warn);
+        _monitor = new(_servers, options, name, () => cluster()?.ToString(), warn, clock, report);
 
         RedisServer Connect(string configuration) =>
-            new(configuration, name, options.CallLimit, authority, token => Heard(token, freed), logger);
+            new(configuration, name, options.CallLimit, authority, token => Heard(token, report), logger);
     }
 
     /// <summary>The number of connected servers.</summary>

@@ -191,12 +191,12 @@ public sealed partial class RedisLease
     /// <summary>The message starts with the node's name: nodes of all versions recognize their own events by that.</summary>
     private Task Publish(string token) => Task.WhenAll(_servers.Select(s => s.Publish($"{_node}/{token}")));
 
-    /// <summary>Calls <paramref name="freed"/>, except for this node's own events.</summary>
-    private void Heard(string message, Action freed)
+    /// <summary>Reports that the lease is free, except for this node's own events.</summary>
+    private void Heard(string message, Action<Input> report)
     {
         if (!message.StartsWith($"{_node}/", StringComparison.Ordinal))
         {
-            freed();
+            report(new LeaseFreed());
         }
     }
 

@@ -97,8 +97,8 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
         new("a majority bootstraps", "configuration?.Majority ?? voters.Count", "configuration?.Majority ?? (voters.Count / 2) + 1", 1),
         new(
             "nobody campaigns when Redis stays silent",
-            "local.Clock - _silentSince >= rules.GiveUpAfter",
-            "local.Clock - _silentSince >= TimeSpan.FromDays(1)",
+            "HasBeenSilentFor(rules.GiveUpAfter)",
+            "HasBeenSilentFor(TimeSpan.FromDays(1))",
             443),
 
         new("a write that no message can carry is proposed", "if (payload.Length > MaxEntryBytes)", "if (false)", 1),

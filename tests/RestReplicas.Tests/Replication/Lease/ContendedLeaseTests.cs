@@ -78,8 +78,16 @@ public sealed class ContendedLeaseTests
         {
             var options = new LeaseOptions { Redis = [redis.Address], CallLimit = callLimit ?? TimeSpan.FromSeconds(20), Ttl = timeToLive ?? TimeSpan.FromSeconds(60) };
             var lease = new RedisLease(
-                options, LeaseWorld.Key, new(name), LeaseWorld.Clock, () => null, () => _inputs.Writer.TryWrite(new LeaseFreed()), (_, _) => { }, NullLogger.Instance);
+                options, LeaseWorld.Key, new(name), LeaseWorld.Clock, () => null, Report, (_, _) => { }, NullLogger.Instance);
             _contender = new(lease, options.Ttl) { Name = LeaseWorld.Key };
+
+            void Report(Input input)
+            {
+                if (input is LeaseFreed)
+                {
+                    _inputs.Writer.TryWrite(input);
+                }
+            }
         }
 
         public void Execute(params LeaseCall[] calls)

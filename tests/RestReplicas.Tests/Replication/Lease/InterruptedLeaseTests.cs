@@ -62,6 +62,29 @@ public sealed class InterruptedLeaseTests
     }
 
     [Fact]
+    public async Task The_checks_report_since_when_no_majority_of_the_servers_answers_and_when_one_does_again()
+    {
+        await using var world = await LeaseWorld.Start(3, callLimit: Limit);
+        var a = await world.Node("a");
+        await world.Servers[0].Process.Kill();
+        await Eventually.Holds(() => a.Connected == 2);
+        world.Checks.Clear();
+        await Eventually.Holds(() => world.Checks.Any(check => check.SilentSince is null));
+
+        await world.Servers[1].Process.Kill();
+        await Eventually.Holds(() => world.Checks.Last().SilentSince is not null);
+        var noticed = LeaseWorld.Clock();
+        var since = world.Checks.Last().SilentSince;
+        var reported = world.Checks.Count;
+        await Eventually.Holds(() => world.Checks.Count > reported + 1);
+        Assert.Equal(since, world.Checks.Last().SilentSince);
+        Assert.True(since < noticed);
+
+        await world.Servers[1].Start();
+        await Eventually.Holds(() => world.Checks.Last().SilentSince is null);
+    }
+
+    [Fact]
     public async Task With_one_of_three_servers_frozen_the_lease_is_granted_and_taken_over()
     {
         await using var world = await LeaseWorld.Start(3, callLimit: Limit);
@@ -185,7 +208,7 @@ public sealed class InterruptedLeaseTests
         var (port, file) = (Ports.Free(), Path.GetTempFileName());
         await File.WriteAllTextAsync(file, $"port {port}\nbind 127.0.0.1\nsentinel monitor main 127.0.0.1 {world.Servers[0].Port} 1\n", Cancelled);
         await using var lease = new RedisLease(
-            world.Options with { Redis = [$"127.0.0.1:{port},serviceName=main"] }, LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, () => { }, (_, _) => { }, new RecordingLogger());
+            world.Options with { Redis = [$"127.0.0.1:{port},serviceName=main"] }, LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, _ => { }, (_, _) => { }, new RecordingLogger());
         Assert.IsType<Unknown>(await lease.Acquire());
 
         await using var sentinel = new ChildProcess("redis-server", [file, "--sentinel"]);
@@ -219,7 +242,7 @@ public sealed class InterruptedLeaseTests
             var options = new LeaseOptions { Redis = [$"{server.Address},password={password}"], CallLimit = TimeSpan.FromSeconds(works ? 20 : 1) };
             string? warning = null;
             await using var lease = new RedisLease(
-                options, "c:lease", new("a"), LeaseWorld.Clock, () => null, () => { }, (topic, trouble) => warning = topic == Topics.Lease ? trouble?.Detail : warning, log);
+                options, "c:lease", new("a"), LeaseWorld.Clock, () => null, _ => { }, (topic, trouble) => warning = topic == Topics.Lease ? trouble?.Detail : warning, log);
             await Eventually.Holds(() => works ? lease.Connected == 1 : warning is not null);
             Assert.Equal(works, await lease.Acquire() is Granted);
             Assert.DoesNotContain(Secret, warning ?? "");

@@ -22,6 +22,9 @@ internal sealed class LeaseWorld : IAsyncDisposable
     /// <summary>Nodes that heard of the lease being freed, once per event.</summary>
     public ConcurrentQueue<string> NotifiedNodes { get; } = [];
 
+    /// <summary>The results of all nodes' checks of the servers.</summary>
+    public ConcurrentQueue<RedisChecked> Checks { get; } = [];
+
     /// <param name="callLimit">
     /// By default nothing is limited that a test does not wait for: the machine may be slow. Short, for connections to frozen
     /// servers to be given up.
@@ -63,9 +66,21 @@ internal sealed class LeaseWorld : IAsyncDisposable
     {
         var lease = new RedisLease(
             Options with { Redis = [.. Options.Redis, .. others] }, Key, new NodeName(name), Time, () => null,
-            () => NotifiedNodes.Enqueue(name), (_, _) => { }, _log);
+            Report, (_, _) => { }, _log);
         _leases.Add(lease);
         return lease;
+
+        void Report(Input input)
+        {
+            if (input is RedisChecked check)
+            {
+                Checks.Enqueue(check);
+            }
+            else
+            {
+                NotifiedNodes.Enqueue(name);
+            }
+        }
     }
 
     /// <summary>Granted, and on every server: a majority is enough for the answer, the others may still be on their way.</summary>

@@ -228,7 +228,7 @@ public sealed class RefusedLeaseTests
             new("a"),
             LeaseWorld.Clock,
             () => Cluster,
-            () => { },
+            _ => { },
             Take,
             new RecordingLogger());
 
