@@ -20,9 +20,6 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     /// </summary>
     private const int ShareLimit = 1000;
 
-    /// <summary>The delay after each notification, so that under load clients receive several entries together.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-
     private readonly Lock _lock = new();
     private readonly HashSet<Waiter> _waiters = [];
     private readonly List<FeedEvent> _latest = [];
@@ -155,6 +152,7 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
     /// <summary>Reads new entries into memory until no client is left.</summary>
     private async Task Fill()
     {
+        var rate = new WriteRate(WriteRate.DefaultInterval, WriteRate.DefaultBurst);
         while (true)
         {
             var end = _end; // only this task writes it
@@ -179,7 +177,12 @@ public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions o
                 }
             }
 
-            await Task.Delay(Pause);
+            // Under heavy load, clients receive several entries together.
+            rate.Record(Math.Max(1, _end.Index - end.Index), NodeClock.Elapsed);
+            if (rate.IsHigh(NodeClock.Elapsed))
+            {
+                await Task.Delay(WriteRate.DefaultInterval);
+            }
         }
     }
 
