@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Failover;
 
 internal sealed record FailoverPlan(int Rounds, IReadOnlyList<Fault> Faults, bool WithEtcd, string Out);
 
-/// <summary>Fault by fault, ours with Redis and without, and then etcd, so that all see the machine in about the same state.</summary>
+/// <summary>Fault by fault, ours in each state of Redis, and then etcd, so that all see the machine in about the same state.</summary>
 internal sealed class FailoverBenchmark(FailoverPlan plan)
 {
     private readonly FailoverTable _table = new();
@@ -20,6 +20,12 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
         {
             await Measure(fault, "RestReplicas", (testbed, logs) => new Ours(testbed, logs), cancelled);
             await Measure(fault, "RestReplicas without Redis", (testbed, logs) => new Ours(testbed, logs) { HasRedis = false }, cancelled);
+            if (fault.IsFailure)
+            {
+                await Measure(fault.AfterRedis(), "RestReplicas, Redis down before", (testbed, logs) => new Ours(testbed, logs), cancelled);
+                await Measure(fault.WithRedis(), "RestReplicas, Redis fails too", (testbed, logs) => new Ours(testbed, logs), cancelled);
+            }
+
             if (plan.WithEtcd)
             {
                 await Measure(fault, "etcd", (testbed, logs) => new Etcd(testbed, logs), cancelled);
@@ -53,6 +59,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
         var rounds = new List<Round>();
         while (rounds.Count < plan.Rounds)
         {
+            await fault.Prepare(cluster, cancelled);
             var round = await Round.Play(fault, cluster, testbed, cancelled);
             rounds.Add(round);
             var gap = round.Gap is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0} ms") : "no end";
@@ -67,7 +74,7 @@ internal sealed class FailoverBenchmark(FailoverPlan plan)
     /// <summary>Of this run only; the times in them can be matched with those that are printed.</summary>
     private string Logs(Fault fault, string store)
     {
-        var folder = Path.Combine(plan.Out, $"failover-{fault.Word}-{store.Replace(' ', '-')}");
+        var folder = Path.Combine(plan.Out, $"failover-{fault.Word}-{store.Replace(",", "", StringComparison.Ordinal).Replace(' ', '-')}");
         if (Directory.Exists(folder))
         {
             foreach (var old in Directory.EnumerateFiles(folder, "*.log"))

@@ -5,8 +5,8 @@ namespace RestReplicas.Benchmarks.Failover;
 internal static class FailoverCommand
 {
     private const string Examples = """
-        failover                          all faults, 20 rounds each: about 40 minutes
-        failover --rounds 5               a first look: about 10 minutes
+        failover                          all faults, 20 rounds each: about 70 minutes
+        failover --rounds 5               a first look: about 20 minutes
         failover --only kill,transfer     only these faults
         failover --without-etcd           ours alone
         """;

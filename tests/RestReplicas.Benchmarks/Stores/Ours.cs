@@ -22,14 +22,29 @@ internal class Ours(
     {
         if (HasRedis)
         {
-            var port = _redis.Split(':')[1];
-            string[] arguments =
-                ["--bind", Testbed.Here, "--port", port, "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
-            _redisProcess = new ChildProcess(Needed.Redis, arguments, log: Path.Combine(Logs, "redis.log"));
-            await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
+            await StartRedis();
         }
 
         await base.StartAll();
+    }
+
+    public async Task StartRedis()
+    {
+        var port = _redis.Split(':')[1];
+        string[] arguments =
+            ["--bind", Testbed.Here, "--port", port, "--protected-mode", "no", "--save", "", "--appendonly", "no", "--dir", Data];
+        _redisProcess = new ChildProcess(Needed.Redis, arguments, log: Path.Combine(Logs, "redis.log"));
+        await _redisProcess.WaitForLine("Ready to accept connections", RedisLimit);
+    }
+
+    public async Task KillRedis()
+    {
+        if (_redisProcess is { } redis)
+        {
+            _redisProcess = null;
+            redis.Signal(Posix.SigKill);
+            await redis.DisposeAsync();
+        }
     }
 
     /// <summary>The process ids of the nodes, and of Redis if it runs.</summary>
