@@ -15,7 +15,7 @@ public sealed partial class Replica
         _ => null,
     };
 
-    /// <summary>The time when a delayed message needs a <see cref="Tick"/>, whatever else holds; null if none is delayed.</summary>
+    /// <summary>The time when a delayed message needs <see cref="DelayEnded"/>, or any other input; null if none is delayed.</summary>
     public TimeSpan? DelayedUntil => _leader?.DelayedUntil;
 
     /// <summary>Whether this replica leads. This is cheaper than reading the role from <see cref="View"/>.</summary>

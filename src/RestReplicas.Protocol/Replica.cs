@@ -93,6 +93,7 @@ public sealed partial class Replica
         switch (input)
         {
             case Tick tick: OnTick(tick); break;
+            case DelayEnded: break; // each step ends by sending what is due
             case Propose proposal: Emit(_leader?.Propose(proposal) ?? new NotProposed()); break;
             case TransferLeadership transfer: OnTransfer(transfer.To); break;
             case ChangeVoters change: Emit(_leader?.ChangeVoters(change) ?? new ConfigurationRefused(Leader.NotInCharge)); break;

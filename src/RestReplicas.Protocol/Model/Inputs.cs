@@ -47,6 +47,9 @@ public sealed record RaiseLevel : Input;
 /// <summary>A request from a peer. Ends in one <see cref="Reply"/> with this correlation number, in this step or a later one.</summary>
 public sealed record RequestReceived(long Correlation, Request Request) : Input;
 
+/// <summary><see cref="Replica.DelayedUntil"/> has come. This is no tick, because the ticks' lateness measures the processor.</summary>
+public sealed record DelayEnded : Input;
+
 /// <summary>The response to the <see cref="Send"/> with that sequence number.</summary>
 public sealed record ResponseReceived(NodeName From, long Sequence, Response Response) : Input;
 

@@ -68,6 +68,10 @@ public sealed partial class Node
             _writeGate.Open();
             _readGate.Open();
         }
+        else if (_now.Clock >= _replica?.DelayedUntil)
+        {
+            Step(new DelayEnded());
+        }
 
         Propose();
         RequestReadIndex();
@@ -85,6 +89,7 @@ public sealed partial class Node
         }
 
         ScheduleTick(isTick);
+        ScheduleWake();
         _tail.Trim(View.Saved);
         Publish();
         _peers.Traces.Review(View, _applied.Index);
@@ -132,33 +137,9 @@ public sealed partial class Node
                 _tickAt = idleUntil.Value;
             }
         }
-        else if (ticked)
+        else if (ticked || (idleUntil is null && _tickAt > _now.Clock + _tickEvery))
         {
             _tickAt = _now.Clock + _tickEvery;
-        }
-        else if (idleUntil is null)
-        {
-            TickNoLaterThan(_now.Clock + _tickEvery);
-        }
-
-        if (_replica?.DelayedUntil is { } due)
-        {
-            TickNoLaterThan(due);
-        }
-    }
-
-    private void TickNoLaterThan(TimeSpan time)
-    {
-        if (time >= _tickAt)
-        {
-            return;
-        }
-
-        _tickAt = time;
-        if (Thread.CurrentThread != _thread)
-        {
-            // Wake the node's own thread, which would otherwise sleep for too long.
-            _wake.Set();
         }
     }
 

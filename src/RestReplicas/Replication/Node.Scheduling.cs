@@ -17,6 +17,9 @@ public sealed partial class Node
     private readonly BacklogGate _readGate;
     private readonly Thread _thread;
 
+    /// <summary>The time at which the node's own thread runs its next iteration.</summary>
+    private TimeSpan _wakeAt;
+
     private bool HasWork => !_inbox.IsEmpty || _reads.AreDue || _proposer.AreDue;
 
     /// <summary>
@@ -82,7 +85,22 @@ public sealed partial class Node
         }
     }
 
-    /// <summary>Runs the loop on the node's own thread: an iteration at every tick, and for work that other threads leave to it.</summary>
+    /// <summary>Makes the node's own thread wake for the next tick, or earlier for a delayed message.</summary>
+    private void ScheduleWake()
+    {
+        var due = _replica?.DelayedUntil is { } delayed && delayed < _tickAt ? delayed : _tickAt;
+        if (Thread.CurrentThread == _thread)
+        {
+            _wakeAt = due;
+        }
+        else if (due < _wakeAt)
+        {
+            _wakeAt = due;
+            _wake.Set();
+        }
+    }
+
+    /// <summary>Runs the loop on the node's own thread: when an iteration is due, and for work that other threads leave to it.</summary>
     private void Run()
     {
         _log.Started(_name, ProductVersion.Version, View.Last, _applied, _disk);
@@ -96,7 +114,7 @@ public sealed partial class Node
             if (!HasWork)
             {
                 // Round up to whole milliseconds: zero would not wait at all.
-                var milliseconds = (int)Math.Ceiling((_tickAt - NodeClock.Elapsed).TotalMilliseconds);
+                var milliseconds = (int)Math.Ceiling((_wakeAt - NodeClock.Elapsed).TotalMilliseconds);
                 _wake.WaitOne(Math.Max(1, milliseconds));
             }
         }

@@ -38,7 +38,7 @@ public sealed class DeferredBatchTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_delayed_message_says_when_it_needs_a_tick()
+    public void A_delayed_message_says_when_it_is_due()
     {
         Assert.Null(Driver.DelayedUntil);
         Write();
@@ -48,7 +48,7 @@ public sealed class DeferredBatchTests : ReplicaTestBase
         Assert.Equal(due, Driver.DelayedUntil);
 
         Driver.AdvanceClock(1);
-        Assert.Equal([Peers.Name(2)], SentTo(Driver.Tick()));
+        Assert.Equal([Peers.Name(2)], SentTo(Driver.Step(new DelayEnded())));
         Assert.Null(Driver.DelayedUntil);
     }
 
