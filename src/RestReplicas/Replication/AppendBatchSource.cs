@@ -18,6 +18,11 @@ internal sealed class AppendBatchSource(LogTail tail, DatabaseWriter store, int 
     public AppendRequest? Fill(AppendRequest append, long through, int era)
     {
         var next = append.Previous.Index + 1;
+        if (next > through)
+        {
+            return append; // an empty batch
+        }
+
         var entries = tail.Read(next, through, maxBytes);
         if (entries.Count == 0)
         {

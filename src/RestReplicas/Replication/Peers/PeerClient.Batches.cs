@@ -70,9 +70,7 @@ public sealed partial class PeerClient
     private async Task<Response?> SendBatch(
         PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
     {
-        var append = (AppendRequest)send.Request;
-        var filled = send.HasEntries ? fill(append) : append;
-        if (filled is null || replaced.IsCancellationRequested)
+        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
         {
             return null;
         }

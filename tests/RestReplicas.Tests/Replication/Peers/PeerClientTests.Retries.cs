@@ -31,7 +31,7 @@ public sealed partial class PeerClientTests
     {
         _wire.Answer = _ => new(HttpStatusCode.BadGateway);
 
-        _client.Send(new(Peer, 1, Messages.Append(), Through: Messages.Append().Previous.Index), _ => null, _inputs.Add);
+        _client.Send(new(Peer, 1, Messages.Append(), Through: Messages.Append().Previous.Index), append => append, _inputs.Add);
 
         Assert.Equal(new RequestFailed(Peer, 1), Next());
         Assert.NotEmpty(_wire.Sent);
