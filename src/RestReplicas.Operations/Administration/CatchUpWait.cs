@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Common;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
@@ -23,7 +24,7 @@ internal static class CatchUpWait
         }
     }
 
-    internal static string? Describe(ClusterState state, string name)
+    internal static string? Describe(ClusterBody state, string name)
     {
         if (state.Leader is not { } leader || state.Find(name) is not { Reachable: true, IsReady: false } node)
         {
@@ -35,5 +36,5 @@ internal static class CatchUpWait
         return $"{name} is catching up, and lacks {node.LagEntries} entries. {detail}".TrimEnd();
     }
 
-    private static string SnapshotsOf(ClusterState state) => string.Join(' ', state.DescribeCopies(CopyPurposes.Snapshot));
+    private static string SnapshotsOf(ClusterBody state) => string.Join(' ', state.DescribeCopies(CopyPurposes.Snapshot));
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
@@ -119,7 +120,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
     }
 
     /// <summary>Whether a removal was refused only because the node has no vote.</summary>
-    internal static bool HasNoVote(ChangeRefusal refusal, ClusterState state, string name)
+    internal static bool HasNoVote(ChangeRefusal refusal, ClusterBody state, string name)
     {
         if (refusal.Status != HttpStatusCode.Conflict)
         {
@@ -138,14 +139,14 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
 
     private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";
 
-    internal static UserErrorException UnknownNode(ClusterState state, string name) =>
+    internal static UserErrorException UnknownNode(ClusterBody state, string name) =>
         new($"This cluster has no node {name}, only {string.Join(", ", state.Nodes.Select(node => node.Name))}. Nothing was changed.");
 
     /// <summary>Returns why the change was not made; null if it was.</summary>
-    private async Task<string?> Change(ClusterState state, HttpMethod method, string path) =>
+    private async Task<string?> Change(ClusterBody state, HttpMethod method, string path) =>
         (await api.Change(state, method, path, stop))?.Detail;
 
-    private async Task Repeat(string failure, TimeSpan limit, Func<ClusterState, Task<string?>> attempt)
+    private async Task Repeat(string failure, TimeSpan limit, Func<ClusterBody, Task<string?>> attempt)
     {
         if (await Waiting.Until(async () => await attempt(await api.Read(stop)), limit, stop) is { } obstacle)
         {

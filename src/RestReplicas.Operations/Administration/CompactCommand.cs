@@ -45,7 +45,7 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
 
         // Compact a node that is behind or low on space first, because the majority needs that node while the others compact.
         var chosen = state.Nodes.Where(node => names.Length == 0 || names.Contains(node.Name));
-        var left = new Queue<NodeState>(chosen.OrderBy(node => (node.Name == state.Leader, node.IsReady, node.StorageLow != true)));
+        var left = new Queue<ClusterNode>(chosen.OrderBy(node => (node.Name == state.Leader, node.IsReady, node.StorageLow != true)));
         if (left.FirstOrDefault(node => !node.Reachable) is { } absent)
         {
             throw new UserErrorException($"{absent.Name} does not answer. Nothing was changed. Start it first.");
@@ -75,7 +75,7 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
         }
     }
 
-    private async Task Compact(NodeState node, bool hasSpareVoter)
+    private async Task Compact(ClusterNode node, bool hasSpareVoter)
     {
         ProgressBar.Say($"Compacting {node.Name}.");
         if (await Waiting.Until(() => Attempt(node, hasSpareVoter), RefusalLimit, stop) is { } obstacle)
@@ -85,7 +85,7 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
     }
 
     /// <summary>Returns the node's refusal; null if it has compacted.</summary>
-    private async Task<string?> Attempt(NodeState node, bool hasSpareVoter)
+    private async Task<string?> Attempt(ClusterNode node, bool hasSpareVoter)
     {
         var (refusal, body) = await api.Compact(node, mayPause, stop);
         if (refusal is { Parameter: CompactionHandler.Pause })

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
@@ -12,7 +13,7 @@ namespace RestReplicas.Operations.Administration;
 
 /// <summary>Compares the cluster's folder with what one of its nodes uses.</summary>
 /// <param name="revocations">The keys that the node refuses; null if it does not tell.</param>
-internal sealed class FolderComparison(ClusterFolder folder, NodeState node, NodeRevocations? revocations)
+internal sealed class FolderComparison(ClusterFolder folder, ClusterNode node, NodeRevocations? revocations)
 {
     private const string Undelivered = "The node's folder here has changes that the node lacks";
     private const string Deliver = "Run 'cluster deploy', or install it by hand.";

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
@@ -31,7 +32,7 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
         return _committed ?? new RevocationOutcome { Obstacle = obstacle };
     }
 
-    private static void CheckLevel(ClusterState state)
+    private static void CheckLevel(ClusterBody state)
     {
         if (state.Cluster is null)
         {
@@ -62,7 +63,7 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
     }
 
     /// <summary>Scripts create a key, revoke the previous one, and then deliver the files. Their clients need a key meanwhile.</summary>
-    private async Task CheckSuccessor(ClusterState state)
+    private async Task CheckSuccessor(ClusterBody state)
     {
         if (file is { Removed: [var previous], Present: { } present }
             && await FindNodes(state, valid => Has(valid, previous) && !Has(valid, present)) is [_, ..] behind)
@@ -74,7 +75,7 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
     }
 
     /// <summary>Returns the nodes that answer, and whose valid keys of the name meet a condition.</summary>
-    private async Task<List<string>> FindNodes(ClusterState state, Func<string[], bool> condition)
+    private async Task<List<string>> FindNodes(ClusterBody state, Func<string[], bool> condition)
     {
         var asked = state.Nodes.Where(node => node.PublicUrl is not null)
             .Select(async node => (node.Name, Keys: await api.ReadRevocations(await api.Locate(node, stop), stop)));

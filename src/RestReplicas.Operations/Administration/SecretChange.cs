@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
@@ -54,7 +55,7 @@ internal sealed class SecretChange(ClusterFolder folder)
             throw new UserErrorException($"This folder has no unfinished change of the secret. Nothing was changed. To begin: {Command}");
         }
 
-        var nodes = (await api.AskAll(stop)).Select(reply => reply.State?.Own).OfType<NodeState>().ToList();
+        var nodes = (await api.AskAll(stop)).Select(reply => reply.State?.Own).OfType<ClusterNode>().ToList();
         foreach (var name in folder.Description.Nodes.Keys)
         {
             CheckDelivery(name, nodes.Find(node => node.Name == name));
@@ -70,7 +71,7 @@ internal sealed class SecretChange(ClusterFolder folder)
 
     private bool HasNewSecret() => FolderContent.ReadText(SecretFile) != FolderContent.ReadText(PreviousFile);
 
-    private void CheckDelivery(string name, NodeState? node)
+    private void CheckDelivery(string name, ClusterNode? node)
     {
         if (node is null)
         {

@@ -11,28 +11,21 @@ internal sealed class StatusCollector(ClusterApi api)
     public async Task<StatusReport> Collect(CancellationToken stop)
     {
         var replies = await ProgressLine.Show("Asking the nodes", api.AskAll(stop));
-        var views = replies.Select(reply => reply.State).OfType<ClusterState>().ToList();
+        var views = replies.Select(reply => reply.State).OfType<ClusterBody>().ToList();
         var state = views.Count == 0 ? null : await api.PreferLeader(views.Find(view => view.Leader is not null) ?? views[0], stop);
-
-        // Include the reports of the nodes: a node may know why the leader cannot reach it, and older leaders omit fingerprints.
-        var nodes = (state?.Nodes ?? [])
-            .Concat(views.Select(view => view.Own))
-            .Concat(api.Folder?.Description.Nodes.Keys.Select(name => new NodeState(name)) ?? [])
-            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(node => (node.Reachable, node.Folder is not null))!)
-            .Where(node => !IsRemovedAndStopped(node))
-            .OrderBy(node => node.Name, StringComparer.Ordinal)
-            .ToList();
+        var description = api.Folder?.Description;
+        var joined = state is null ? null : new ClusterViews([state, .. views], description);
+        var nodes = joined?.Nodes
+            ?? [.. description?.Nodes.Keys.Order(StringComparer.Ordinal).Select(name => new ClusterNode(name)) ?? []];
         var rows = await Task.WhenAll(nodes.Select(node => Describe(state, node, stop)));
         var checks = DescribeFailures(replies, state).ToList();
         var ofFiles = await CompareFiles(nodes, rows, stop);
-        if (state is null)
+        if (joined is null)
         {
             checks.AddRange(ClusterChecks.Group(ofFiles));
         }
         else
         {
-            var description = api.Folder?.Description;
-            var joined = new ClusterViews([.. views.Prepend(state).Select(view => view.Body!)], description);
             checks = [.. joined.RunChecks(checks), .. description is null ? [] : FolderCheck.Run(joined, description, ofFiles)];
         }
 
@@ -45,20 +38,20 @@ internal sealed class StatusCollector(ClusterApi api)
         };
     }
 
-    private static IEnumerable<CheckResult> DescribeFailures(NodeReply[] replies, ClusterState? state)
+    private static IEnumerable<CheckResult> DescribeFailures(NodeReply[] replies, ClusterBody? state)
     {
         foreach (var error in replies.Select(reply => reply.Error).OfType<string>())
         {
             yield return Check.PublicPorts.Warning(error);
         }
 
-        if (state?.LeaderObstacle is { } obstacle && replies.Any(reply => reply.Url == state.LeaderUrl && reply.State is null))
+        if (state?.LeaderObstacle is { } obstacle && replies.Any(reply => reply.Url == state.LeaderUri && reply.State is null))
         {
             yield return Check.PublicPorts.Warning($"This machine: {obstacle}");
         }
     }
 
-    private static string RoleOf(ClusterState? state, NodeState node) => node switch
+    private static string RoleOf(ClusterBody? state, ClusterNode node) => node switch
     {
         { Reachable: false } => "unreachable",
         _ when node.Name == state?.Leader => "leader",
@@ -67,7 +60,7 @@ internal sealed class StatusCollector(ClusterApi api)
         _ => "learner",
     };
 
-    private async Task<List<CheckResult>> CompareFiles(List<NodeState> nodes, StatusRow[] rows, CancellationToken stop)
+    private async Task<List<CheckResult>> CompareFiles(List<ClusterNode> nodes, StatusRow[] rows, CancellationToken stop)
     {
         var results = new List<CheckResult>();
         var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
@@ -80,11 +73,8 @@ internal sealed class StatusCollector(ClusterApi api)
         return api.Folder is null ? results : [.. results, .. await BalancerCheck.Run(api.Folder.Description, stop)];
     }
 
-    private bool IsRemovedAndStopped(NodeState node) =>
-        node is { Reachable: false, Voter: false } && api.Folder?.Description.Nodes.ContainsKey(node.Name) == false;
-
     /// <summary>Returns null if there is no folder that has the node.</summary>
-    private async Task<FolderComparison?> Compare(NodeState node, StatusRow row, CancellationToken stop)
+    private async Task<FolderComparison?> Compare(ClusterNode node, StatusRow row, CancellationToken stop)
     {
         if (api.Folder?.Description.Nodes.GetValueOrDefault(node.Name) is not { } described)
         {
@@ -97,10 +87,10 @@ internal sealed class StatusCollector(ClusterApi api)
         return comparison;
     }
 
-    private async Task<StatusRow> Describe(ClusterState? state, NodeState node, CancellationToken stop)
+    private async Task<StatusRow> Describe(ClusterBody? state, ClusterNode node, CancellationToken stop)
     {
         var described = api.Folder?.Description.Nodes.GetValueOrDefault(node.Name);
-        var url = node.PublicUrl ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
+        var url = node.PublicUri ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
         var end = url?.Scheme == Uri.UriSchemeHttps ? (await ServerCertificate.ReadValidity(url, stop))?.End : null;
         return new StatusRow(node.Name, url?.GetLeftPart(UriPartial.Authority), RoleOf(state, node), node.LagEntries, node.Version, end);
     }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
 using RestReplicas.Common;
 using RestReplicas.Operations.ClusterFolders;
@@ -48,19 +49,19 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
             ?? throw new UserErrorException(string.Join('\n', replies.Select(reply => reply.Error).Order()));
     }
 
-    public async Task<ClusterState> Read(CancellationToken stop) => await PreferLeader((await AskAny(stop)).State!, stop);
+    public async Task<ClusterBody> Read(CancellationToken stop) => await PreferLeader((await AskAny(stop)).State!, stop);
 
     /// <summary>Returns the leader's view if it answers, because only the leader knows all learners.</summary>
-    public async Task<ClusterState> PreferLeader(ClusterState state, CancellationToken stop) =>
-        state.LeaderUrl is { } url && state.Leader != state.Node ? (await Ask(url, stop)).State ?? state : state;
+    public async Task<ClusterBody> PreferLeader(ClusterBody state, CancellationToken stop) =>
+        state.LeaderUri is { } url && state.Leader != state.Node ? (await Ask(url, stop)).State ?? state : state;
 
     /// <summary>
     /// Returns a node's public URL, or a given address at which that node answers if its public URL does not. A host cannot resolve the
     /// names of its containers.
     /// </summary>
-    public async Task<Uri> Locate(NodeState node, CancellationToken stop)
+    public async Task<Uri> Locate(ClusterNode node, CancellationToken stop)
     {
-        var url = node.PublicUrl!;
+        var url = node.PublicUri!;
         if (!node.Reachable || urls.Contains(url) || IsOfNode(await Ask(url, stop)))
         {
             return url;
@@ -73,15 +74,15 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
     /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
     /// <exception cref="UserErrorException">The key is refused, or the outcome is unknown.</exception>
-    public async Task<ChangeRefusal?> Change(ClusterState state, HttpMethod method, string path, CancellationToken stop) =>
+    public async Task<ChangeRefusal?> Change(ClusterBody state, HttpMethod method, string path, CancellationToken stop) =>
         (await Send(state, method, path, body: null, stop)).Refusal;
 
     /// <summary>Like <see cref="Change"/>, with a body in JSON. Also returns the body of a successful response.</summary>
     public async Task<(ChangeRefusal? Refusal, string Body)> Send(
-        ClusterState state, HttpMethod method, string path, object? body, CancellationToken stop)
+        ClusterBody state, HttpMethod method, string path, object? body, CancellationToken stop)
     {
         const string Unknown = "The change may have been made: 'restreplicas cluster status' shows it.";
-        if (state.LeaderUrl is not { } leader)
+        if (state.LeaderUri is not { } leader)
         {
             return (new ChangeRefusal(Status: null, "The cluster has no leader. 'restreplicas cluster status' says why."), "");
         }
@@ -108,7 +109,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     }
 
     /// <summary>Asks one node to compact its database, and waits while it makes progress. Returns as <see cref="Send"/>.</summary>
-    public async Task<(ChangeRefusal? Refusal, string Body)> Compact(NodeState node, bool mayPause, CancellationToken stop)
+    public async Task<(ChangeRefusal? Refusal, string Body)> Compact(ClusterNode node, bool mayPause, CancellationToken stop)
     {
         var url = await Locate(node, stop);
         var target = new Uri(url, $"cluster/compact/{node.Name}{(mayPause ? "?pause=true" : "")}");
@@ -221,7 +222,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
                 return new NodeReply(url) { Error = await Explain(url, response, stop) };
             }
 
-            if (ClusterState.Read(await response.Content.ReadFromJsonAsync<JsonNode>(stop)) is not { } state)
+            if (ClusterBody.Read(await response.Content.ReadFromJsonAsync<JsonNode>(stop)) is not { } state)
             {
                 throw new JsonException();
             }
@@ -248,7 +249,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 /// <summary>A node's view of the cluster, or the reason why there is none.</summary>
 internal sealed record NodeReply(Uri Url)
 {
-    public ClusterState? State { get; init; }
+    public ClusterBody? State { get; init; }
 
     public string? Error { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Backups.Restore;
 using RestReplicas.CommandLine;
 
@@ -6,7 +7,7 @@ namespace RestReplicas.Operations.Connections;
 
 /// <summary>Waits for a response while a node copies its database. Shows the progress, and waits as long as the copy advances.</summary>
 /// <param name="http">A client without a time limit.</param>
-/// <param name="purpose">See <see cref="ClusterState.DescribeCopies"/>.</param>
+/// <param name="purpose">One of <see cref="RestReplicas.Common.CopyPurposes"/>.</param>
 internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
 {
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
@@ -43,7 +44,7 @@ internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
         limit.CancelAfter(StatusTimeout);
         try
         {
-            var state = await http.GetFromJsonAsync<ClusterState>(new Uri(node, "cluster"), limit.Token);
+            var state = await http.GetFromJsonAsync<ClusterBody>(new Uri(node, "cluster"), limit.Token);
             return state?.Nodes is null ? null : string.Join(' ', state.DescribeCopies(purpose));
         }
         catch (Exception e) when (e is HttpRequestException or IOException or JsonException or OperationCanceledException)

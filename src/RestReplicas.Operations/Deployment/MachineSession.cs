@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
+using RestReplicas.Operations.Connections;
 using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.Operations.Deployment;
@@ -123,10 +124,10 @@ internal sealed class MachineSession(CancellationToken stop)
         return new SessionReply
         {
             IsReady = state.Own.IsReady,
-            AwaitsVote = state.Own.AwaitsVote,
+            AwaitsVote = state.Own.AwaitsVote == true,
             Leader = state.Leader,
             HasNextLevel = state.NextLevel is not null,
-            Status = state.Body,
+            Status = state,
         };
     }
 }

@@ -94,7 +94,7 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
         async Task<string?> FindObstacle(string name)
         {
             var reply = await Ask(name, SessionAction.ReadStatus);
-            return reply.IsReady ? null : $"{name} is not ready.{ClusterState.DescribeWarnings(reply.Status)}";
+            return reply.IsReady ? null : $"{name} is not ready.{reply.Status?.DescribeWarnings()}";
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
 
         async Task<string?> FindObstacle()
         {
-            var warnings = ClusterState.DescribeWarnings((await Ask(name, SessionAction.ReadStatus)).Status);
+            var warnings = (await Ask(name, SessionAction.ReadStatus)).Status?.DescribeWarnings();
             return _newDisks.Contains(name) ? $"{name} has a new disk, which does not vote yet.{warnings}" : null;
         }
     }

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
@@ -87,7 +88,7 @@ internal static class InstallChecks
     }
 
     /// <summary>Refuses a program that could not open the data of the running node.</summary>
-    public static void CheckLevel(ClusterState? state)
+    public static void CheckLevel(ClusterBody? state)
     {
         if (state?.Level > OfferedLevel.Value)
         {

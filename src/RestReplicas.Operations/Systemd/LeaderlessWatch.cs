@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.Operations.Systemd;
@@ -15,7 +16,7 @@ internal sealed class LeaderlessWatch(TimeProvider time)
 
     /// <summary>A silent minority does not reset the time, because a voter's status may be late now and then.</summary>
     /// <param name="state">Null if the node gave no status.</param>
-    public void Record(ClusterState? state)
+    public void Record(ClusterBody? state)
     {
         var isLeaderless = state is { IsLeaderless: true };
         if (isLeaderless)

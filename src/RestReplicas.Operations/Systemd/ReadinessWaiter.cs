@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 
@@ -6,7 +7,7 @@ namespace RestReplicas.Operations.Systemd;
 /// <summary>Waits until the installed node is ready, or until it is clear that the node needs the operator's next step.</summary>
 /// <param name="before">The node's view before its restart; null if it gave none. After a majority, only a ready node will do.</param>
 /// <param name="isDeployment">Whether a cluster that had no leader may still have none, because the next machines may correct it.</param>
-internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, CancellationToken stop)
+internal sealed class ReadinessWaiter(ClusterBody? before, bool isDeployment, CancellationToken stop)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromMinutes(10);
@@ -16,7 +17,7 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
 
     private readonly Stopwatch _withoutOthers = new();
     private readonly LeaderlessWatch _leaderless = new(TimeProvider.System);
-    private ClusterState? _state;
+    private ClusterBody? _state;
 
     public Task Wait() => Wait(FindObstacle);
 
@@ -33,7 +34,7 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
         return string.Join('\n', lines.Reverse().Distinct().Take(8).Reverse());
     }
 
-    private async Task Wait(Func<ClusterState, string?> findObstacle)
+    private async Task Wait(Func<ClusterBody, string?> findObstacle)
     {
         using var probe = new ServiceProbe(SystemdService.Folder, SystemdService.ReadInvocation);
         var obstacle = await Waiting.Until(() => Ask(probe), StartLimit, stop)
@@ -47,13 +48,13 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
         Report(_state!);
     }
 
-    private static void Report(ClusterState state)
+    private static void Report(ClusterBody state)
     {
         var node = state.Own;
         var absent = string.Join(", ", state.Nodes.Where(other => !other.Reachable).Select(other => other.Name));
         var awaited = absent == "" ? "a majority" : $"{absent}. If they run already, check that the peer ports are open";
         Console.WriteLine(node.IsReady
-            ? $"{node.Name} is ready at {node.PublicUrl}, with release {node.Version}."
+            ? $"{node.Name} is ready at {node.PublicUri}, with release {node.Version}."
             : $"{node.Name} runs, and waits for {awaited}.");
         foreach (var warning in node.Warnings ?? [])
         {
@@ -84,7 +85,7 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
         return reply.IsDown ? "The node is starting." : reply.Error;
     }
 
-    private string? FindObstacle(ClusterState state)
+    private string? FindObstacle(ClusterBody state)
     {
         if (state.Own.IsReady)
         {
@@ -115,9 +116,9 @@ internal sealed class ReadinessWaiter(ClusterState? before, bool isDeployment, C
         return guard is null ? null : throw new UserErrorException($"The service is installed and runs, but is not ready. {guard}");
     }
 
-    private string? DescribeCatchingUp(ClusterState state)
+    private string? DescribeCatchingUp(ClusterBody state)
     {
-        var warnings = ClusterState.DescribeWarnings(state.Body);
+        var warnings = state.DescribeWarnings();
         if (!_leaderless.HasLasted)
         {
             return $"{state.Node} has not caught up with a leader yet. {state.Own.LastError}".TrimEnd() + warnings;

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.Operations.Systemd;
@@ -22,7 +23,7 @@ internal sealed record RestartCheck(string? Obstacle = null, string? Note = null
         _ => OfVoter(reply.State),
     };
 
-    private static RestartCheck OfVoter(ClusterState state)
+    private static RestartCheck OfVoter(ClusterBody state)
     {
         var others = state.Nodes.Where(node => node.Name != state.Node).ToLookup(node => node is { Voter: true, IsReady: true });
         if (others[true].Count() > state.Voters / 2)

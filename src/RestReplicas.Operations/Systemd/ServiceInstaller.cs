@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Backups;
 using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
@@ -29,7 +30,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
     private readonly LeaderlessWatch _leaderless = new(TimeProvider.System);
 
     /// <summary>The node's view before its restart; null if it gave none.</summary>
-    private ClusterState? _before;
+    private ClusterBody? _before;
 
     private string Stamp => $"{_program.Fingerprint} {KeyEntries.HashOf(File.ReadAllText(source.SettingsFile).ReplaceLineEndings("\n"))}\n";
 
@@ -147,7 +148,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
                 Console.WriteLine(note);
             }
 
-            return isForced || check.Obstacle is null ? null : check.Obstacle + ClusterState.DescribeWarnings(reply.State?.Body);
+            return isForced || check.Obstacle is null ? null : check.Obstacle + reply.State?.DescribeWarnings();
         }
     }
 

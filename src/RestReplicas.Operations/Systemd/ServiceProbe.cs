@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Connections;
 
@@ -29,7 +30,7 @@ internal sealed class ServiceProbe(NodeFolder node, Func<string> readInvocation)
             return (new NodeReply(_url), true);
         }
 
-        return (new NodeReply(_url) { State = ClusterState.Read(status) }, false);
+        return (new NodeReply(_url) { State = ClusterBody.Read(status) }, false);
     }
 
     public void Dispose() => _http.Dispose();

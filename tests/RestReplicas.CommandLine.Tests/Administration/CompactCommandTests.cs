@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Common;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.Connections;
@@ -76,14 +77,14 @@ public sealed class CompactCommandTests : ClusterTest
     [Fact]
     public void The_wait_for_a_node_shows_the_progress_of_its_snapshot_or_why_there_is_none()
     {
-        var leader = new NodeState("n1") { LastError = "Could not create a snapshot." };
+        var leader = new ClusterNode("n1") { LastError = "Could not create a snapshot." };
         var copying = leader with { Copies = [new(CopyPurposes.Snapshot, CopySteps.Copying, 20_000_000, 70_000_000)] };
 
         Assert.EndsWith("n1: snapshot, copying: 20 of about 70 MB.", Describe(copying), StringComparison.Ordinal);
         Assert.EndsWith("Could not create a snapshot.", Describe(leader), StringComparison.Ordinal);
 
-        static string? Describe(NodeState leader) =>
-            CatchUpWait.Describe(new("id", "shop", "n1", [leader, new("n2") { Reachable = true }]) { Leader = "n1" }, "n2");
+        static string? Describe(ClusterNode leader) =>
+            CatchUpWait.Describe(ClusterStatuses.Of("n1", [leader, new("n2") { Reachable = true }]) with { Leader = "n1" }, "n2");
     }
 
     private static string[] CompactOf(TestCluster cluster) => [.. Cli.Local, "cluster", "compact", "--nodes", cluster.Nodes[0].Url];

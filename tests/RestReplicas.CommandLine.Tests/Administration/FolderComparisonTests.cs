@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Connections;
@@ -47,7 +48,7 @@ public sealed class FolderComparisonTests : ClusterFolderTest
 
         FolderComparison Compare(DateTime certificateEnd)
         {
-            var comparison = new FolderComparison(new ClusterFolder(Shop), new NodeState("n1") { Reachable = true }, revocations: null);
+            var comparison = new FolderComparison(new ClusterFolder(Shop), new ClusterNode("n1") { Reachable = true }, revocations: null);
             comparison.Run(certificateEnd);
             return comparison;
         }

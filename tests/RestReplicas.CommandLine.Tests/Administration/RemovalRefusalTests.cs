@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.Connections;
 
@@ -16,8 +17,8 @@ public sealed class RemovalRefusalTests
     public void A_node_without_a_vote_is_recognized_by_a_field_or_for_earlier_releases_by_the_status(
         HttpStatusCode status, string? parameter, string? release, int voters, bool hasNoVote)
     {
-        NodeState[] nodes = [new("n1") { Voter = true, Version = release }, new("n2")];
-        var state = new ClusterState("id", "shop", "n1", nodes) { Leader = "n1", Voters = voters, Quorum = true };
+        ClusterNode[] nodes = [new("n1") { Voter = true, Version = release }, new("n2")];
+        var state = ClusterStatuses.Of("n1", nodes) with { Leader = "n1", Voters = voters, Quorum = true };
 
         Assert.Equal(hasNoVote, ClusterChanges.HasNoVote(new ChangeRefusal(status, "Any words.", parameter), state, "n2"));
     }

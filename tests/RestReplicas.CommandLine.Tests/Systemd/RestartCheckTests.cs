@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Connections;
 using RestReplicas.Operations.Systemd;
 
@@ -25,7 +26,7 @@ public sealed class RestartCheckTests
     {
         var nodes = letters.Select(CreateNode).ToList();
         var voters = nodes.FindAll(node => node.Voter);
-        var state = new ClusterState("id", "shop", "n0", nodes)
+        var state = ClusterStatuses.Of("n0", nodes) with
         {
             Voters = voters.Count,
             Quorum = voters.Count(node => node.Reachable) > voters.Count / 2,
@@ -45,7 +46,7 @@ public sealed class RestartCheckTests
         Assert.Null(RestartCheck.Of(new NodeReply(Url) { Error = "It does not answer." }, configuredVoters: 1).Obstacle);
     }
 
-    private static NodeState CreateNode(char letter, int number) => new($"n{number}")
+    private static ClusterNode CreateNode(char letter, int number) => new($"n{number}")
     {
         Voter = letter != 'l',
         Reachable = letter != 'd',

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Connections;
 using RestReplicas.Operations.Systemd;
 
@@ -22,8 +23,8 @@ public sealed class StuckServiceTests
         foreach (var look in looks)
         {
             clock.Seconds += 10;
-            var voter = new NodeState("n2") { Voter = true, Reachable = look != 'd' };
-            var state = new ClusterState("id", "shop", "n1", [voter]) { Quorum = true, Leader = look == 'l' ? "n2" : null };
+            var voter = new ClusterNode("n2") { Voter = true, Reachable = look != 'd' };
+            var state = ClusterStatuses.Of("n1", [voter]) with { Quorum = true, Leader = look == 'l' ? "n2" : null };
             watch.Record(look == '?' ? null : state);
         }
 
