@@ -19,6 +19,7 @@ public static class Topics
 
     public static readonly Topic Node = new("node", Check.Nodes);
     public static readonly Topic Snapshot = new("snapshot", Check.Nodes);
+    public static readonly Topic Digest = new("digest", Check.Nodes);
     public static readonly Topic Name = new("name", Check.Nodes);
     public static readonly Topic ReadSetting = new("reads-setting", Check.Nodes);
     public static readonly Topic IgnoredSettings = new("ignored-settings", Check.Nodes);
@@ -38,9 +39,11 @@ public static class Topics
     public static readonly Topic LeaseConnection = new("lease-connection", Check.Redis);
     public static readonly Topic LeaseCertificate = new("lease-certificate", Check.Redis);
     public static readonly Topic LeaseName = new("lease-name", Check.Redis);
+    public static readonly Topic Failsafe = new("failsafe", Check.Redis);
     public static readonly Topic LeaseSetting = new("lease-setting", Check.Redis);
 
     public static readonly Topic Storage = new("storage", Check.Storage);
+    public static readonly Topic StorageFull = new("storage-full", Check.Storage);
     public static readonly Topic StorageInMemory = new("storage-memory", Check.Storage);
     public static readonly Topic Space = new("space", Check.Storage);
     public static readonly Topic Files = new("files", Check.Storage);

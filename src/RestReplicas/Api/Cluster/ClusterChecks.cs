@@ -1,3 +1,5 @@
+using RestReplicas.Replication.Status;
+
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
@@ -93,6 +95,12 @@ internal static class ClusterChecks
             yield break;
         }
 
+        if (IsStorageFull(cluster))
+        {
+            const string Advice = "Other writes get 507 until a majority of the voters responds and has space. Enlarge the disks.";
+            yield return Result(Topics.StorageFull, new("Disks are full: only deletes are accepted.", Advice, Severity.Critical));
+        }
+
         if (cluster.Nodes.Where(node => node.Reachable).DistinctBy(node => node.Version).Count() > 1)
         {
             yield return Result(Topics.Level, new("The nodes have different releases.", "Install the same on all."));
@@ -109,6 +117,12 @@ internal static class ClusterChecks
         }
     }
 
+    /// <summary>The leader's rule: a disk is low, and no majority of the voters responds and has space.</summary>
+    private static bool IsStorageFull(ClusterBody cluster) =>
+        cluster.Leader is not null
+        && cluster.Nodes.Any(node => node is { Voter: true, StorageLow: true })
+        && cluster.Nodes.Count(node => node is { Voter: true, Reachable: true, StorageLow: not true }) <= cluster.Voters / 2;
+
     private static IEnumerable<CheckResult> OfNode(ClusterBody cluster, ClusterNode node)
     {
         var ofVote = NodeTroubles.OfVote(cluster, node);
@@ -121,6 +135,16 @@ internal static class ClusterChecks
         if (!mayBeRemoved && NodeTroubles.OfHealth(cluster, node) is { } illness)
         {
             yield return Result(Topics.Node, illness, node.Name);
+        }
+
+        if (NodeTroubles.OfDigest(cluster, node) is { } difference)
+        {
+            yield return Result(Topics.Digest, difference, node.Name);
+        }
+
+        if (node.Lease == LeaseState.Failsafe.Word())
+        {
+            yield return Result(Topics.Failsafe, NodeTroubles.WithoutLease, node.Name);
         }
 
         var others = cluster.Nodes.Where(other => other is { Reachable: true, Voter: true } && other.Name != node.Name);

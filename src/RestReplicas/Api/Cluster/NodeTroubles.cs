@@ -5,6 +5,11 @@ internal static class NodeTroubles
 {
     private const string Journal = "journalctl -u restreplicas";
 
+    public static readonly Trouble WithoutLease = new(
+        "The node leads without the lease.",
+        "That is safe, because a majority of the voters follows it. It takes the lease again as soon as Redis grants it.",
+        Severity.Note);
+
     public static Trouble? OfHealth(ClusterBody cluster, ClusterNode node) => node switch
     {
         { RefusesSecret: true } => OfSecret(cluster.Node),
@@ -19,6 +24,16 @@ internal static class NodeTroubles
             new("The node has not caught up with the leader.", node.LastError),
         _ => null,
     };
+
+    /// <summary>Nodes with different digests for the same entry have different states, so one of them is damaged.</summary>
+    public static Trouble? OfDigest(ClusterBody cluster, ClusterNode node)
+    {
+        var differs = node.Digest is { } own && cluster.Nodes.Any(
+            other => other.Digest is { } theirs && theirs.Index == own.Index && theirs.Version == own.Version && theirs.Sum != own.Sum);
+        return !differs ? null : new(
+            "The node has a different state from other nodes at the same entry.",
+            "The leader repairs a node that differs from a majority of the voters. Without such a majority, its lastError says so.");
+    }
 
     /// <param name="caller">The node whose secret is refused.</param>
     public static Trouble OfSecret(string caller) => new(

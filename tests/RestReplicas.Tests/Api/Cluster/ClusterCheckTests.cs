@@ -81,6 +81,48 @@ public sealed class ClusterCheckTests
         Assert.Contains("restreplicas cluster remove n3", Print([.. FolderCheck.Run(views, description)]));
     }
 
+    /// <param name="voters">A letter for each voter: it has space, is low on space, or is down.</param>
+    [Theory]
+    [InlineData("ssl", false)]
+    [InlineData("ssd", false)]
+    [InlineData("sll", true)]
+    [InlineData("sld", true)]
+    public void Full_disks_are_critical_if_no_majority_responds_and_has_space(string voters, bool isCritical)
+    {
+        var cluster = ClusterOf(node => voters[Array.IndexOf(Names, node.Name)] switch
+        {
+            'd' => Silent(node),
+            var letter => node with { StorageLow = letter == 'l' },
+        });
+
+        var critical = ClusterChecks.Run(cluster).Where(check => check.Critical == true).Select(check => (check.Name, check.Topic));
+
+        Assert.Equal(isCritical ? [("storage", "storage-full")] : [], critical);
+    }
+
+    [Theory]
+    [InlineData(7, 3, "b", true)]
+    [InlineData(7, 3, "a", false)]
+    [InlineData(8, 3, "b", false)]
+    [InlineData(7, 2, "b", false)]
+    public void States_differ_only_if_the_digests_are_of_the_same_entry_and_version(long index, int version, string sum, bool differs)
+    {
+        var cluster = ClusterOf(node => node with { Digest = node.Name == "n3" ? new(index, version, sum) : new(7, 3, "a") });
+
+        var warnings = ClusterChecks.Run(cluster).Where(check => check.State == "warning").Select(check => check.Topic);
+
+        Assert.Equal(differs ? ["digest"] : [], warnings);
+    }
+
+    [Fact]
+    public void Leading_without_the_lease_is_a_note()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node with { Lease = node.Name == "n1" ? "failsafe" : "none" }));
+
+        Assert.Contains("Note (redis): n1: The node leads without the lease.", Print(checks));
+        Assert.Contains("All is well", Print(checks));
+    }
+
     /// <param name="blocked">Pairs of voters, of which the first cannot reach the second.</param>
     [Theory]
     [InlineData("123", "", 1)]
@@ -113,6 +155,8 @@ public sealed class ClusterCheckTests
         var nodes = Names.Select(name => change(healthy with { Name = name }));
         return new ClusterBody("id", "n1", "n1", LeaderUrl: null, Term: 1, Voters: 3, Quorum: true, Tolerates: 1, [.. nodes]);
     }
+
+    private static ClusterNode Silent(ClusterNode node) => new(node.Name) { Voter = node.Voter };
 
     private static string Print(List<CheckResult> checks)
     {
