@@ -10,7 +10,7 @@ internal static class CheckReport
     /// <param name="tolerates">The number of voters that may still fail.</param>
     public static void Print(IReadOnlyList<CheckResult> checks, int tolerates, TextWriter output)
     {
-        var byState = checks.ToLookup(check => check.State);
+        var byState = checks.Where(check => check.Topic != Topics.NoStatus).ToLookup(check => check.State);
         List<CheckResult> unknown = [.. byState[CheckStates.Unknown], .. byState[CheckStates.Pending]];
         PrintNames("Checks that hold", byState[CheckStates.Ok]);
         PrintNames("Not configured", byState[CheckStates.Off]);

@@ -64,10 +64,12 @@ internal sealed class StatusCollector(ClusterApi api)
     {
         var results = new List<CheckResult>();
         var comparisons = await Task.WhenAll(nodes.Zip(rows, (node, row) => Compare(node, row, stop)));
+        var silent = nodes.Where(node => !node.Reachable).Select(node => node.Name).ToHashSet();
         foreach (var node in comparisons.OfType<FolderComparison>())
         {
             results.AddRange(node.Warnings.Select(text => FolderCheck.Folder.Warning(text, node.Name)));
-            results.AddRange(node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name)));
+            var topic = silent.Contains(node.Name) ? Topics.NoStatus : null;
+            results.AddRange(node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name) with { Topic = topic }));
         }
 
         return api.Folder is null ? results : [.. results, .. await BalancerCheck.Run(api.Folder.Description, stop)];

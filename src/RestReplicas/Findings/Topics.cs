@@ -12,6 +12,9 @@ public sealed record TopicOfEach(string Prefix, Check Check)
 /// <summary>All topics. Their names are labels of a metric, so rename none.</summary>
 public static class Topics
 {
+    /// <summary>The topic of any check's result that is unknown only because a node is silent. Texts for people leave these out.</summary>
+    public const string NoStatus = "no-status";
+
     public static readonly Topic Leader = new("leader", Check.Leader);
     public static readonly Topic Majority = new("majority", Check.Leader);
     public static readonly Topic Related = new("related", Check.Leader);

@@ -18,7 +18,7 @@ internal static class ClusterChecks
         cluster = cluster with { Nodes = [.. cluster.Nodes.Where(node => node.HeardByLeader != true)] };
         var ofNodes = cluster.Nodes.SelectMany(node => OfNode(cluster, node));
         var found = Group([.. OfLeader(cluster), .. OfCluster(cluster), .. ofNodes, .. more]).ToLookup(result => result.Name);
-        return [.. Check.All.SelectMany(check => found[check.Name].DefaultIfEmpty(WithoutFinding(check, cluster)))];
+        return [.. Check.All.SelectMany(check => found.Contains(check.Name) ? found[check.Name] : WithoutFinding(check, cluster))];
     }
 
     /// <summary>Returns each result once, with all nodes to which it applies.</summary>
@@ -32,30 +32,32 @@ internal static class ClusterChecks
 
     private static bool HasEffect(ClusterNode node, string effect) => FindingsOf(node).Any(finding => finding.Effect == effect);
 
-    private static CheckResult WithoutFinding(Check check, ClusterBody cluster)
+    private static List<CheckResult> WithoutFinding(Check check, ClusterBody cluster)
     {
         var reached = cluster.Nodes.Where(node => node.Reachable).ToList();
         if (check == Check.Redis && reached.TrueForAll(node => node.Lease == "not-configured"))
         {
-            return check.Result(CheckStates.Off, "Lease:Redis is not set, so elections need no lease.");
+            return [check.Result(CheckStates.Off, "Lease:Redis is not set, so elections need no lease.")];
         }
 
         if (check == Check.Backups && reached.TrueForAll(node => node.Backup is null))
         {
-            return check.Result(CheckStates.Off, "Backups:To is not set, so the nodes make no backups.");
+            return [check.Result(CheckStates.Off, "Backups:To is not set, so the nodes make no backups.")];
         }
 
         if (cluster.Leader is null && (check == Check.Nodes || check == Check.Voters || check == Check.Backups || check == Check.Clocks))
         {
-            return check.Result(CheckStates.Unknown, "This check needs a leader.");
+            return [check.Result(CheckStates.Unknown, "This check needs a leader.")];
         }
 
         var needsFindings = check != Check.Leader && check != Check.Nodes && check != Check.Voters && check != Check.Releases;
-        string[] silent = [.. cluster.Nodes.Where(node => node.Findings is null).Select(node => node.Name)];
-        return needsFindings && silent.Length > 0
-            ? check.Result(CheckStates.Unknown, "The node gives no status, or has an earlier release without this check.", silent)
-            : check.Result(CheckStates.Ok, check.Holds);
+        var unknown = cluster.Nodes.Where(node => needsFindings && node.Findings is null).Select(node => WithoutReport(check, node));
+        return [.. Group(unknown).DefaultIfEmpty(check.Result(CheckStates.Ok, check.Holds))];
     }
+
+    private static CheckResult WithoutReport(Check check, ClusterNode node) => node.Reachable
+        ? check.Result(CheckStates.Unknown, "The node has an earlier release without this check.", node.Name)
+        : check.Result(CheckStates.Unknown, "The node gives no status.", node.Name) with { Topic = Topics.NoStatus };
 
     private static IEnumerable<CheckResult> OfLeader(ClusterBody cluster)
     {

@@ -123,6 +123,24 @@ public sealed class ClusterCheckTests
         Assert.Contains("All is well", Print(checks));
     }
 
+    [Fact]
+    public void A_check_that_lacks_only_a_silent_node_is_unknown_and_is_left_out_of_the_text()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node.Name == "n3" ? Silent(node) : node));
+
+        var storage = Assert.Single(checks, check => check.Name == "storage");
+        Assert.Equal(("unknown", "no-status"), (storage.State, storage.Topic));
+        Assert.DoesNotContain("Could not tell", Print(checks));
+    }
+
+    [Fact]
+    public void A_check_that_an_earlier_release_lacks_stays_in_the_text_beside_a_silent_node()
+    {
+        var checks = ClusterChecks.Run(ClusterOf(node => node.Name == "n3" ? Silent(node) : node with { Findings = null }));
+
+        Assert.Matches(@"Could not tell \(.*storage.*\): n1, n2: The node has an earlier release", Print(checks));
+    }
+
     /// <param name="blocked">Pairs of voters, of which the first cannot reach the second.</param>
     [Theory]
     [InlineData("123", "", 1)]
