@@ -4,6 +4,7 @@ namespace RestReplicas.Api.Cluster;
 internal static class NodeTroubles
 {
     private const string Journal = "journalctl -u restreplicas";
+    private const string NoAnswer = "The node does not answer.";
 
     public static readonly Trouble WithoutLease = new(
         "The node leads without the lease.",
@@ -13,11 +14,7 @@ internal static class NodeTroubles
     public static Trouble? OfHealth(ClusterBody cluster, ClusterNode node) => node switch
     {
         { RefusesSecret: true } => OfSecret(cluster.Node),
-        { Reachable: false } => new(
-            "The node does not answer.", $"Its log or console output may say why. For a systemd service, run: {Journal}")
-        {
-            Commands = [Journal],
-        },
+        { Reachable: false } => OfSilence(hasSystemd: cluster.Invocation is not null),
         { Damage: { } damage } => new($"The node's state is damaged: {damage}"),
         { Draining: true } => new("The node is stopping."),
         { LagMs: not < ClusterChecks.MaxLagMs } when cluster.Leader is not null =>
@@ -71,4 +68,9 @@ internal static class NodeTroubles
             Commands = [promote],
         };
     }
+
+    /// <param name="hasSystemd">Whether the node that responds runs under systemd, so that the silent one probably does.</param>
+    private static Trouble OfSilence(bool hasSystemd) => hasSystemd
+        ? new(NoAnswer, $"Its log may say why. On its machine, run: {Journal}") { Commands = [Journal] }
+        : new(NoAnswer, "Its log or console output may say why.");
 }

@@ -64,12 +64,20 @@ public sealed class ClusterCheckTests
         }
     }
 
-    [Fact]
-    public void The_advice_for_a_silent_node_does_not_assume_systemd()
+    [Theory]
+    [InlineData(null, null, false)]
+    [InlineData("an id", null, true)]
+    [InlineData("an id", "7", true)]
+    [InlineData("an id", "6", false)]
+    public void The_advice_for_a_silent_node_names_journalctl_only_under_systemd(string? id, string? startedProcess, bool isNamed)
     {
-        var checks = ClusterChecks.Run(ClusterOf(node => node with { Reachable = node.Name != "n3" }));
+        var invocation = SystemdInvocation.Of(name => name == "INVOCATION_ID" ? id : startedProcess, processId: 7);
+        var cluster = ClusterOf(node => node.Name == "n3" ? Silent(node) : node) with { Invocation = invocation };
 
-        Assert.Contains("n3: The node does not answer. Its log or console output may say why. For a systemd service,", Print(checks));
+        var finding = Assert.Single(ClusterChecks.Run(cluster), check => check.State == "warning");
+
+        Assert.Equal(isNamed, finding.Advice!.Contains("journalctl", StringComparison.Ordinal));
+        Assert.Equal(isNamed ? ["journalctl -u restreplicas"] : null, finding.Commands);
     }
 
     [Fact]
