@@ -58,13 +58,19 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
         CheckReport.Print(Checks, Tolerates, Console.Out);
     }
 
-    private static string?[] Cells(StatusRow node) =>
-    [
-        node.Name, node.Url, node.Role, node.LagEntries?.ToString(CultureInfo.InvariantCulture), node.Release, Day(node.CertificateExpires),
-    ];
+    private static string?[] Cells(StatusRow node) => [node.Name, node.Url, node.Role, Lag(node), node.Release, Day(node.CertificateExpires)];
+
+    private static string? Lag(StatusRow node) => node.SilentMs is { } silence
+        ? string.Create(CultureInfo.InvariantCulture, $"{node.LagEntries}, silent for {silence / 1000:0} s")
+        : node.LagEntries?.ToString(CultureInfo.InvariantCulture);
 
     private static string? Day(DateTime? time) => time?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }
 
 /// <param name="Role"><c>leader</c>, <c>follower</c>, <c>learner</c>, <c>waiting</c> for a cluster, or <c>unreachable</c>.</param>
-internal sealed record StatusRow(string Name, string? Url, string Role, long? LagEntries, string? Release, DateTime? CertificateExpires);
+internal sealed record StatusRow(string Name, string? Url, string Role, long? LagEntries, string? Release, DateTime? CertificateExpires)
+{
+    /// <inheritdoc cref="ClusterNode.SilentMs"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? SilentMs { get; init; }
+}

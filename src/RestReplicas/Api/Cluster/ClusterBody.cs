@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Cluster;
 /// <param name="Voters">The number of voters.</param>
 /// <param name="Quorum">Whether a majority of the voters responds.</param>
 /// <param name="Tolerates">The number of voters that may still fail before writes stop.</param>
-/// <param name="Nodes">The voters and the learners.</param>
+/// <param name="Nodes">The voters and the learners, except those in <c>remoteLearners</c>.</param>
 public sealed record ClusterBody(
     string? Cluster,
     string Node,
@@ -24,6 +24,13 @@ public sealed record ClusterBody(
 {
     /// <summary><c>Cluster:Name</c> of the node that was asked.</summary>
     public string Name { get; init; } = "";
+
+    /// <summary>
+    /// The learners that answer the leader, but not the node that was asked. That is no fault, because only the leader sends them
+    /// anything. Left out if there are none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ClusterNode>? RemoteLearners { get; init; }
 
     /// <summary>The other clusters on these machines; left out if <c>Cluster:Neighbours</c> names none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -78,8 +85,18 @@ public sealed record ClusterNode : NodeReport
     /// <summary>Whether the node is a voter in the configuration in force. A node that has come back with another disk is not.</summary>
     public bool Voter { get; init; }
 
-    /// <summary>The number of committed entries that the node has not applied.</summary>
+    /// <summary>
+    /// The number of committed entries that the node has not applied. For a node that did not answer, it is the number that the node has
+    /// not acknowledged to the leader. Null if that is unknown.
+    /// </summary>
     public long? LagEntries { get; init; }
+
+    /// <summary>
+    /// For a node that did not answer, the milliseconds since the leader last heard from it. Left out without a leader, or if the leader
+    /// has not heard from the node since its election.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? SilentMs { get; init; }
 
     /// <summary>The node's staleness bound in milliseconds; null if it has none or did not answer.</summary>
     public double? LagMs { get; init; }

@@ -14,7 +14,7 @@ internal static class ClusterChecks
     /// <param name="more">Results that only the caller knows.</param>
     public static List<CheckResult> Run(ClusterBody cluster, params IEnumerable<CheckResult> more)
     {
-        // A learner that only the leader reaches has reported nothing, and the leader's view has its checks.
+        // Followers of 1.0.2424 list a learner that only the leader reaches among their nodes. The leader's view has its checks.
         cluster = cluster with { Nodes = [.. cluster.Nodes.Where(node => node.HeardByLeader != true)] };
         var ofNodes = cluster.Nodes.SelectMany(node => OfNode(cluster, node));
         var found = Group([.. OfLeader(cluster), .. OfCluster(cluster), .. ofNodes, .. more]).ToLookup(result => result.Name);

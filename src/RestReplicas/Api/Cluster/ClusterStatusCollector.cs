@@ -52,8 +52,10 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var own = node.Status;
         var known = await AskAll(own);
         var leader = known.Select(a => a.Status).Where(s => s?.Role == "leader").MaxBy(s => s!.Term);
-        var learners = leader?.Followers.ExceptBy(known.Select(a => a.Name), learner => learner.Name) ?? [];
-        List<Answer> answers = [.. known, .. await Task.WhenAll(learners.Select(AskLearner))];
+        var unasked = leader?.Followers.ExceptBy(known.Select(a => a.Name), learner => learner.Name) ?? [];
+        var learners = await Task.WhenAll(unasked.Select(AskLearner));
+        var remote = Array.FindAll(learners, learner => learner.IsRemote);
+        List<Answer> answers = [.. known, .. learners.Except(remote)];
         var reached = answers.Select(a => a.Status).OfType<PeerStatus>().ToList();
         var voters = (leader ?? reached.Where(s => s.Voters is not null).MaxBy(s => s.Term))?.Voters ?? [];
         var committed = reached.Max(s => s.Commit);
@@ -73,15 +75,22 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             Voters: voters.Count,
             Quorum: voters.Count > 0 && up.Count >= majority,
             Tolerates: FaultTolerance.CountConnected(tolerates, majority, up, (from, to) => from.Reach?.Blocked.Contains(to.Name) == true),
-            Nodes: [.. answers.OrderBy(a => a.Name, StringComparer.Ordinal).Select(a => Describe(a, voters, committed))])
+            Nodes: DescribeAll(answers))
         {
             Name = options.Name,
+            RemoteLearners = remote.Length > 0 ? DescribeAll(remote) : null,
             Neighbours = neighbours.Known is { Count: > 0 } neighbouring ? neighbouring : null,
             Level = level,
             NextLevel = readByAll > level ? readByAll : null,
             Invocation = SystemdInvocation.Of(Environment.GetEnvironmentVariable, Environment.ProcessId),
         };
         return cluster with { Checks = ClusterChecks.Run(cluster) };
+
+        List<ClusterNode> DescribeAll(IEnumerable<Answer> all) =>
+        [
+            .. all.OrderBy(a => a.Name, StringComparer.Ordinal)
+                .Select(a => a.Status is { } status ? Describe(status, a.Name, voters, committed) : DescribeSilent(a, voters, leader)),
+        ];
     }
 
     private Task<Answer[]> AskAll(NodeStatus own) =>
@@ -94,7 +103,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var status = isHeard && Uri.TryCreate(learner.PeerUrl, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? await peers.GetStatus(url, LearnerTimeout, CancellationToken.None)
             : null;
-        return new Answer(learner.Name, status?.Name == learner.Name ? status : null) { OfLeader = isHeard ? learner : null };
+        return new Answer(learner.Name, status?.Name == learner.Name ? status : null) { IsHeardByLeader = isHeard };
     }
 
     /// <summary>
@@ -112,28 +121,33 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         return other == node.Status.Name || peers.UrlOf(other) is not null ? null : status;
     }
 
-    private ClusterNode Describe(Answer answer, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed)
-    {
-        var (name, status) = answer;
-        if (status is null)
-        {
-            return new(name)
-            {
-                Voter = voters.Any(v => v.Name == name),
-                RefusesSecret = peers.RefusesSecret(new NodeName(name)) ? true : null,
-                HeardByLeader = answer.OfLeader is null ? null : true,
-                PublicUrl = answer.OfLeader?.PublicUrl,
-                LagEntries = Lag(answer.OfLeader?.Match),
-            };
-        }
-
-        return new(status)
+    private static ClusterNode Describe(PeerStatus status, string name, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed) =>
+        new(status)
         {
             Voter = voters.Any(v => v.Name == name && v.Disk == status.Disk),
-            LagEntries = Lag(Position.TryParse(status.Applied, out var applied) ? applied.Index : null),
+            LagEntries = Position.TryParse(status.Applied, out var applied) ? Math.Max(0, (committed ?? 0) - applied.Index) : null,
         };
 
-        long? Lag(long? index) => index is { } known ? Math.Max(0, (committed ?? 0) - known) : null;
+    /// <summary>Describes a node that has not answered, by what the leader knows of it.</summary>
+    private ClusterNode DescribeSilent(Answer silent, IReadOnlyList<PeerStatus.VoterStatus> voters, PeerStatus? leader)
+    {
+        var node = new ClusterNode(silent.Name)
+        {
+            Voter = voters.Any(v => v.Name == silent.Name),
+            RefusesSecret = peers.RefusesSecret(new NodeName(silent.Name)) ? true : null,
+        };
+        if (leader?.Followers.FirstOrDefault(f => f.Name == silent.Name) is not { LastAnswerMs: { } silence } follower)
+        {
+            return node;
+        }
+
+        return node with
+        {
+            HeardByLeader = silent.IsRemote ? true : null,
+            PublicUrl = silent.IsRemote ? follower.PublicUrl : null,
+            LagEntries = Math.Max(0, (leader.Commit ?? 0) - follower.Match),
+            SilentMs = Math.Round(silence),
+        };
     }
 
     private static IEnumerable<NodeName> Names(NodeStatus own) =>
@@ -147,7 +161,9 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     /// <param name="Status">Null if the node has not answered.</param>
     private sealed record Answer(string Name, PeerStatus? Status)
     {
-        /// <summary>The leader's report of a learner that has recently answered it.</summary>
-        public PeerStatus.FollowerStatus? OfLeader { get; init; }
+        /// <summary>Whether the node is a learner that only the leader has named, and that has recently answered the leader.</summary>
+        public bool IsHeardByLeader { get; init; }
+
+        public bool IsRemote => IsHeardByLeader && Status is null;
     }
 }
