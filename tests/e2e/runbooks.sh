@@ -65,7 +65,7 @@ remove_backup_settings
 deploy
 put edda
 until_true 60 is_well
-grep 'No node reports a backup' /tmp/status
+grep 'Not configured:.* backups' /tmp/status
 
 step "The running cluster gets encrypted backups in a bucket"
 page docs/operate/back-up.md 'Turn on the backups' 1 <<<$s3_secret

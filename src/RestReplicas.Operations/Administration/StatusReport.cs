@@ -41,10 +41,16 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
 
         TextTable.Print(["NODE", "ADDRESS", "ROLE", "LAG", "RELEASE", "CERTIFICATE UNTIL"], Nodes.Select(Cells));
         Console.WriteLine();
-        var restorable = RestorableUntil is null ? "" : $" Writes can be restored until {RestorableUntil:u}.";
-        Console.WriteLine(LastBackup is null
-            ? "No node reports a backup. 'restreplicas backups' looks in the backup location."
-            : $"Last backup: {LastBackup:u}.{restorable}");
+        if (LastBackup is not null)
+        {
+            var restorable = RestorableUntil is null ? "" : $" Writes can be restored until {RestorableUntil:u}.";
+            Console.WriteLine($"Last backup: {LastBackup:u}.{restorable}");
+        }
+        else if (!Checks.Any(check => check.Name == Check.Backups.Name && check.State == CheckStates.Off))
+        {
+            Console.WriteLine("No node reports a backup. 'restreplicas backups' looks in the backup location.");
+        }
+
         if (AuthorityExpires is not null)
         {
             Console.WriteLine($"The authority is valid until {Day(AuthorityExpires)}.");
