@@ -47,7 +47,7 @@ internal static class FolderCheck
                 + "'cluster change-secret' locks out a node that you cannot stop.",
             { Voter: false } when node.Voter =>
                 $"The node votes, but {FileNames.Description} does not say so: restreplicas cluster promote {node.Name}",
-            { Voter: true } when node is { Voter: false, Reachable: false } =>
+            { Voter: true } when node is { Voter: false, Reachable: false, AwaitsVote: not true } =>
                 $"The node is a voter only in {FileNames.Description}. Start it, and run 'restreplicas cluster promote {node.Name}'. "
                 + $"Or give it up: restreplicas cluster remove {node.Name}",
             _ => null,

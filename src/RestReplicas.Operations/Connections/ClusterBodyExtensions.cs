@@ -32,9 +32,14 @@ internal static class ClusterBodyExtensions
 
         public ClusterNode? Find(string name) => state.Nodes.FirstOrDefault(node => node.Name == name);
 
-        /// <summary>Returns a line for each failing check, each after a line break.</summary>
-        public string DescribeWarnings() =>
-            string.Concat(ClusterChecks.Run(state).Where(check => check.State == CheckStates.Warning).Select(check => $"\n- {check}"));
+        /// <summary>
+        /// Returns a line for each failing check, each after a line break, to explain a wait. It leaves out the check of the voters,
+        /// because a deployment gives nodes their votes later.
+        /// </summary>
+        public string DescribeWarnings() => string.Concat(
+            ClusterChecks.Run(state)
+                .Where(check => check.State == CheckStates.Warning && check.Name != Check.Voters.Name)
+                .Select(check => $"\n- {check}"));
 
         /// <summary>Returns a sentence for each copy that a node is working on.</summary>
         /// <param name="purpose">One of <see cref="RestReplicas.Common.CopyPurposes"/>; null for all.</param>

@@ -17,6 +17,7 @@ public sealed partial class Node
         Space = Space,
         Settings = SharedSettings,
         AwaitsVote = AwaitsVote(Status) ? true : null,
+        AutomaticVoters = [.. AutomaticVoters(Status).Select(name => name.Value)],
         KnownPeers = KnownPeers,
         Folder = DescribeFolder?.Invoke(),
         Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
@@ -64,10 +65,7 @@ public sealed partial class Node
 
     /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
     internal bool AwaitsVote(NodeStatus status) =>
-        _cluster.ReplaceDisks == DiskReplacement.Automatic
-        && status.View.Configuration is { } configuration
-        && !configuration.Names(_name, status.Disk)
-        && (configuration.Find(_name) is not null || configuration.Replacing.Contains(_name));
+        AutomaticVoters(status).Contains(_name) && !status.View.Configuration!.Names(_name, status.Disk);
 
     /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
     internal void HoldBootstrap(bool holds) => Post(() =>
@@ -87,6 +85,12 @@ public sealed partial class Node
 
     /// <summary>Records which clusters the leader's cluster was restored from.</summary>
     internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _identity.Related.Record(cluster, restoredFrom);
+
+    /// <inheritdoc cref="PeerStatus.AutomaticVoters"/>
+    private IEnumerable<NodeName> AutomaticVoters(NodeStatus status) =>
+        _cluster.ReplaceDisks == DiskReplacement.Automatic && status.View.Configuration is { } configuration
+            ? configuration.Voters.Select(voter => voter.Name).Concat(configuration.Replacing)
+            : [];
 
     private List<Finding> ListFindings()
     {

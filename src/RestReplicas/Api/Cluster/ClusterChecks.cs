@@ -133,7 +133,7 @@ internal static class ClusterChecks
             yield return Result(Topics.Voters, ofVote, node.Name);
         }
 
-        var mayBeRemoved = ofVote is not null && node is { Reachable: false, RefusesSecret: not true };
+        var mayBeRemoved = ofVote is not null && node is { Reachable: false, RefusesSecret: not true, AwaitsVote: not true };
         if (!mayBeRemoved && NodeTroubles.OfHealth(cluster, node) is { } illness)
         {
             yield return Result(Topics.Node, illness, node.Name);

@@ -89,7 +89,8 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         List<ClusterNode> DescribeAll(IEnumerable<Answer> all) =>
         [
             .. all.OrderBy(a => a.Name, StringComparer.Ordinal)
-                .Select(a => a.Status is { } status ? Describe(status, a.Name, voters, committed) : DescribeSilent(a, voters, leader)),
+                .Select(a => a.Status is { } status ? Describe(status, a.Name, voters, committed) : DescribeSilent(a, voters, leader))
+                .Select(row => !row.Voter && leader?.AutomaticVoters?.Contains(row.Name) == true ? row with { AwaitsVote = true } : row),
         ];
     }
 

@@ -19,6 +19,11 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     /// <summary>The configuration in force; null if there is none yet.</summary>
     public IReadOnlyList<VoterStatus>? Voters { get; init; }
 
+    /// <summary>
+    /// The nodes to which a leader would give a vote without an operator, if they came with a new disk; null for an earlier release.
+    /// </summary>
+    public IReadOnlyList<string>? AutomaticVoters { get; init; }
+
     /// <summary>The followers, according to the leader; empty on other nodes.</summary>
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 

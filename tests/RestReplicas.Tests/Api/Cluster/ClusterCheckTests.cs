@@ -149,6 +149,28 @@ public sealed class ClusterCheckTests
         Assert.Matches(@"Could not tell \(.*storage.*\): n1, n2: The node has an earlier release", Print(checks));
     }
 
+    [Fact]
+    public void A_wait_of_a_deployment_advises_no_promotion()
+    {
+        var cluster = ClusterOf(node => node with { ConfiguredVoters = Names, Voter = node.Name != "n3", LagMs = null });
+
+        Assert.Contains("has not caught up", cluster.DescribeWarnings());
+        Assert.DoesNotContain("promote", cluster.DescribeWarnings());
+    }
+
+    [Fact]
+    public void A_silent_node_that_gets_its_vote_automatically_is_not_to_be_promoted()
+    {
+        var description = new ClusterDescription { Nodes = new(Names.ToDictionary(name => name, _ => Voter)), Settings = [] };
+        var awaited = new ClusterNode("n3") { AwaitsVote = true };
+        var views = new ClusterViews([ClusterOf(node => node.Name == "n3" ? awaited : node)], description);
+
+        var text = Print([.. views.RunChecks(), .. FolderCheck.Run(views, description)]);
+
+        Assert.Contains("n3: The node does not answer.", text);
+        Assert.DoesNotContain("promote", text);
+    }
+
     /// <param name="blocked">Pairs of voters, of which the first cannot reach the second.</param>
     [Theory]
     [InlineData("123", "", 1)]
