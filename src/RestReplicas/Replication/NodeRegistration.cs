@@ -39,6 +39,8 @@ public static class NodeRegistration
         services.AddHostedService<LostFileWatch>();
         services.AddHostedService<DiskMonitor>();
         services.AddHostedService<LearnerMonitor>();
+        services.AddSingleton<OtherClusterMonitor>();
+        services.AddHostedService(provider => provider.GetRequiredService<OtherClusterMonitor>());
         services.AddSingleton<PortMonitor>();
         services.AddHostedService(provider => provider.GetRequiredService<PortMonitor>());
         return builder;

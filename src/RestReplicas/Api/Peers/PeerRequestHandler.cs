@@ -20,6 +20,7 @@ internal sealed class PeerRequestHandler(
     StreamReceiver streams,
     RevokedKeys revoked,
     PortMonitor ports,
+    OtherClusterMonitor otherClusters,
     PeerSecret secret,
     NodeCredentials credentials,
     ReplicationOptions replication,
@@ -171,6 +172,11 @@ internal sealed class PeerRequestHandler(
             {
                 streams.Accept(request.Header.From, invitation, needsTls: context.Request.IsHttps);
             }
+        }
+
+        if (request is AnnounceRequest && response is RefusedResponse { Why: RequestRefusal.OtherCluster })
+        {
+            otherClusters.Record(request.Header, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
         }
 
         if (response is AppendResponse { Receiving: { } receipt })
