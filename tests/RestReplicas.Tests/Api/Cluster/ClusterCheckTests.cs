@@ -161,7 +161,8 @@ public sealed class ClusterCheckTests
     [Fact]
     public void A_silent_node_that_gets_its_vote_automatically_is_not_to_be_promoted()
     {
-        var description = new ClusterDescription { Nodes = new(Names.ToDictionary(name => name, _ => Voter)), Settings = [] };
+        var voters = Names.ToDictionary(name => name, name => new NodeDescription { Address = name, Voter = true });
+        var description = new ClusterDescription { Nodes = voters, Settings = [] };
         var awaited = new ClusterNode("n3") { AwaitsVote = true };
         var views = new ClusterViews([ClusterOf(node => node.Name == "n3" ? awaited : node)], description);
 

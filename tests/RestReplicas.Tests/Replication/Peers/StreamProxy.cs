@@ -52,6 +52,9 @@ internal sealed class StreamProxy : IDisposable
 
     public string Url => $"http://{_listener.LocalEndpoint}";
 
+    /// <summary>The node whose connections are closed, as by a firewall; null for none.</summary>
+    public string? RefusedPeer { get; init; }
+
     /// <summary>The number of requests for an upgrade that were answered.</summary>
     public int Upgrades => Volatile.Read(ref _upgrades);
 
@@ -138,6 +141,11 @@ internal sealed class StreamProxy : IDisposable
         var caller = client.GetStream();
         var node = server.GetStream();
         var head = await ReadHead(caller);
+        if (head.Contains($"{PeerSecret.FromHeader}: {RefusedPeer}\r\n", StringComparison.Ordinal))
+        {
+            return;
+        }
+
         if (head.StartsWith($"GET {PeerRoutes.Stream} ", StringComparison.Ordinal))
         {
             await ForwardStream(head, caller, node);
