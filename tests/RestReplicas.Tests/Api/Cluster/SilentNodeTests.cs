@@ -54,7 +54,10 @@ public sealed class SilentNodeTests
     [Fact]
     public async Task A_remote_learner_does_not_hide_an_unfinished_upgrade()
     {
-        await using var cluster = await WebCluster.Start(2, [.. WebCluster.LongTimeouts, WebNode.StaysAtLevel5]);
+        await using var cluster = WebCluster.Empty(2, WebCluster.LongTimeouts);
+        await cluster.Start("n1", WebNode.StaysAtLevel5);
+        await cluster.Start("n2", WebNode.StaysAtLevel5);
+        await cluster.Leader();
         await cluster.Stop("n1", "n2");
         var newest = WebNode.StaysAtLevel(6);
         await cluster.Start("n1", newest);
