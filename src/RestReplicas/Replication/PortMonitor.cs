@@ -78,7 +78,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
 
     private async Task Connect(Voter voter)
     {
-        (voter.Status, voter.Failure) = await peers.Reach(new NodeName(voter.Name), node.Status.Name, TimeLimit);
+        voter.Result = await peers.Reach(new NodeName(voter.Name), node.Status.Name, TimeLimit);
         voter.PublicError = voter.Status is { Draining: not true } status && Uri.TryCreate(status.PublicUrl, UriKind.Absolute, out var url)
             ? await PeerProbe.Connect(url, TimeLimit)
             : SocketError.Success;
@@ -95,12 +95,25 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     private void Report(Voter voter)
     {
         var own = node.Status.Name;
-        var blocked = new Trouble(
-            $"{own} cannot reach the peer port of {voter.Name}, although that node runs: {voter.Failure}.",
+        node.Warnings.Set(Topics.PeerPort.For(voter.Name), JudgePeerPort(voter, own));
+        node.Warnings.Set(Topics.PublicPort.For(voter.Name), JudgePublicPort(voter, own));
+    }
+
+    private static Trouble? JudgePeerPort(Voter voter, NodeName own)
+    {
+        // This is a mistake even if the voter is down. And if all nodes have it, none learns that another one runs.
+        if (voter.Result is { IsOtherPort: true })
+        {
+            return new(
+                $"{own} has a wrong address of {voter.Name}: {voter.Result.Failure}.",
+                "Something else responds there, such as a public port or a proxy. "
+                + $"In the Cluster:Voters of {own}, give {voter.Name} the address in its Node:PeerUrl, and restart {own}.");
+        }
+
+        return !HasLasted(voter.BlockedSince) ? null : new(
+            $"{own} cannot reach the peer port of {voter.Name}, although that node runs: {voter.Result?.Failure}.",
             $"An election or a write may need that connection. Let {own} through the firewall of {voter.Name}, "
             + "or correct the address or credentials.");
-        node.Warnings.Set(Topics.PeerPort.For(voter.Name), HasLasted(voter.BlockedSince) ? blocked : null);
-        node.Warnings.Set(Topics.PublicPort.For(voter.Name), JudgePublicPort(voter, own));
     }
 
     private Trouble? JudgePublicPort(Voter voter, NodeName own)
@@ -127,10 +140,10 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     {
         public string Name => name;
 
-        /// <summary>The response to the last attempt; null if there was a <see cref="Failure"/>.</summary>
-        public PeerStatus? Status { get; set; }
+        /// <summary>The result of the last attempt; null before the first.</summary>
+        public ReachResult? Result { get; set; }
 
-        public string? Failure { get; set; }
+        public PeerStatus? Status => Result?.Status;
 
         public SocketError PublicError { get; set; }
 

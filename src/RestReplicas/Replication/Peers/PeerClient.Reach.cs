@@ -12,14 +12,15 @@ public sealed partial class PeerClient
     /// <summary>
     /// Asks for a peer's status over a new connection, because an open one outlives a new firewall rule and an expired certificate.
     /// </summary>
-    /// <returns>The status, or else the reason why there is none, without a full stop.</returns>
-    internal async Task<(PeerStatus? Status, string? Failure)> Reach(NodeName name, NodeName caller, TimeSpan limit)
+    internal async Task<ReachResult> Reach(NodeName name, NodeName caller, TimeSpan limit)
     {
         var urls = UrlsOf(name).OrderBy(url => url.OriginalString, StringComparer.Ordinal);
         var attempts = await Task.WhenAll(urls.Select(Attempt));
-        return attempts.OrderBy(attempt => attempt.Status is null).FirstOrDefault((null, "its address is not in Cluster:Voters"));
+        return attempts.OrderByDescending(attempt => attempt.Status is not null)
+            .ThenByDescending(attempt => attempt.IsOtherPort)
+            .FirstOrDefault(ReachResult.Failed("its address is not in Cluster:Voters"));
 
-        async Task<(PeerStatus? Status, string? Failure)> Attempt(Uri url)
+        async Task<ReachResult> Attempt(Uri url)
         {
             try
             {
@@ -28,12 +29,21 @@ public sealed partial class PeerClient
                 request.Headers.ConnectionClose = true;
                 request.Headers.Add(CallerHeader, caller.Value);
                 using var response = await _snapshots.SendAsync(request, timeout.Token);
+                if (PeerResponses.IsFromOtherPort(response))
+                {
+                    return ReachResult.OtherPort(url);
+                }
+
                 var status = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<PeerStatus>(timeout.Token);
-                return status?.Name == name.Value ? (status, null) : (null, $"{url.OriginalString} leads to another node");
+                return status?.Name == name.Value ? new(status, null) : ReachResult.Failed($"{url.OriginalString} leads to another node");
+            }
+            catch (JsonException)
+            {
+                return ReachResult.OtherPort(url);
             }
             catch (Exception e)
             {
-                return (null, $"{url.OriginalString} {DescribeFailure(e)}");
+                return ReachResult.Failed($"{url.OriginalString} {DescribeFailure(e)}");
             }
         }
     }
@@ -41,7 +51,7 @@ public sealed partial class PeerClient
     private static string DescribeFailure(Exception failure) => failure switch
     {
         HttpRequestException { StatusCode: HttpStatusCode.Unauthorized } => "refuses this node's Cluster:Secret",
-        HttpRequestException { StatusCode: not null } or JsonException => "is not a peer port",
+        HttpRequestException { StatusCode: { } status } => $"responds with {(int)status}",
         { InnerException: AuthenticationException } => "has a certificate that this node does not trust, or does not trust this node's",
         { InnerException: SocketException socket } => SocketErrors.Describe(socket.SocketErrorCode),
         HttpRequestException { InnerException: IOException } => "closes the connection",

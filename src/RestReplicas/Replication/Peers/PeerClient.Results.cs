@@ -22,6 +22,10 @@ public sealed partial class PeerClient
                 }
             }
         }
+        catch (NotPeerPortException)
+        {
+            UpdatePeerState(link, PeerState.NotPeerPort, url.OriginalString);
+        }
         catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.Unauthorized)
         {
             UpdatePeerState(link, PeerState.RefusesSecret);
@@ -76,6 +80,10 @@ public sealed partial class PeerClient
             case PeerState.RefusesSecret:
                 _log.PeerRefusesSecret(link.Name, link.Url);
                 ErrorReported?.Invoke($"{link.Name} refuses this node's Cluster:Secret.");
+                break;
+            case PeerState.NotPeerPort:
+                _log.NotPeerPort(link.Name, detail);
+                ErrorReported?.Invoke($"The address of {link.Name}, {detail}, is not a peer port.");
                 break;
             case PeerState.OtherCluster:
                 _log.PeerOfOtherCluster(link.Name, link.Url);

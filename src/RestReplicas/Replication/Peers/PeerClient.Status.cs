@@ -34,7 +34,7 @@ public sealed partial class PeerClient
         {
             using var request = CreateRequest(HttpMethod.Get, new Uri(url, PeerRoutes.Status));
             using var response = await _singleAttempt.SendAsync(request, timeout.Token);
-            isRefused = response.StatusCode == HttpStatusCode.Unauthorized;
+            isRefused = PeerResponses.RefusesSecret(response);
             if (!response.IsSuccessStatusCode)
             {
                 return null;

@@ -175,6 +175,11 @@ public sealed partial class PeerClient : IDisposable
     private static async Task<Response> ReadResponse(
         PeerLink link, Request request, HttpResponseMessage answer, CancellationToken cancellation)
     {
+        if (answer.StatusCode == HttpStatusCode.Unauthorized && !PeerResponses.RefusesSecret(answer))
+        {
+            throw new NotPeerPortException();
+        }
+
         if (answer.StatusCode != HttpStatusCode.OK)
         {
             throw new HttpRequestException($"{link.Name} responded with {(int)answer.StatusCode}", null, answer.StatusCode);

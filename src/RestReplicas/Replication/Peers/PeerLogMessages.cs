@@ -63,4 +63,7 @@ internal static partial class PeerLogMessages
 
     [LoggerMessage(120, LogLevel.Information, "Pushes to {Peer} {Outcome} (retries: {Retries}, circuit breaks: {CircuitBreaks})")]
     public static partial void PushRetriesEnded(this ILogger log, NodeName peer, string outcome, long retries, long circuitBreaks);
+
+    [LoggerMessage(121, LogLevel.Error, "The address of {Peer}, {Url}, is not a peer port; Cluster:Voters needs that node's Node:PeerUrl")]
+    public static partial void NotPeerPort(this ILogger log, NodeName peer, string? url);
 }

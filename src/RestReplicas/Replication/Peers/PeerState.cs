@@ -7,6 +7,9 @@ internal enum PeerState
     Answers,
     Silent,
     RefusesSecret,
+
+    /// <summary>Something else than a peer port refuses the requests.</summary>
+    NotPeerPort,
     OtherCluster,
     Malformed,
 

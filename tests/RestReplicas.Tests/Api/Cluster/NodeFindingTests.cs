@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
+using RestReplicas.Tests.Api.Access;
 
 namespace RestReplicas.Tests.Api.Cluster;
 
@@ -28,6 +29,23 @@ public sealed class NodeFindingTests : FolderTest
         await WaitForFinding(odd, problem);
         Assert.DoesNotMatch("recover", (await odd.Get("/cluster")).Text);
         await Eventually.Holds(async () => !(await odd.Get("/cluster")).Text.Contains("critical", StringComparison.Ordinal));
+    }
+
+    [Theory, Tier(Tier.Full)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_public_port_among_the_voters_is_named_before_the_first_start_and_is_no_wrong_secret(bool needsKeys)
+    {
+        await using var other = await WebNode.Start("n2", Folder, WebNode.Voters(2), needsKeys ? Keys.Setting("operator", "monitor") : []);
+        var voters = WebNode.Voters(2);
+        voters["n2"] = other.Url;
+        var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
+
+        await using var node = await WebNode.Start("n1", Folder, voters, ("Backups:To", location), ("Backups:GuardBootstrap", "true"));
+
+        await WaitForFinding(node, $"n1 has a wrong address of n2: {other.Url} is not a peer port.");
+        await WaitForFinding(node, $"This node has no data, and starts no empty cluster, because {location} has no backups");
+        Assert.DoesNotMatch("Cluster:Secret|refusesSecret", (await node.Get("/cluster")).Text);
     }
 
     [Fact, Tier(Tier.Full)]
