@@ -9,12 +9,14 @@ using RestReplicas.Replication.Status;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Pacing;
+using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Snapshots;
 
 namespace RestReplicas.Backups;
 
 /// <summary>The running node, as the schedule and the archiver see it.</summary>
-internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator creator, DataDirectory directory) : IBackupNode
+internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator creator, DataDirectory directory, DocumentReader reader)
+    : IBackupNode
 {
     /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
     private const int FileBytes = 8 << 20;
@@ -164,6 +166,9 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
     public KnownEntry? EntryAt(long index) => node.Store?.Log.AppliedEntryAt(index) is var (position, timestamp)
         ? new(position, timestamp is { } known ? Times.Of(known) : null)
         : null;
+
+    public Task<bool> HasWriteBefore(DateTime time, CancellationToken cancellation) =>
+        LowPriorityThread.Run("backup", () => reader.HasWriteBefore(Times.TimestampOf(time))).WaitAsync(cancellation);
 
     public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => node.ConfirmRead(ConfirmLimit, cancellation);
 

@@ -52,6 +52,9 @@ internal interface IBackupNode
     /// </summary>
     KnownEntry? EntryAt(long index);
 
+    /// <summary>Whether the node's log or documents still show a client's write from before a time.</summary>
+    Task<bool> HasWriteBefore(DateTime time, CancellationToken cancellation);
+
     /// <summary>Asks a majority up to which index entries are committed, and applies them. Null if there is no quick reply.</summary>
     Task<long?> ConfirmCommitIndex(CancellationToken cancellation);
 
@@ -71,7 +74,13 @@ internal interface IBackupNode
 /// <param name="Origin">The facts that <c>recover</c> stored for a restored cluster, with spaces between them.</param>
 /// <param name="RestoredAt">The index of the entry that <c>recover</c> has added to this disk; 0 if it has added none.</param>
 internal sealed record BackupNodeState(
-    ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin, long RestoredAt);
+    ClusterId Id, long Applied, bool Leads, bool HasLeader, TimeSpan? Staleness, int Turn, string? Origin, long RestoredAt)
+{
+    private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
+
+    /// <summary>Whether the node's state is recent enough to stand for the cluster's, for example in a backup.</summary>
+    public bool IsFresh => Staleness < MaxStaleness;
+}
 
 /// <param name="Node">The name of the node on whose machine the operator runs the command.</param>
 internal sealed record NodeCommand(string Node, string Command);

@@ -34,7 +34,7 @@ internal sealed class EmptyStart
         .OrderBy(other => new EmptyStart(_catalog, other.Id).Lost.Any())
         .ThenByDescending(other => other.LastFile);
 
-    /// <summary>The clusters to record if they have data.</summary>
+    /// <summary>The clusters to record if they have data, unless this one has a write from before their beginning.</summary>
     public IEnumerable<ArchivedCluster> Unrecorded
     {
         get
@@ -65,6 +65,36 @@ internal sealed class EmptyStart
 
     /// <summary>Whether any cluster has accepted the loss of one that has written nothing since.</summary>
     public bool IsGivenUp(ArchivedCluster other) => AcceptancesOf(other).Any(accepted => !other.Progress.IsBeyond(accepted.Seen));
+
+    /// <summary>
+    /// When another cluster began: the time of its first file, or of its first ancestor's if it was restored. A cluster with an earlier
+    /// write did not begin in its place. Null if that file may have been removed, or if a clock is wrong.
+    /// </summary>
+    /// <param name="keep"><c>Backups:Keep</c>.</param>
+    public DateTime? BeginningOf(ArchivedCluster other, int keep)
+    {
+        if (_catalog.Find(LineageOf(other.Id)[^1]) is not { IsRestored: false } first)
+        {
+            return null;
+        }
+
+        // The log files before the first backup are removed immediately, but backups only when there are enough.
+        var hasFirstBackup = first.KeyOfLog(1) is not null && first.Backups.Count > 0 && first.Backups.Count < keep;
+        if (first.Created is null && !hasFirstBackup)
+        {
+            return null;
+        }
+
+        // Times in the future show that this node's clock is behind, or that the other cluster's was ahead.
+        if (first.FirstFile > _catalog.Now || other.LastFile > _catalog.Now + Times.Tolerance)
+        {
+            return null;
+        }
+
+        // The storage's clock still shows a clock that was ahead when those times have passed.
+        var stored = _catalog.Listing.Backups.IntersectBy(first.Backups.Select(backup => backup.Name), backup => backup.Name);
+        return stored.Select(backup => backup.Stored).Append(first.FirstFile).Min();
+    }
 
     private IEnumerable<AcceptedLossRecord> AcceptancesOf(ArchivedCluster other) =>
         _catalog.Listing.Records.OfType<AcceptedLossRecord>().Where(record => record.Other == other.Id);

@@ -9,6 +9,9 @@ internal static class Times
     /// <param name="timestamp">The timestamp of a log entry, in Unix milliseconds.</param>
     public static DateTime Of(long timestamp) => DateTime.UnixEpoch.AddTicks(timestamp * TimeSpan.TicksPerMillisecond);
 
+    /// <summary>The time in Unix milliseconds, as log entries have it.</summary>
+    public static long TimestampOf(DateTime time) => (time - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMillisecond;
+
     /// <summary>Drops what a name cannot hold, so that a time equals the one that is read from the name.</summary>
     public static DateTime Truncate(DateTime time, long unitTicks) => time.AddTicks(-(time.Ticks % unitTicks));
 

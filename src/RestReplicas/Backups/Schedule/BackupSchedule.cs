@@ -14,9 +14,6 @@ namespace RestReplicas.Backups.Schedule;
 internal sealed partial class BackupSchedule(
     BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
 {
-    /// <summary>A node makes a backup only if its staleness is below this limit.</summary>
-    private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
-
     /// <summary>The minimum time after a backup before a gap in the archived log causes another backup.</summary>
     private static readonly TimeSpan MinPause = TimeSpan.FromHours(1);
 
@@ -141,7 +138,7 @@ internal sealed partial class BackupSchedule(
         }
 
         // A node whose state stays too old leaves the backup to others.
-        if (!(state.Staleness < MaxStaleness))
+        if (!state.IsFresh)
         {
             return false;
         }

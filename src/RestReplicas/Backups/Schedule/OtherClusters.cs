@@ -20,7 +20,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         async () =>
         {
             await location.AddOrigin(store, node, state, stop);
-            await RecordEmptyStart(store, state.Id, stop);
+            await RecordEmptyStart(store, state, stop);
             var catalog = location.Backups;
             var own = state.HasLeader ? catalog.Find(state.Id) : null;
             if (own is not null && Succession.DueHeartbeat(catalog, own, location.Name) is { } heartbeat)
@@ -78,16 +78,20 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
     }
 
     /// <summary>Lists the logs, too: all data of a young cluster may have come after its only backup.</summary>
-    private async Task RecordEmptyStart(IBackupStore store, ClusterId id, CancellationToken stop)
+    private async Task RecordEmptyStart(IBackupStore store, BackupNodeState state, CancellationToken stop)
     {
+        var id = state.Id;
         var acceptsLoss = node.AcceptsLoss;
-        if (!acceptsLoss && !new EmptyStart(location.Backups, id).Unrecorded.Any())
+
+        // A node that is catching up may lack the cluster's old writes. It makes no backup either, so the record still comes first.
+        var mayRecord = state.IsFresh && new EmptyStart(location.Backups, id).Unrecorded.Any();
+        if (!acceptsLoss && !mayRecord)
         {
             return;
         }
 
         var start = new EmptyStart(await location.ListAll(store, stop), id);
-        var found = start.Unrecorded.Where(other => other.MayHaveData && !start.IsGivenUp(other)).ToList();
+        var found = await FindLost(start, stop);
 
         // The acceptance comes first, so that this node does not warn in between.
         foreach (var other in acceptsLoss ? found.Union(start.Lost) : [])
@@ -104,6 +108,22 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         {
             node.EndAcceptance();
         }
+    }
+
+    /// <summary>Returns the unrecorded clusters in whose place this one may have begun.</summary>
+    private async Task<List<ArchivedCluster>> FindLost(EmptyStart start, CancellationToken stop)
+    {
+        List<ArchivedCluster> lost = [];
+        foreach (var other in start.Unrecorded.Where(other => other.MayHaveData && !start.IsGivenUp(other)))
+        {
+            var beganLater = start.BeginningOf(other, options.Keep) is { } beginning && await node.HasWriteBefore(beginning, stop);
+            if (!beganLater)
+            {
+                lost.Add(other);
+            }
+        }
+
+        return lost;
     }
 
     private Trouble? WarningOfLoss(EmptyStart start)

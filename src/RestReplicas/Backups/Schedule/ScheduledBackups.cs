@@ -3,6 +3,7 @@ using RestReplicas.Backups.Encryption;
 using RestReplicas.Backups.Files;
 using RestReplicas.Replication;
 using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Backups.Schedule;
 
@@ -28,11 +29,17 @@ public sealed class ScheduledBackups : BackgroundService
 
     /// <exception cref="StartupException">A secret cannot be read. The node does not start without it.</exception>
     public ScheduledBackups(
-        BackupOptions options, ClusterOptions cluster, Node node, BackupCreator creator, DataDirectory directory, ILoggerFactory logs)
+        BackupOptions options,
+        ClusterOptions cluster,
+        Node node,
+        BackupCreator creator,
+        DataDirectory directory,
+        DocumentReader reader,
+        ILoggerFactory logs)
     {
         _options = options;
         _node = node;
-        var own = new BackupNode(options, node, creator, directory);
+        var own = new BackupNode(options, node, creator, directory, reader);
         _location = new(options, cluster, TimeProvider.System);
         _schedule = new(options, own, _location, TimeProvider.System, new CategoryLogger<BackupSchedule>(logs));
         _archiver = new(options, own, _location, TimeProvider.System);

@@ -79,6 +79,19 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <summary>Whether so many expired documents still have rows that counting documents takes long.</summary>
     public bool HasManyExpired() => Read((reader, state) => state.Hidden.HasManyExpired(reader.Connection));
 
+    /// <summary>
+    /// Whether the log or a document shows a write from before a time, in Unix milliseconds. Elections are no writes. May scan all
+    /// documents.
+    /// </summary>
+    public bool HasWriteBefore(long time) => ReadLog((reader, applied) => reader.Connection.QuerySingle<bool>(
+        """
+        SELECT CASE
+            WHEN (SELECT timestamp FROM log WHERE kind = @kind AND idx <= @index ORDER BY idx LIMIT 1) < @time THEN TRUE
+            ELSE EXISTS (SELECT 1 FROM documents WHERE updated_at < @time)
+        END
+        """,
+        new { time, kind = (int)EntryKind.Command, index = applied.Index }));
+
     public PositionState StateOf(Position position) => ReadState(position).State;
 
     public (Position Applied, PositionState State) ReadState(Position position) =>

@@ -55,6 +55,23 @@ public sealed class LostVolumeTests : BackupTest
         await Eventually.Holds(() => WarningsOf(node) is [] && HasNoPermit());
     }
 
+    [Fact]
+    public async Task A_cluster_that_is_older_than_the_lost_one_did_not_begin_empty()
+    {
+        var folder = Path.Combine(Folder, "shop");
+        var shop = await WebNode.StartAlone(folder);
+        (await shop.Put("/v1/orders/1", "{}")).Is(201);
+        var written = DateTime.UtcNow;
+        await shop.Stop();
+        await Eventually.Holds(() => DateTime.UtcNow > written.AddSeconds(1)); // the names of backups have whole seconds
+        await WriteAndLoseVolume("false");
+
+        await using var node = await WebNode.StartAlone(folder, ("Backups:To", Location));
+
+        await Eventually.Holds(() => node.Node.Backup?.Name is not null && WarningsOf(node).Count > 0);
+        Assert.Contains("also has files of the cluster", Assert.Single(WarningsOf(node)), StringComparison.Ordinal);
+    }
+
     private static Task WaitForWarning(WebNode node, string part) =>
         Eventually.Holds(() => WarningsOf(node).Exists(warning => warning.Contains(part, StringComparison.Ordinal)));
 

@@ -26,7 +26,8 @@ public sealed class BackupScheduleTests : BackupTest
 
         Assert.False(await other.IsBackupRunningElsewhere(Cancelled));
 
-        static BackupNode Of(WebNode node) => new(new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), node.Data);
+        static BackupNode Of(WebNode node) =>
+            new(new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), node.Data, node.Reader);
     }
 
     [Fact]
@@ -34,7 +35,7 @@ public sealed class BackupScheduleTests : BackupTest
     {
         await using var node = await WebNode.StartAlone(Folder);
         var creator = node.Services.GetRequiredService<BackupCreator>();
-        var backups = new BackupNode(new() { Every = TimeSpan.FromSeconds(2) }, node.Node, creator, node.Data);
+        var backups = new BackupNode(new() { Every = TimeSpan.FromSeconds(2) }, node.Node, creator, node.Data, node.Reader);
         node.Node.Backup = new(Name: null, At: null);
         using var held = new HeldCopy(node.Data);
         var copying = backups.CopyState(backups.ReadKey(), Cancelled);

@@ -52,6 +52,9 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public TimeSpan? Staleness { get; set; } = TimeSpan.Zero;
 
+    /// <summary>Whether the node has none of the cluster's writes yet.</summary>
+    public bool HasEmptyDisk { get; set; }
+
     public bool HasRoomForCheck { get; set; } = true;
 
     public DateTime? LastCheck { get; set; }
@@ -131,6 +134,9 @@ internal sealed class SimNode : TimeProvider, IBackupNode
         var entry = EntryStamp.Of(_cluster.History[(int)index - 1]);
         return new(entry.Position, index >= _cluster.Trimmed ? entry.At : null);
     }
+
+    public Task<bool> HasWriteBefore(DateTime time, CancellationToken cancellation) => Task.FromResult(
+        !HasEmptyDisk && _cluster.History.Any(entry => entry.Kind == EntryKind.Command && Times.Of(entry.Timestamp) < time));
 
     public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => Task.FromResult<long?>(_cluster.Count);
 

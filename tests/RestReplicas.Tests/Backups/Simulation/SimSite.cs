@@ -29,8 +29,9 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
         return Keys[^1];
     }
 
-    public SimCluster Create(int nodes = 1, BackupKey? key = null, bool isEarlierRelease = false) =>
-        Start([], nodes, key, isEarlierRelease, _ => null);
+    /// <param name="ahead">By how much the cluster's clocks are ahead from its first entry on.</param>
+    public SimCluster Create(int nodes = 1, BackupKey? key = null, bool isEarlierRelease = false, TimeSpan ahead = default) =>
+        Start([], nodes, key, isEarlierRelease, _ => null, ahead);
 
     /// <summary>Starts the cluster that <c>recover</c> has made.</summary>
     public SimCluster Start(SimRestore restore, int nodes = 1, bool isEarlierRelease = false)
@@ -78,11 +79,17 @@ internal sealed class SimSite(int seed, bool isUnsorted = false)
         Operator.FromLocation(at is { } time ? RestoreTarget.Before(time) : RestoreTarget.Newest, line, keys, from);
 
     private SimCluster Start(
-        IReadOnlyList<Entry> history, int nodes, BackupKey? key, bool isEarlierRelease, Func<ClusterId, string?> origin)
+        IReadOnlyList<Entry> history,
+        int nodes,
+        BackupKey? key,
+        bool isEarlierRelease,
+        Func<ClusterId, string?> origin,
+        TimeSpan ahead = default)
     {
         var cluster = new SimCluster(Location, _random, history)
         {
             Options = Options,
+            Ahead = ahead,
             IsEarlierRelease = isEarlierRelease,
             Keys = [.. Enumerable.Repeat(key ?? BackupKey.None, nodes)],
         };

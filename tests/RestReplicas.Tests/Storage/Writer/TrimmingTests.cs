@@ -74,6 +74,20 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact]
+    public async Task An_early_write_shows_in_the_log_and_after_trimming_in_its_document()
+    {
+        await World.SaveAndApply(
+            Noop(2, 1), CommandEntry(2, 2, Put("a")), CommandEntry(2, 3, Put("b")), CommandEntry(2, 4, Put("a")), Noop(3, 5));
+        Assert.False(World.Reader.HasWriteBefore(2));
+        Assert.True(World.Reader.HasWriteBefore(3));
+
+        await World.Trim(4);
+
+        Assert.False(World.Reader.HasWriteBefore(3));
+        Assert.True(World.Reader.HasWriteBefore(4));
+    }
+
+    [Fact]
     public async Task A_trimmed_log_position_is_reported_as_Forgotten_if_it_was_committed_and_as_Lost_otherwise()
     {
         await World.SaveAndApply(
