@@ -33,9 +33,10 @@ function showHeadline(finding) {
   update(advice, finding, () => [adviceOf(finding)]);
 }
 
-/** @param {Check[]} checks Nodes of earlier releases send none. */
-export function showOtherChecks(checks = []) {
-  const quiet = checks.filter(({ name }) => !checks.some(other => other.name === name && LABELS.has(other.state)));
+/** @param {Check[]} checks */
+export function showOtherChecks(checks) {
+  const withFinding = checks.filter(({ state }) => LABELS.has(state)).map(({ name }) => name);
+  const quiet = checks.filter(({ name, topic }) => topic !== 'no-status' && !withFinding.includes(name));
   const once = [...new Map(quiet.map(check => [check.name, check])).values()];
   const holding = once.filter(({ state }) => state === 'ok')
     .map(({ name, detail }) => make('li', { 'data-state': 'ok', title: detail }, `✓ ${name}`));

@@ -5,6 +5,7 @@ import { encoded } from '../shared/names.js';
 import { availableOrigins, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
 import { showFindings, showOtherChecks } from './checks.js';
+import { checksOf } from './earlier-releases.js';
 import { showFacts } from './facts.js';
 import { findingsOf } from './findings.js';
 import { update } from './history.js';
@@ -27,7 +28,7 @@ async function look() {
   let minority;
   for (const url of availableOrigins()) {
     const at = performance.now();
-      const answer = await send(url, '/cluster', { timeout: REQUEST_TIMEOUT }).catch(() => {});
+    const answer = await send(url, '/cluster', { timeout: REQUEST_TIMEOUT }).catch(() => {});
     const status = answer?.ok ? await answer.json().catch(() => {}) : undefined;
     const found = { url, at, clock: clock(new Date()), status };
     if (status?.quorum) {
@@ -46,13 +47,14 @@ function show(found, changes) {
   learn([status.leaderUrl, url, ...status.nodes.map(node => node.publicUrl)]);
   update(status);
   last = found;
-  const findings = findingsOf(status);
-  const { takesWrites, text } = availability(status);
+  const checks = checksOf(status);
+  const findings = findingsOf(checks);
+  const { takesWrites, text } = availability(status, checks);
   showFindings(findings);
   showSummary(findings[0]?.severity ?? 'good', text, takesWrites, `${status.node}, ${url}`);
   showFacts(status);
   $('api').href = `${url}/swagger`;
-  showOtherChecks(status.checks);
+  showOtherChecks(checks);
   showNeighbours(status);
   $('upgrade').hidden = !changes || !status.nextLevel;
   $('upgrade').querySelector('button').onclick = () => change($('upgrade'), 'POST', 'level');

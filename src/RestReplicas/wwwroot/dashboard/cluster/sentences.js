@@ -7,22 +7,13 @@ const BRIEF = 2_000; // milliseconds; shorter troubles are part of a change of t
 
 /** The problems of a node: a test, the text when it begins, and the text when it ends. */
 const troubles = [
-  [node => !node.reachable, 'does not answer', 'answers again'],
   [node => node.damage, 'has a damaged state, and serves no reads', 'has a sound state again'],
   [node => node.storageLow, 'has too little disk space', 'has enough disk space again'],
   [node => node.lease === 'failsafe', 'leads without the lease', 'no longer leads without the lease'],
-  [node => node.draining, 'is stopping', 'is not stopping any more'],
-  [differs, 'has a different state from other nodes at the same entry', 'has the same state as others again'],
 ];
 
-/** Nodes with different digests for the same entry have different states, so one of them is damaged. */
-export function differs({ digest }, nodes) {
-  return digest && nodes.some(({ digest: other }) =>
-    other?.index === digest.index && other.version === digest.version && other.sum !== digest.sum);
-}
-
 /** Says in a few words whether the cluster takes writes, for the header of every page. */
-export function availability({ cluster, leader, quorum, voters, nodes }) {
+export function availability({ cluster, leader, quorum, nodes }, checks) {
   if (!leader && nodes.some(node => node.refusesSecret)) {
     return { takesWrites: false, text: 'Other nodes refuse the secret of this one: it takes no writes.' };
   }
@@ -35,7 +26,7 @@ export function availability({ cluster, leader, quorum, voters, nodes }) {
     return { takesWrites: false, text: quorum ? 'No leader: writes wait.' : 'No majority answers: nothing can be written.' };
   }
 
-  const isFull = nodes.filter(node => node.voter && node.reachable && !node.storageLow).length <= voters / 2;
+  const isFull = checks.some(check => check.topic === 'storage-full');
   return { takesWrites: !isFull, text: isFull ? `${leader} leads, but disks are full: only deletes are accepted.` : `${leader} leads.` };
 }
 
@@ -98,7 +89,7 @@ export function story(events) {
       }
 
       for (const [holds, begins, ends] of troubles) {
-        const [was, is] = [before.status ?? {}, event].map(status => Boolean(holds({ ...status, reachable: true, draining: false }, [])));
+        const [was, is] = [before.status ?? {}, event].map(status => Boolean(holds(status)));
         if (was !== is && (is || !takeBack(text => text === `${node} ${begins}.`))) {
           say(`${node} ${is ? begins : ends}.`);
         }
