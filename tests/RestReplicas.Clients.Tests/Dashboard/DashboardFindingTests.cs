@@ -24,7 +24,7 @@ public sealed class DashboardFindingTests : BrowserTest
         await Browser.SaveScreenshot(Page, "healthy");
 
         await followers[0].Kill();
-        var silent = await WaitForOne("The node does not answer.");
+        var silent = await WaitForOne("does not answer.");
         await Expect(silent.Locator(".name")).ToHaveTextAsync([followers[0].Name]);
         await Browser.SaveScreenshot(Page, "follower-down");
 

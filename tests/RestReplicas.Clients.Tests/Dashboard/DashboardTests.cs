@@ -39,7 +39,7 @@ public sealed class DashboardTests(ServedCluster served) : DashboardTest(served)
 
         var others = string.Join('|', cluster.Nodes.Except([leader]).Select(node => node.Name));
         await Expect(Leader()).ToHaveTextAsync(new Regex($"^({others})$"));
-        await Expect(FindingWith("The node does not answer.").Locator(".name")).ToHaveTextAsync([leader.Name]);
+        await Expect(FindingWith("does not answer.").Locator(".name")).ToHaveTextAsync([leader.Name]);
         await Expect(Page.GetByRole(AriaRole.Log)).ToContainTextAsync(new Regex($"({others}) leads, in term"));
         await Expect(Page.GetByText($"Events of {leader.Name} are missing")).ToBeVisibleAsync();
         await Browser.SaveScreenshot(Page, "dashboard-after-a-failover");

@@ -16,19 +16,27 @@ const unfolded = new Set();
 /** @type {WeakMap<Element, string>} */
 const shown = new WeakMap();
 
-/** @param {Finding[]} findings The worst first. */
-export function showFindings([worst = ALL_WELL, ...others]) {
-  showHeadline(worst);
+/**
+ * @param {Finding[]} findings The worst first.
+ * @param {boolean} isServing Whether a leader with a majority serves clients.
+ */
+export function showFindings([worst = ALL_WELL, ...others], isServing = false) {
+  const writesContinue = isServing && (worst.severity === 'warning' || worst.severity === 'note');
+  showHeadline(worst, writesContinue ? ' Writes continue.' : '');
   $('findings').hidden = others.length === 0;
   update($('findings'), others, () => others.map(row));
 }
 
-/** @param {Finding} finding */
-function showHeadline(finding) {
+/**
+ * @param {Finding} finding
+ * @param {string} consequence What the finding means for clients. A critical problem says that itself.
+ */
+function showHeadline(finding, consequence) {
   const [title, nodes, advice] = $('verdict').children;
   $('verdict').dataset.state = finding.severity;
   const isOfOne = finding.nodes.length === 1; // then the sentence is about that node, and its name comes first
-  fill(title, isOfOne ? [...namesOf(finding.nodes), ' ', finding.problem] : [finding.problem]);
+  const problem = isOfOne ? [...namesOf(finding.nodes), ' ', finding.problem.replace(/^The node /, '')] : [finding.problem];
+  fill(title, problem, consequence);
   fill(nodes, isOfOne ? [] : namesOf(finding.nodes));
   update(advice, finding, () => [adviceOf(finding)]);
 }

@@ -11,7 +11,7 @@ import { findingsOf } from './findings.js';
 import { update } from './history.js';
 import { canChange, urlForChanges } from './homes.js';
 import { showNeighbours } from './neighbours.js';
-import { availability, entries, retriesOf, size, time } from './sentences.js';
+import { ago, availability, entries, leaseOf, retriesOf, size, time } from './sentences.js';
 
 const POLL = 1_000; // milliseconds, as all times here
 const REFUSED_POLL = 30_000; // after a refusal, because the key may get more rights
@@ -44,13 +44,14 @@ async function look() {
 function show(found, changes) {
   const { url, at, status } = found;
   // Try the leader first, because followers of earlier releases list no learners.
-  learn([status.leaderUrl, url, ...status.nodes.map(node => node.publicUrl)]);
-  update(status);
+  const nodes = [...status.nodes, ...status.remoteLearners ?? []];
+  learn([status.leaderUrl, url, ...nodes.map(node => node.publicUrl)]);
+  update({ ...status, nodes });
   last = found;
   const checks = checksOf(status);
   const findings = findingsOf(checks);
   const { takesWrites, text } = availability(status, checks);
-  showFindings(findings);
+  showFindings(findings, status.quorum && status.nodes.some(node => node.name === status.leader && node.serving));
   showSummary(findings[0]?.severity ?? 'good', text, takesWrites, `${status.node}, ${url}`);
   showFacts(status);
   $('api').href = `${url}/swagger`;
@@ -69,15 +70,16 @@ function show(found, changes) {
   const most = ceiling(rates, 10);
   draw($('flow'), rates, most, `${most.toLocaleString('en')}/s`);
 
-  status.nodes.forEach(node => record(cardOf(node.name).points, { at, value: node.lagMs }));
+  nodes.forEach(node => record(cardOf(node.name).points, { at, value: node.lagMs }));
   const top = ceiling([...cards.values()].flatMap(({ points }) => points), 100); // one scale for all nodes
-  for (const [name, { element, points }] of cards) {
-    const node = status.nodes.find(other => other.name === name);
+  for (const [name, { element, chart, points }] of cards) {
+    const node = nodes.find(other => other.name === name);
     if (node) {
       showNode(element, node, status, changes);
-      draw(element.querySelector('figure'), points, top, time(top));
+      draw(chart, points, top, time(top));
     } else {
       element.remove();
+      chart.remove();
       cards.delete(name);
     }
   }
@@ -117,7 +119,10 @@ function cardOf(name) {
     element.querySelector('.vote').onclick = async ({ target: { value: method } }) =>
       (method === 'PUT' || await ask('asking', `Take ${name}'s vote?`)) && change(element, method, encoded`voters/${name}`);
     $('nodes').append(element);
-    cards.set(name, { element, points: [] });
+    const chart = $('age').content.firstElementChild.cloneNode(true);
+    write(chart.querySelector('b'), name);
+    $('ages').append(chart);
+    cards.set(name, { element, chart, points: [] });
   }
 
   return cards.get(name);
@@ -138,13 +143,18 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
   put('.pushes', retriesOf(nodes.find(({ name }) => name === leader)?.pushes?.find(({ follower }) => follower === node.name)));
   put('.error', node.lastError && `Last error: ${node.lastError}`);
 
-  element.querySelector('dl').hidden = !node.reachable;
+  const isKnownToLeader = node.silentMs != null;
+  element.querySelector('.by-leader').hidden = !isKnownToLeader;
+  put('.lacks', isKnownToLeader && entries(node.lagEntries));
+  put('.heard', isKnownToLeader && ago(Date.now() - node.silentMs));
+
+  element.querySelector('.by-node').hidden = !node.reachable;
   put('.staleness', node.lagMs == null ? 'of unknown age' : `up to ${time(node.lagMs)} behind`);
   put('.lag', entries(node.lagEntries ?? 0));
   put('.applied', node.applied);
   put('.version', node.version || 'earlier than the others');
   put('.space', node.space ? `${size(node.space.freeBytes)} of ${size(node.space.totalBytes)}` : 'not known');
-  put('.lease', node.lease?.replace('-', ' '));
+  put('.lease', leaseOf(node));
   element.querySelector('.lease').parentElement.hidden = !leads;
 
   const [lead, vote] = element.querySelectorAll('.actions button');

@@ -3,13 +3,14 @@
 const and = new Intl.ListFormat('en-GB');
 const count = new Intl.NumberFormat('en');
 const NO_LEADER = ' hears no leader.';
+const WITHOUT_LEASE = 'leads without the lease';
 const BRIEF = 2_000; // milliseconds; shorter troubles are part of a change of the leader, and not shown
 
-/** The problems of a node: a test, the text when it begins, and the text when it ends. */
+/** The problems of a node: a test, the text when it begins, and a function for the text when it ends. */
 const troubles = [
-  [node => node.damage, 'has a damaged state, and serves no reads', 'has a sound state again'],
-  [node => node.storageLow, 'has too little disk space', 'has enough disk space again'],
-  [node => node.lease === 'failsafe', 'leads without the lease', 'no longer leads without the lease'],
+  [node => node.damage, 'has a damaged state, and serves no reads', () => 'has a sound state again'],
+  [node => node.storageLow, 'has too little disk space', () => 'has enough disk space again'],
+  [node => node.lease === 'failsafe', WITHOUT_LEASE, node => node.lease === 'held' ? 'took the lease' : `no longer ${WITHOUT_LEASE}`],
 ];
 
 /** Says in a few words whether the cluster takes writes, for the header of every page. */
@@ -29,6 +30,10 @@ export function availability({ cluster, leader, quorum, nodes }, checks) {
   const isFull = checks.some(check => check.topic === 'storage-full');
   return { takesWrites: !isFull, text: isFull ? `${leader} leads, but disks are full: only deletes are accepted.` : `${leader} leads.` };
 }
+
+const LEASES = new Map([['held', 'held'], ['none', 'not held'], ['failsafe', 'leads without it'], ['not-configured', 'not configured']]);
+
+export const leaseOf = ({ lease }) => LEASES.get(lease) ?? lease;
 
 /** Formats a number of bytes with three digits at most, in decimal units. */
 export function size(bytes) {
@@ -69,7 +74,7 @@ export function story(events) {
       if (event.leader && (isNew || (!cluster.isLed && !before.status?.leader && event.term === cluster.term))) {
         const isBrief = takeBack(text => text.endsWith(NO_LEADER)); // as in a planned hand-over
         if (isNew || !isBrief) {
-          say(isNew ? `${event.leader} leads, in term ${event.term}.` : `${node} hears ${event.leader} again.`);
+          say(isNew ? electionOf(event) : `${node} hears ${event.leader} again.`);
         }
 
         Object.assign(cluster, { term: event.term, isLed: true });
@@ -91,8 +96,12 @@ export function story(events) {
       for (const [holds, begins, ends] of troubles) {
         const [was, is] = [before.status ?? {}, event].map(status => Boolean(holds(status)));
         if (was !== is && (is || !takeBack(text => text === `${node} ${begins}.`))) {
-          say(`${node} ${is ? begins : ends}.`);
+          say(`${node} ${is ? begins : ends(event)}.`);
         }
+      }
+
+      if (event.leader === node && event.lease === 'held') {
+        addLease(sentences, event);
       }
 
       nodes.set(node, { isRunning: true, ...before, status: event });
@@ -100,6 +109,17 @@ export function story(events) {
   }
 
   return sentences;
+}
+
+const electionOf = ({ leader, term }) => `${leader} leads, in term ${term}.`;
+
+/** Adds the lease to the sentence of a leader's election, which a follower may have reported first. A later lease has its own sentence. */
+function addLease(sentences, event) {
+  const election = electionOf(event);
+  const last = sentences.findLast(({ text }) => text.startsWith(election) || text === `${event.node} ${WITHOUT_LEASE}.`);
+  if (last?.text === election) {
+    last.text += ' It took the lease.';
+  }
 }
 
 /** Converts the access events, which say who did what, to { at, node, text }. */
