@@ -338,7 +338,7 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
             ("POST", "/cluster/transfer"), ("OPTIONS", "/cluster/transfer"), ("PUT", "/cluster/voters/n1"), ("DELETE", "/cluster/voters/n1"),
             ("GET", "/CLUSTER/Backup"), ("GET", "/cluster/backup/"), ("GET", "/%63luster/backup"), ("GET", "/cluster%2Fbackup"), ("GET", "/x/../cluster/backup"),
             ("GET", "/v1/%2e%2E/cluster/backup"), ("GET", "/./cluster/backup"), ("GET", "/%zz/../cluster/backup"), ("GET", "/%zz/%2e%2e/metrics"),
-            ("GET", "/cluster/events/../backup"), ("POST", "/cluster"),
+            ("GET", "/cluster/events/../backup"), ("POST", "/cluster"), ("GET", "/cluster/history/../backup"), ("POST", "/cluster/history"),
         ];
         foreach (var (method, path) in inside)
         {
@@ -346,7 +346,12 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
             Assert.True(status == HttpStatusCode.Forbidden || (status == HttpStatusCode.BadRequest && path.Contains("%zz", StringComparison.Ordinal)), $"{method} {path}: {status} {text}");
         }
 
-        foreach (var path in (string[])["/", "/cluster", "/cluster/", "/health/ready", "/swagger/v1/swagger.json", "/dashboard/main.js", "/v1/metrics"])
+        string[] passed =
+        [
+            "/", "/cluster", "/cluster/", "/cluster/history", "/cluster/history/?limit=1", "/health/ready", "/swagger/v1/swagger.json",
+            "/dashboard/main.js", "/v1/metrics",
+        ];
+        foreach (var path in passed)
         {
             // On a busy machine, a node's first OpenAPI document takes longer than a balancer waits.
             var status = HttpStatusCode.GatewayTimeout;

@@ -62,7 +62,8 @@ public sealed class EveryOperationTests : BalancedTest
         var isOfNode = route.StartsWith("/v1", StringComparison.Ordinal)
             ? response.Headers.Contains("Replica-Node") && response.StatusCode < HttpStatusCode.TooManyRequests
             : response.IsSuccessStatusCode;
-        var isForOperators = route == "/metrics" || (route.StartsWith("/cluster/", StringComparison.Ordinal) && route != "/cluster/events");
+        var isForOperators = route == "/metrics"
+            || (route.StartsWith("/cluster/", StringComparison.Ordinal) && route is not ("/cluster/events" or "/cluster/history"));
         var isRight = isForOperators ? response.StatusCode == HttpStatusCode.Forbidden : isOfNode && watch.Elapsed > LongestDefault * 0.9;
         Assert.True(isRight, $"{method} {balancer}{path}, after {watch.Elapsed}: {response}");
     }

@@ -1,16 +1,20 @@
-// The events of the cluster: the merged histories of all nodes that this browser can reach.
+// The events of the cluster: the merged histories of all nodes that this browser can reach, directly or through a load balancer.
 
 import { $, clock, make, write } from '../shared/dom.js';
-import { knownOrigins, problemOf, send } from '../shared/nodes.js';
+import { here, knownOrigins, problemOf, send } from '../shared/nodes.js';
+import { isHome } from './homes.js';
 import { accesses, story } from './sentences.js';
 
 const INTERVAL = 5_000; // the histories are read sooner if the status shows an event
 const TIMEOUT = 3_000;
+const OVERDUE = 30_000; // a load balancer may pass over a healthy node several times
 const LATEST = 20; // the number of events of each kind to ask for when the older ones are known
 const SHOWN = 30;
 
 const events = new Map(); // JSON → event, so that no event is listed twice
-const known = new Set(); // nodes whose whole history was read
+const complete = new Set(); // the names of the nodes whose whole history was read
+const known = new Set(); // the origins at which only such nodes have answered last time
+const toldAt = new Map(); // name → when the node last sent its events
 let readAt = -Infinity;
 let seen; // the parts of the last status that cause an event when they change
 let isReading = false;
@@ -23,9 +27,10 @@ export async function update(status) {
   }
 
   isReading = true;
-  const answers = await Promise.all(knownOrigins().map(readHistory));
-  const told = new Set(answers.map(answer => answer.node));
-  const missing = status.nodes.map(node => node.name).filter(name => !told.has(name));
+  const startedAt = performance.now();
+  const answers = (await Promise.all(knownOrigins().map(origin => readOrigin(origin, status.nodes.length)))).flat();
+  const hasTold = ({ name, reachable }) => toldAt.get(name) >= (reachable ? startedAt - OVERDUE : startedAt);
+  const missing = status.nodes.filter(node => !hasTold(node)).map(node => node.name);
   const refusal = answers.find(answer => answer.refusal)?.refusal;
   const reason = refusal ?? `This browser cannot reach ${missing.length === 1 ? 'that node' : 'those nodes'}.`;
   write($('untold'), missing.length ? `Events of ${new Intl.ListFormat('en-GB').format(missing)} are missing. ${reason}` : '');
@@ -36,10 +41,25 @@ export async function update(status) {
   [isReading, readAt, seen] = [false, performance.now(), now];
 }
 
+/** A load balancer passes requests to its nodes in turn, so it gets one request for each node. */
+async function readOrigin(origin, nodeCount) {
+  const length = origin === here && !isHome() ? nodeCount : 1;
+  const isWhole = !known.has(origin);
+  const answers = await Promise.all(Array.from({ length }, () => readHistory(origin, isWhole)));
+  const names = answers.flatMap(answer => answer.node ?? []);
+  if (names.length > 0 && names.every(name => complete.has(name))) {
+    known.add(origin);
+  } else {
+    known.delete(origin);
+  }
+
+  return answers;
+}
+
 /** Returns the name of the node that answered, or the reason why the address has refused the request. */
-async function readHistory(origin) {
+async function readHistory(origin, isWhole) {
   try {
-    const response = await send(origin, `/cluster/history${known.has(origin) ? `?limit=${LATEST}` : ''}`, { timeout: TIMEOUT });
+    const response = await send(origin, `/cluster/history${isWhole ? '' : `?limit=${LATEST}`}`, { timeout: TIMEOUT });
     if (!response.ok) {
       const { title, detail } = await problemOf(response);
       return { refusal: `${title} ${detail}` };
@@ -47,7 +67,11 @@ async function readHistory(origin) {
 
     const { node, items } = await response.json();
     items.forEach(event => events.set(JSON.stringify(event), event));
-    known.add(origin);
+    toldAt.set(node, performance.now());
+    if (isWhole) {
+      complete.add(node);
+    }
+
     return { node };
   } catch {
     return {};

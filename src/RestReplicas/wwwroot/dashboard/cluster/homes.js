@@ -17,4 +17,5 @@ const passes = () => send(here, '/cluster/transfer', { method: 'OPTIONS', timeou
 /** Returns the URL for changes. Nodes accept pages of each other; any other page may only use its own origin. */
 export const urlForChanges = url => isHome() ? url : here;
 
-const isHome = () => homes.has(location.origin);
+/** Whether a node itself has served this page, and no proxy. */
+export const isHome = () => homes.has(location.origin);
