@@ -28,8 +28,6 @@ public static class DashboardEndpoints
                 .ExcludeFromDescription()
                 .AllowAnonymous();
         }
-
-        FormerDashboardFiles.Map(routes, Read);
     }
 
     private static FileStreamHttpResult Answer(HttpContext context, Stream file, string type, EntityTagHeaderValue tag)

@@ -1,5 +1,3 @@
-using RestReplicas.Api.Cluster;
-
 namespace RestReplicas.Tests.Api.Cluster;
 
 public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
@@ -23,20 +21,6 @@ public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixtu
         var files = typeof(Program).Assembly.GetManifestResourceNames()
             .Count(name => name is "wwwroot/index.html" or "wwwroot/restreplicas.js" || name.StartsWith("wwwroot/dashboard/", StringComparison.Ordinal));
         Assert.Equal(files, paths.Count);
-    }
-
-    [Fact]
-    public async Task The_former_URL_of_a_renamed_file_redirects_to_the_file()
-    {
-        Assert.Contains(("sums/sums.js", "totals/totals.js"), FormerDashboardFiles.Moved);
-        foreach (var (former, current) in FormerDashboardFiles.Moved)
-        {
-            var url = new Uri($"http://node/dashboard/{former}");
-            var target = new Uri(url, (await fixture.Node.Get(url.AbsolutePath)).Is(302)["Location"]).AbsolutePath;
-
-            Assert.Equal($"/dashboard/{current}", target);
-            (await fixture.Node.Get(target)).Is(200);
-        }
     }
 
     [Theory]
