@@ -41,7 +41,22 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
         await Expect(patch.Locator(".live-responses-table .response .response-col_status").First).ToContainTextAsync("200");
         await Browser.SaveScreenshot(Page, "incremented");
 
+        await patch.GetByText("Rare cases", new() { Exact = true }).ClickAsync();
+        Assert.Equal(400, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
         Assert.Equal("""{"pages":301}""", (await leader.Http.Get("/v1/counted/edda?consistency=linearizable")).Text);
+    }
+
+    [Fact]
+    public async Task In_dark_mode_the_rare_cases_are_as_bright_as_the_description()
+    {
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
+        await Open(cluster.Cluster.Nodes[0].Url);
+        await Expect(Page.Locator("html.dark-mode")).ToHaveCountAsync(1);
+
+        var description = (await TryOut("Documents-patchDocument")).Locator(".opblock-description").First;
+
+        var color = await description.Locator("p").First.EvaluateAsync<string>("text => getComputedStyle(text).color");
+        await Expect(description.GetByText("Rare cases", new() { Exact = true })).ToHaveCSSAsync("color", color);
     }
 
     private async Task ADocumentIsStoredByTheLeaderAndThePageShowsItsHeaders(ReplicaProcess leader, ReplicaProcess follower)
