@@ -12,6 +12,9 @@ public abstract class BrowserTest : ClusterTest
     /// <summary>Where pages of others are from.</summary>
     private protected EmptySite Site { get; } = new();
 
+    /// <summary>The dashboard's worst finding.</summary>
+    private protected ILocator Headline => Page.Locator("#verdict h2");
+
     public override async ValueTask InitializeAsync()
     {
         Browser = await Browser.Start();
@@ -34,6 +37,9 @@ public abstract class BrowserTest : ClusterTest
 
     /// <summary>A busy machine can add warnings of its own, so a finding may be the dashboard's headline or stand below it.</summary>
     private protected ILocator FindingWith(string problem) => Page.Locator("#verdict, #findings > li").Filter(new() { HasText = problem });
+
+    private protected ILocator CardOf(string node) =>
+        Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = node }) });
 
     /// <summary>Enters an API key in Swagger UI.</summary>
     private protected async Task Authorize(string key)

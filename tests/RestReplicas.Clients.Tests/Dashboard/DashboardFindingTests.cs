@@ -29,7 +29,7 @@ public sealed class DashboardFindingTests : BrowserTest
         await Browser.SaveScreenshot(Page, "follower-down");
 
         await followers[1].Kill();
-        await Expect(Page.Locator("#verdict h2")).ToHaveTextAsync("The cluster has no leader with a majority, so it takes no writes.");
+        await Expect(Headline).ToHaveTextAsync("The cluster has no leader with a majority, so it takes no writes.");
         await Expect(silent.Locator(".name")).ToHaveTextAsync(followers.Select(node => node.Name));
         var lost = await WaitForOne("No leader can be elected");
         await lost.GetByText("What to do").ClickAsync();

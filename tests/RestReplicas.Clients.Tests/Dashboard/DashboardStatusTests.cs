@@ -35,8 +35,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         await stopped.Kill();
         await cluster.Put("/v1/books/edda", "{}");
         await Page.GotoAsync(leader.Url);
-        var heading = Page.GetByRole(AriaRole.Heading, new() { Name = stopped.Name });
-        var card = Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = heading });
+        var card = CardOf(stopped.Name);
 
         await Expect(card).ToContainTextAsync(new Regex(@"The last push failed\. Retries: [1-9]\d*\. Circuit breaks: [1-9]"));
         await Browser.SaveScreenshot(Page, "retries");
