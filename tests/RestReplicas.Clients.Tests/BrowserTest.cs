@@ -38,8 +38,8 @@ public abstract class BrowserTest : ClusterTest
     /// <summary>A busy machine can add warnings of its own, so a finding may be the dashboard's headline or stand below it.</summary>
     private protected ILocator FindingWith(string problem) => Page.Locator("#verdict, #findings > li").Filter(new() { HasText = problem });
 
-    private protected ILocator CardOf(string node) =>
-        Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem).Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = node }) });
+    private protected ILocator CardOf(string node) => Page.GetByLabel("Nodes").GetByRole(AriaRole.Listitem)
+        .Filter(new() { Has = Page.GetByRole(AriaRole.Heading, new() { Name = node }) });
 
     /// <summary>Enters an API key in Swagger UI.</summary>
     private protected async Task Authorize(string key)

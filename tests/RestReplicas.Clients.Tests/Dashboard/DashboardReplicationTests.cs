@@ -22,11 +22,12 @@ public sealed class DashboardReplicationTests : BrowserTest
         frozen.Process.Freeze();
         for (var i = 0; i < 20; i++)
         {
-            await cluster.Put($"/v1/books/b{i}", "{}");
+            await cluster.Put($"/v1/books/b{i}", "{}", except: frozen);
         }
 
+        // The leader may add entries of its own.
         var card = CardOf(frozen.Name);
-        await Expect(card).ToContainTextAsync(new Regex(@"No answer\s*Lacks\s*20 entries\s*Last heard\s*[1-9]\d* \w+ ago"));
+        await Expect(card).ToContainTextAsync(new Regex(@"No answer\s*Lacks\s*2\d entries\s*Last heard\s*[1-9]\d* \w+ ago"));
         await Expect(FindingWith("does not answer.").Locator(".name")).ToHaveTextAsync([frozen.Name]);
         await Expect(Headline).ToContainTextAsync("Writes continue.");
         await Expect(Page.GetByLabel("Checks without a finding")).Not.ToContainTextAsync("storage");
@@ -34,7 +35,7 @@ public sealed class DashboardReplicationTests : BrowserTest
         await Browser.SaveScreenshot(Page, "frozen-follower");
 
         var status = await ClusterStatus(leader);
-        Assert.Matches($@"(?m)^{frozen.Name} .*unreachable +20, silent for [1-9]\d* s", status);
+        Assert.Matches($@"(?m)^{frozen.Name} .*unreachable +2\d, silent for [1-9]\d* s", status);
         Assert.Matches("Not configured:.* backups", status);
         Assert.DoesNotContain("No node reports a backup", status, StringComparison.Ordinal);
         Assert.DoesNotContain("gives no status", status, StringComparison.Ordinal);
