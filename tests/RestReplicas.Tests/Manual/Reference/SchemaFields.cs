@@ -23,10 +23,29 @@ internal sealed class SchemaFields(JsonNode schemas)
             return ListRows(anyField, $"{path}.NAME");
         }
 
-        return from property in resolved["properties"]?.AsObject() ?? []
-               let below = $"{path}.{property.Key}".TrimStart('.')
-               from row in ListRows(property.Value!, below).Prepend([$"`{below}`", TypeOf(property.Value!), MeaningOf(property.Value!)])
-               select row;
+        return ListProperties(resolved["properties"]?.AsObject() ?? [], path);
+    }
+
+    /// <summary>Of several arrays with the same kind of element, only the first lists that element's fields.</summary>
+    private IEnumerable<string[]> ListProperties(JsonObject properties, string path)
+    {
+        var firstArrays = new Dictionary<string, string>();
+        foreach (var (name, schema) in properties)
+        {
+            var below = $"{path}.{name}".TrimStart('.');
+            var element = (string?)Resolve(schema!)["items"]?["$ref"];
+            if (element is not null && !firstArrays.TryAdd(element, below))
+            {
+                yield return [$"`{below}`", TypeOf(schema!), $"{MeaningOf(schema!)} They have the fields of `{firstArrays[element]}[]`."];
+                continue;
+            }
+
+            yield return [$"`{below}`", TypeOf(schema!), MeaningOf(schema!)];
+            foreach (var row in ListRows(schema!, below))
+            {
+                yield return row;
+            }
+        }
     }
 
     private string TypeOf(JsonNode schema)
