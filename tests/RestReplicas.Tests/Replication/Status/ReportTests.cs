@@ -45,6 +45,7 @@ public sealed class ReportTests
                 Leader = leader.Name,
                 LeaderHeard = true,
                 Voters = [.. disks.Select(disk => new PeerStatus.VoterStatus(disk.Key, disk.Value))],
+                AutomaticVoters = [.. cluster.Voters.Keys],
                 Followers = [.. others.Select(AsFollower)],
                 KnownPeers = [.. cluster.Nodes.Except([node]).Select(peer => new PeerAddress(peer.Status.Name, cluster.Voters[peer.Name]))],
                 Pushes = node == leader ? [.. others.Select(other => new PushStatus(other.Name, 0, 0, Failing: false))] : null,
