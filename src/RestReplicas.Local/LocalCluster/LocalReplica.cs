@@ -60,6 +60,8 @@ internal sealed class LocalReplica : IDisposable
             startInfo.Environment[key] = value;
         }
 
+        // A desktop's terminal may run under systemd, but these nodes do not log to its journal.
+        startInfo.Environment.Remove("INVOCATION_ID");
         _process = Process.Start(startInfo)!;
         _copying = Task.WhenAll(StartCopying(_process.StandardOutput), StartCopying(_process.StandardError));
     }

@@ -82,7 +82,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
             Neighbours = neighbours.Known is { Count: > 0 } neighbouring ? neighbouring : null,
             Level = level,
             NextLevel = readByAll > level ? readByAll : null,
-            Invocation = SystemdInvocation.Of(Environment.GetEnvironmentVariable, Environment.ProcessId),
+            Invocation = Environment.GetEnvironmentVariable("INVOCATION_ID"),
         };
         return cluster with { Checks = ClusterChecks.Run(cluster) };
 

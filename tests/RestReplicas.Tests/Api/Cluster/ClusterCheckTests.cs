@@ -65,13 +65,10 @@ public sealed class ClusterCheckTests
     }
 
     [Theory]
-    [InlineData(null, null, false)]
-    [InlineData("an id", null, true)]
-    [InlineData("an id", "7", true)]
-    [InlineData("an id", "6", false)]
-    public void The_advice_for_a_silent_node_names_journalctl_only_under_systemd(string? id, string? startedProcess, bool isNamed)
+    [InlineData(null, false)]
+    [InlineData("an id", true)]
+    public void The_advice_for_a_silent_node_names_journalctl_only_under_systemd(string? invocation, bool isNamed)
     {
-        var invocation = SystemdInvocation.Of(name => name == "INVOCATION_ID" ? id : startedProcess, processId: 7);
         var cluster = ClusterOf(node => node.Name == "n3" ? Silent(node) : node) with { Invocation = invocation };
 
         var finding = Assert.Single(ClusterChecks.Run(cluster), check => check.State == "warning");
