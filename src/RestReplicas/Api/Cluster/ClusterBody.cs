@@ -66,6 +66,7 @@ public sealed record ClusterNode : NodeReport
         : base(status)
     {
         Reachable = true;
+        Cluster = status.Cluster;
         LagMs = status.StalenessMs;
         Warnings = status.Warnings;
         Version = status.Version;
@@ -73,6 +74,10 @@ public sealed record ClusterNode : NodeReport
 
     /// <summary>Whether the node answered the status request of the node that serves this response.</summary>
     public bool Reachable { get; init; }
+
+    /// <summary>The id of the node's cluster; left out if it has none, if it did not answer, and by earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cluster { get; init; }
 
     /// <summary>True if the node is not reachable because it refuses the secret of the node that was asked; otherwise left out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

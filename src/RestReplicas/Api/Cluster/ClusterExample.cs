@@ -11,6 +11,7 @@ internal static class ClusterExample
         "lastError":null,"lastRefusal":null,"configuredVoters":["n1","n2","n3"],
         "backup":{"name":"restreplicas-20261221T000004Z-7.48190.db","at":"2026-12-21T00:00:04Z","checkedAt":null,
                   "restorableUntil":"2026-12-21T18:26:10Z"},
+        "cluster":"295451385bcb49349a34d81c09f30dc6",
         "handedOver":null,"findings":[],"space":{"freeBytes":80619077632,"totalBytes":107374182400},"version":"1.0.0","warnings":[]
         """;
 

@@ -67,7 +67,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var readByAll = answers.Min(a => a.Status?.MaxLevel ?? ClusterLevel.First);
         var tolerates = FaultTolerance.Count(majority, up.Count(s => s.StorageLow != true), up.Count(s => s.Damage is null));
         var cluster = new ClusterBody(
-            reached.Select(s => s.Cluster).FirstOrDefault(id => id is not null),
+            own.View.Configuration?.Cluster.ToString() ?? reached.Select(s => s.Cluster).FirstOrDefault(id => id is not null),
             own.Name.Value,
             leader?.Name,
             leader?.PublicUrl,
@@ -90,7 +90,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         [
             .. all.OrderBy(a => a.Name, StringComparer.Ordinal)
                 .Select(a => a.Status is { } status ? Describe(status, a.Name, voters, committed) : DescribeSilent(a, voters, leader))
-                .Select(row => !row.Voter && leader?.AutomaticVoters?.Contains(row.Name) == true ? row with { AwaitsVote = true } : row),
+                .Select(row => GetsVoteFrom(leader, row) ? row with { AwaitsVote = true } : row),
         ];
     }
 
@@ -121,6 +121,10 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
         var other = new NodeName(status.Name);
         return other == node.Status.Name || peers.UrlOf(other) is not null ? null : status;
     }
+
+    /// <summary>The leader knows this also of a node that has not started, or has no data yet.</summary>
+    private static bool GetsVoteFrom(PeerStatus? leader, ClusterNode node) =>
+        !node.Voter && leader?.AutomaticVoters?.Contains(node.Name) == true && (node.Cluster ?? leader.Cluster) == leader.Cluster;
 
     private static ClusterNode Describe(PeerStatus status, string name, IReadOnlyList<PeerStatus.VoterStatus> voters, long? committed) =>
         new(status)

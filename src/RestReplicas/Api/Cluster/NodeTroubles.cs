@@ -15,6 +15,7 @@ internal static class NodeTroubles
     {
         { RefusesSecret: true } => OfSecret(cluster.Node),
         { Reachable: false } => OfSilence(hasSystemd: cluster.Invocation is not null),
+        _ when IsOfOtherCluster(cluster, node) => new($"The node belongs to another cluster than {cluster.Node}."),
         { Damage: { } damage } => new($"The node's state is damaged: {damage}"),
         { Draining: true } => new("The node is stopping."),
         { LagMs: not < ClusterChecks.MaxLagMs } when cluster.Leader is not null =>
@@ -25,7 +26,7 @@ internal static class NodeTroubles
     /// <summary>Nodes with different digests for the same entry have different states, so one of them is damaged.</summary>
     public static Trouble? OfDigest(ClusterBody cluster, ClusterNode node)
     {
-        var differs = node.Digest is { } own && cluster.Nodes.Any(
+        var differs = node.Digest is { } own && cluster.Nodes.Where(other => other.Cluster == node.Cluster).Any(
             other => other.Digest is { } theirs && theirs.Index == own.Index && theirs.Version == own.Version && theirs.Sum != own.Sum);
         return !differs ? null : new(
             "The node has a different state from other nodes at the same entry.",
@@ -43,7 +44,7 @@ internal static class NodeTroubles
     /// <summary>A node cannot know whether it was removed on purpose, so the advice has both cases.</summary>
     public static Trouble? OfVote(ClusterBody cluster, ClusterNode node)
     {
-        if (cluster.Leader is null || node.Voter)
+        if (cluster.Leader is null || node.Voter || IsOfOtherCluster(cluster, node))
         {
             return null;
         }
@@ -68,6 +69,9 @@ internal static class NodeTroubles
             Commands = [promote],
         };
     }
+
+    private static bool IsOfOtherCluster(ClusterBody cluster, ClusterNode node) =>
+        node.Cluster is not null && cluster.Cluster is not null && node.Cluster != cluster.Cluster;
 
     /// <param name="hasSystemd">Whether the node that responds runs under systemd, so that the silent one probably does.</param>
     private static Trouble OfSilence(bool hasSystemd) => hasSystemd

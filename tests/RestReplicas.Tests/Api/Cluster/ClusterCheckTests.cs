@@ -120,6 +120,18 @@ public sealed class ClusterCheckTests
     }
 
     [Fact]
+    public void A_node_of_another_cluster_is_named_as_such_and_neither_its_state_nor_its_vote_is_judged()
+    {
+        var cluster = ClusterOf(node => node.Name == "n3"
+            ? node with { Cluster = "other", Voter = false, ConfiguredVoters = Names, Digest = new(7, 3, "b") }
+            : node with { Cluster = "id", Digest = new(7, 3, "a") });
+
+        var warning = Assert.Single(ClusterChecks.Run(cluster), check => check.State == "warning");
+
+        Assert.Equal("n3: The node belongs to another cluster than n1.", warning.ToString());
+    }
+
+    [Fact]
     public void Leading_without_the_lease_is_a_note()
     {
         var checks = ClusterChecks.Run(ClusterOf(node => node with { Lease = node.Name == "n1" ? "failsafe" : "none" }));
