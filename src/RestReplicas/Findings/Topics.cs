@@ -24,10 +24,10 @@ public static class Topics
     public static readonly Topic Snapshot = new("snapshot", Check.Nodes);
     public static readonly Topic Digest = new("digest", Check.Nodes);
     public static readonly Topic Name = new("name", Check.Nodes);
-    public static readonly Topic OtherCluster = new("nodes-of-other-cluster", Check.Nodes);
     public static readonly Topic ReadSetting = new("reads-setting", Check.Nodes);
     public static readonly Topic IgnoredSettings = new("ignored-settings", Check.Nodes);
     public static readonly TopicOfEach Learner = new("learner", Check.Nodes);
+    public static readonly TopicOfEach OtherCluster = new("other-cluster", Check.Nodes);
 
     public static readonly Topic Voters = new("voters", Check.Voters);
     public static readonly Topic VotersSetting = new("voters-setting", Check.Voters);

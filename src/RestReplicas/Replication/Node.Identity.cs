@@ -28,9 +28,6 @@ public sealed partial class Node
     internal IReadOnlyList<PushStatus> Pushes =>
         [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
 
-    /// <summary>The clusters from which this node's cluster was restored.</summary>
-    internal IReadOnlyList<ClusterId> RestoredFrom => _identity.Related.LineageOf(Status.View.Configuration?.Cluster)?.RestoredFrom ?? [];
-
     internal PeerReach Reach { get; set; } = new(Reached: [], Blocked: []);
 
     internal NodeReport.DiskSpace? Space { get; set; }

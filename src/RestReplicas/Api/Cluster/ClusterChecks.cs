@@ -24,7 +24,7 @@ internal static class ClusterChecks
     /// <summary>Returns each result once, with all nodes to which it applies.</summary>
     public static IEnumerable<CheckResult> Group(IEnumerable<CheckResult> results) => results
         .GroupBy(result => (result.Name, result.State, result.Detail))
-        .Select(same => same.First() with { Nodes = [.. same.SelectMany(result => result.Nodes).Distinct()] });
+        .Select(same => same.First() with { Nodes = [.. same.SelectMany(result => result.Nodes).Distinct().Order(StringComparer.Ordinal)] });
 
     public static CheckResult Result(Topic topic, Trouble trouble, params string[] nodes) => trouble.Under(topic).ToResult(nodes);
 

@@ -174,9 +174,9 @@ internal sealed class PeerRequestHandler(
             }
         }
 
-        if (request is AnnounceRequest && response is RefusedResponse { Why: RequestRefusal.OtherCluster })
+        if (request is AnnounceRequest announcement && response is RefusedResponse { Why: RequestRefusal.OtherCluster })
         {
-            otherClusters.Record(request.Header, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
+            otherClusters.Record(announcement);
         }
 
         if (response is AppendResponse { Receiving: { } receipt })

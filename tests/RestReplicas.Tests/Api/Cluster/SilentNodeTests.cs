@@ -81,11 +81,29 @@ public sealed class SilentNodeTests
 
         var wiped = await cluster.Start("n1");
 
-        const string Problem = "These nodes belong to another cluster, and may have data that this cluster lacks: r1, r2.";
-        await Eventually.Holds(async () => (await StatusOf(wiped)).Checks!.Any(check => check is { State: "warning", Problem: Problem }));
+        const string Warning = "r1, r2: The node belongs to another cluster, and may have data that this cluster lacks.";
+        await Eventually.Holds(async () => (await WarningsOf(wiped)).Any(text => text.StartsWith(Warning, StringComparison.Ordinal)));
         await cluster.Stop("r1", "r2");
-        await Eventually.Holds(async () => (await StatusOf(wiped)).Checks!.All(check => check.Topic != Topics.OtherCluster.Name));
+        await Eventually.Holds(async () => !(await WarningsOf(wiped)).Any(text => text.ContainsAll("another cluster")));
     }
+
+    [Fact]
+    public async Task A_learner_of_a_cluster_with_another_name_causes_no_warning()
+    {
+        await using var cluster = await WebCluster.Start(1, WebCluster.LongTimeouts);
+        await (await cluster.Start("r1")).CatchesUpWith(cluster["n1"]);
+        await cluster.Stop("n1");
+        Directory.Delete(Path.Combine(cluster.Folder, "n1"), recursive: true);
+
+        var shop = await cluster.Start("n1", ("Cluster:Name", "shop"));
+        await shop.Until(status => status.LastError == "r1 belongs to another cluster.");
+        await Eventually.HoldFaultFor(TimeSpan.FromSeconds(3));
+
+        Assert.DoesNotContain(await WarningsOf(shop), text => text.ContainsAll("another cluster"));
+    }
+
+    private static async Task<IEnumerable<string>> WarningsOf(WebNode node) =>
+        (await StatusOf(node)).Checks!.Where(check => check.State == CheckStates.Warning).Select(check => check.ToString());
 
     private static Task<ClusterBody> StatusOf(WebNode node) => node.Services.GetRequiredService<ClusterStatusCollector>().Take(Cancelled);
 }
