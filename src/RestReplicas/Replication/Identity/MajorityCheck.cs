@@ -62,8 +62,9 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var lost = voters.Where(voter => nodes.Exists(node => node.Name == voter.Name && node.Disk != voter.Disk)).ToList();
         var majority = (voters.Count / 2) + 1;
         var command = RecoverCommand(newest == own ? data : null, newest.Name);
+        var listing = own.ConfiguredVoters?.Contains(newest.Name) == false ? $"add {newest.Name} to Cluster:Voters on all nodes, " : "";
         var advice = $"stop all nodes, and run '{command}' on {newest.Name}, which has the newest data of the nodes that answer. "
-            + "Then move the other nodes' data directories aside, and start all.";
+            + $"Then {listing}move the other nodes' data directories aside, and start all.";
         if (voters.Count - lost.Count < majority)
         {
             var ofDisks = $"No leader can be elected, because the disks of {Names(lost)} are lost.";

@@ -91,6 +91,18 @@ public sealed class MajorityCheckTests
         Assert.Contains("--name n3' on n3", warning, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("r1", true)]
+    [InlineData("n3", false)]
+    public void A_recovered_learner_must_be_added_to_the_voters_or_they_would_start_an_empty_cluster(string name, bool mustBeAdded)
+    {
+        var own = Node(name, "c", "2.7") with { ConfiguredVoters = ["n1", "n2", "n3"] };
+
+        var warning = MajorityCheck.Describe(own, [], UrlsOf, "/data", countsAbsent: true)!.Detail;
+
+        Assert.Equal(mustBeAdded, warning.Contains($"add {name} to Cluster:Voters on all nodes", StringComparison.Ordinal));
+    }
+
     private static IReadOnlyList<Uri> UrlsOf(NodeName name) => [new Uri($"http://{name}:2"), new Uri($"http://{name}:1")];
 
     private static PeerStatus Node(string name, string disk, string last) =>
