@@ -33,12 +33,12 @@ internal static class ClusterBodyExtensions
         public ClusterNode? Find(string name) => state.Nodes.FirstOrDefault(node => node.Name == name);
 
         /// <summary>
-        /// Returns a line for each failing check, each after a line break, to explain a wait. It leaves out the check of the voters,
+        /// Returns a line for each failing check, each after a line break, to explain a wait. It leaves out missing votes,
         /// because a deployment gives nodes their votes later.
         /// </summary>
         public string DescribeWarnings() => string.Concat(
             ClusterChecks.Run(state)
-                .Where(check => check.State == CheckStates.Warning && check.Name != Check.Voters.Name)
+                .Where(check => check.State == CheckStates.Warning && check.Topic != Topics.Voters.Name)
                 .Select(check => $"\n- {check}"));
 
         /// <summary>Returns a sentence for each copy that a node is working on.</summary>
