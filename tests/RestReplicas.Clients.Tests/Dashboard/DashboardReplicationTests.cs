@@ -95,7 +95,8 @@ public sealed class DashboardReplicationTests : BrowserTest
             await Expect(Log).ToContainTextAsync($"{node.Name} started.");
         }
 
-        await Expect(Page.Locator("#untold")).ToHaveTextAsync($"Events of {killed.Name} are missing. This browser cannot reach that node.");
+        await Expect(Page.Locator("#untold")).ToHaveTextAsync(
+            $"Events of {killed.Name} are missing. This page gets no answer from that node.");
         await Browser.SaveScreenshot(Page, "haproxy-alone");
     }
 

@@ -15,6 +15,9 @@ public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
     private const string Silent =
         """{"name":"nodes","state":"warning","topic":"node","nodes":["n3"],"detail":"","problem":"The node does not answer."}""";
 
+    private const string ClosedPort =
+        """{"name":"public-ports","state":"warning","topic":"leader-port","nodes":[],"detail":"","problem":"A port is closed."}""";
+
     private const string Fork =
         """{"name":"backups","state":"warning","topic":"fork","critical":true,"nodes":[],"detail":"","problem":"Data is lost."}""";
 
@@ -29,6 +32,7 @@ public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
     [InlineData(false, true, Silent, "n3 does not answer.")]
     [InlineData(true, false, Silent, "n3 does not answer.")]
     [InlineData(true, true, $"{Silent},{Fork}", "Data is lost.")]
+    [InlineData(true, true, ClosedPort, "A port is closed.")]
     [InlineData(true, true, "", "All is well.")]
     public async Task Writes_are_said_to_continue_only_with_a_serving_leader_a_majority_and_nothing_critical(
         bool isServing, bool hasQuorum, string checks, string headline)

@@ -51,7 +51,9 @@ function show(found, changes) {
   const checks = checksOf(status);
   const findings = findingsOf(checks);
   const { takesWrites, text } = availability(status, checks);
-  showFindings(findings, status.quorum && status.nodes.some(node => node.name === status.leader && node.serving));
+  const isServing = status.quorum && status.nodes.some(node => node.name === status.leader && node.serving);
+  const hasClosedPort = checks.some(({ name, state }) => name === 'public-ports' && state === 'warning'); // writes may not reach the leader
+  showFindings(findings, isServing && !hasClosedPort);
   showSummary(findings[0]?.severity ?? 'good', text, takesWrites, `${status.node}, ${url}`);
   showFacts(status);
   $('api').href = `${url}/swagger`;

@@ -32,7 +32,7 @@ export async function update(status) {
   const hasTold = ({ name, reachable }) => toldAt.get(name) >= (reachable ? startedAt - OVERDUE : startedAt);
   const missing = status.nodes.filter(node => !hasTold(node)).map(node => node.name);
   const refusal = answers.find(answer => answer.refusal)?.refusal;
-  const reason = refusal ?? `This browser cannot reach ${missing.length === 1 ? 'that node' : 'those nodes'}.`;
+  const reason = refusal ?? `This page gets no answer from ${missing.length === 1 ? 'that node' : 'those nodes'}.`;
   write($('untold'), missing.length ? `Events of ${new Intl.ListFormat('en-GB').format(missing)} are missing. ${reason}` : '');
   const ordered = [...events.values()].sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
   show($('events'), story(ordered));
