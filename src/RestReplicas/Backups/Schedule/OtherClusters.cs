@@ -116,7 +116,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         List<ArchivedCluster> lost = [];
         foreach (var other in start.Unrecorded.Where(other => other.MayHaveData && !start.IsGivenUp(other)))
         {
-            var beganLater = start.BeginningOf(other, options.Keep) is { } beginning && await node.HasWriteBefore(beginning, stop);
+            var beganLater = start.BeginningOf(other, options.Keep) is { } beginning && await IsOlderThan(beginning, stop);
             if (!beganLater)
             {
                 lost.Add(other);
@@ -124,6 +124,19 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
 
         return lost;
+    }
+
+    /// <summary>A failed read leaves a doubt. It must not prevent the record, because no record is written after the first backup.</summary>
+    private async Task<bool> IsOlderThan(DateTime time, CancellationToken stop)
+    {
+        try
+        {
+            return await node.HasWriteBefore(time, stop);
+        }
+        catch (Exception) when (!stop.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     private Trouble? WarningOfLoss(EmptyStart start)

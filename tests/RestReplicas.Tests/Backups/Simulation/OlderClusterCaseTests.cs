@@ -124,6 +124,22 @@ public sealed class OlderClusterCaseTests
     }
 
     [Fact]
+    public async Task A_failed_search_for_old_writes_leaves_a_doubt()
+    {
+        var shop = await RunWithoutBackups();
+        await RunTrial();
+        shop.Start();
+        foreach (var node in shop.Nodes)
+        {
+            node.FailsToFindOldWrites = true;
+        }
+
+        await _site.Settle();
+
+        AssertWarning(shop, BeganEmpty);
+    }
+
+    [Fact]
     public async Task An_existing_record_stays_until_the_loss_is_accepted()
     {
         var shop = await RunWithoutBackups();

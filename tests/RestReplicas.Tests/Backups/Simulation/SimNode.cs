@@ -135,8 +135,13 @@ internal sealed class SimNode : TimeProvider, IBackupNode
         return new(entry.Position, index >= _cluster.Trimmed ? entry.At : null);
     }
 
-    public Task<bool> HasWriteBefore(DateTime time, CancellationToken cancellation) => Task.FromResult(
-        !HasEmptyDisk && _cluster.History.Any(entry => entry.Kind == EntryKind.Command && Times.Of(entry.Timestamp) < time));
+    public bool FailsToFindOldWrites { get; set; }
+
+    public Task<bool> HasWriteBefore(DateTime time, CancellationToken cancellation)
+    {
+        var hasWrite = _cluster.History.Any(entry => entry.Kind == EntryKind.Command && Times.Of(entry.Timestamp) < time);
+        return FailsToFindOldWrites ? throw new IOException("The read failed.") : Task.FromResult(hasWrite && !HasEmptyDisk);
+    }
 
     public Task<long?> ConfirmCommitIndex(CancellationToken cancellation) => Task.FromResult<long?>(_cluster.Count);
 
