@@ -20,13 +20,14 @@ public sealed class ReleasedSnapshotTests : ClusterTest
 
         await cluster.Start();
         await receiver.Process.Stop();
+        var last = (await Running()).Max(node => node.GetProperty("saved").GetInt64());
         for (var i = 0; i < 10; i++)
         {
             await cluster.Put($"/v1/scans/{i}", $$"""{"text":"{{new string('x', 50_000)}}"}""", receiver);
         }
 
-        await Eventually.Holds(async () => (await cluster.Nodes[0].Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray()
-            .Take(2).All(node => node.GetProperty("reachable").GetBoolean() && node.GetProperty("logFrom").GetInt64() > 7));
+        // A leader may keep all entries after a snapshot that it has made for the receiver, so wait only for the first one that it lacks.
+        await Eventually.Holds(async () => (await Running()).All(node => node.GetProperty("logFrom").GetInt64() > last + 1));
         receiver.Start();
         await receiver.WaitUntilLive();
 
@@ -34,5 +35,13 @@ public sealed class ReleasedSnapshotTests : ClusterTest
         await cluster.WaitForDocumentOnAllNodes("/v1/scans/later");
         await cluster.WaitForDocumentOnAllNodes("/v1/scans/0");
         Assert.True(Directory.Exists(Path.Combine(receiver.Settings["Node__DataDirectory"]!, "gen-2")), "it has installed a snapshot");
+
+        Task<List<JsonElement>> Running() => Eventually.NotNull(
+            async () =>
+            {
+                var nodes = (await cluster.Nodes[0].Http.Get("/cluster")).Json.GetProperty("nodes").EnumerateArray().Take(2).ToList();
+                return nodes.TrueForAll(node => node.GetProperty("reachable").GetBoolean()) ? nodes : null;
+            },
+            () => "both other nodes respond");
     }
 }
