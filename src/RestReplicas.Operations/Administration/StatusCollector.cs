@@ -69,7 +69,8 @@ internal sealed class StatusCollector(ClusterApi api)
         {
             results.AddRange(node.Warnings.Select(text => FolderCheck.Folder.Warning(text, node.Name)));
             var topic = silent.Contains(node.Name) ? Topics.NoStatus : null;
-            results.AddRange(node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name) with { Topic = topic }));
+            var unknown = node.Notes.Select(text => FolderCheck.Folder.Result(CheckStates.Unknown, text, node.Name));
+            results.AddRange(unknown.Select(result => result with { Topic = topic }));
         }
 
         return api.Folder is null ? results : [.. results, .. await BalancerCheck.Run(api.Folder.Description, stop)];

@@ -64,7 +64,8 @@ internal sealed record StatusReport(string? Leader, int Tolerates, IReadOnlyList
         CheckReport.Print(Checks, Tolerates, Console.Out);
     }
 
-    private static string?[] Cells(StatusRow node) => [node.Name, node.Url, node.Role, Lag(node), node.Release, Day(node.CertificateExpires)];
+    private static string?[] Cells(StatusRow node) =>
+        [node.Name, node.Url, node.Role, Lag(node), node.Release, Day(node.CertificateExpires)];
 
     private static string? Lag(StatusRow node) => node.SilentMs is { } silence
         ? string.Create(CultureInfo.InvariantCulture, $"{node.LagEntries}, silent for {silence / 1000:0} s")

@@ -27,7 +27,8 @@ internal sealed class ClusterViews(IReadOnlyList<ClusterBody> views, ClusterDesc
         ClusterChecks.Run(Best with { Nodes = Nodes }, more.Concat(CompareViews()));
 
     /// <summary>A leader of an earlier release leaves out the fields of a report that it does not know.</summary>
-    private static (bool, bool, bool) Completeness(ClusterNode node) => (node.Reachable, node.Findings is not null, node.Folder is not null);
+    private static (bool, bool, bool) Completeness(ClusterNode node) =>
+        (node.Reachable, node.Findings is not null, node.Folder is not null);
 
     /// <summary>The folder says who should vote, because a node's settings may not be deployed yet.</summary>
     private ClusterNode WithVoteOfFolder(ClusterNode node)

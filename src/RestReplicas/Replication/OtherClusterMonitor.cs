@@ -53,7 +53,7 @@ internal sealed class OtherClusterMonitor(Node node, PeerClient peers, ClusterOp
         }
     }
 
-    /// <summary>Whether this cluster may have begun empty in place of the other node's. A restore explains two clusters otherwise.</summary>
+    /// <summary>Whether this cluster may have begun empty in place of the other node's, and no restore explains both.</summary>
     private bool MayBeReplaced(PeerStatus other)
     {
         var own = node.Report;

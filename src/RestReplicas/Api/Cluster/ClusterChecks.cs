@@ -14,7 +14,7 @@ internal static class ClusterChecks
     /// <param name="more">Results that only the caller knows.</param>
     public static List<CheckResult> Run(ClusterBody cluster, params IEnumerable<CheckResult> more)
     {
-        // Followers of 1.0.2424 list a learner that only the leader reaches among their nodes. The leader's view has its checks.
+        // Followers of 1.0.2424 list remote learners among their nodes. The leader's view has their checks.
         cluster = cluster with { Nodes = [.. cluster.Nodes.Where(node => node.HeardByLeader != true)] };
         var ofNodes = cluster.Nodes.SelectMany(node => OfNode(cluster, node));
         var found = Group([.. OfLeader(cluster), .. OfCluster(cluster), .. ofNodes, .. more]).ToLookup(result => result.Name);
@@ -24,7 +24,7 @@ internal static class ClusterChecks
     /// <summary>Returns each result once, with all nodes to which it applies.</summary>
     public static IEnumerable<CheckResult> Group(IEnumerable<CheckResult> results) => results
         .GroupBy(result => (result.Name, result.State, result.Detail))
-        .Select(same => same.First() with { Nodes = [.. same.SelectMany(result => result.Nodes).Distinct().Order(StringComparer.Ordinal)] });
+        .Select(same => same.First() with { Nodes = [.. same.SelectMany(each => each.Nodes).Distinct().Order(StringComparer.Ordinal)] });
 
     public static CheckResult Result(Topic topic, Trouble trouble, params string[] nodes) => trouble.Under(topic).ToResult(nodes);
 

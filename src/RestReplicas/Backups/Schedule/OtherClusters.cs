@@ -126,7 +126,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         return lost;
     }
 
-    /// <summary>A failed read leaves a doubt. It must not prevent the record, because no record is written after the first backup.</summary>
+    /// <summary>A failed read leaves a doubt. It must not prevent the record, which has to precede the first backup.</summary>
     private async Task<bool> IsOlderThan(DateTime time, CancellationToken stop)
     {
         try

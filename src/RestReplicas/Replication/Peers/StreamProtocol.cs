@@ -17,7 +17,7 @@ internal static class StreamProtocol
     /// <summary>The header of an upgrade with which a follower offers to take batches before it has answered the earlier ones.</summary>
     public const string PipeliningHeader = "Replica-Pipelining";
 
-    /// <summary>The header of an upgrade with which a follower offers to take batches without entries, which bring a commit index.</summary>
+    /// <summary>The header of an upgrade with which a follower offers to take batches that only bring a commit index.</summary>
     public const string EmptyBatchesHeader = "Replica-Empty-Batches";
 
     /// <summary>The header of the response to an upgrade with which a leader offers to read a <see cref="IoLoad"/> in frames.</summary>
