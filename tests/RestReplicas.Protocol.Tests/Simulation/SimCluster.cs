@@ -146,7 +146,18 @@ internal sealed class SimCluster
     /// </summary>
     public void DegradeMachines()
     {
-        var leader = Nodes.Find(node => node.View.Role == Role.Leader)!;
+        // A node judges its machine by the last two seconds. One that has just started would notice the same change sooner than others.
+        var measuredUntil = Schedule.Now + TimeSpan.FromSeconds(2);
+        while (Schedule.Now < measuredUntil)
+        {
+            Schedule.RunNext();
+        }
+
+        if (Nodes.Find(node => node.IsRunning && node.View.Role == Role.Leader) is not { } leader)
+        {
+            return;
+        }
+
         var configuration = leader.View.Configuration!;
         if (!IsSettled() || Nodes.Count(node => node != leader && configuration.Names(node.Name, node.Disk.Id)) < configuration.Majority)
         {
