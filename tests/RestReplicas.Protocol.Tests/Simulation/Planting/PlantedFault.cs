@@ -65,7 +65,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
 
         // Reading.
         new("a read is confirmed by messages from before it", "oldest.FirstSequence <= answered", "true", 471),
-        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 2195),
+        new("a read joins a confirmation under way", "oldest.FirstSequence <= answered", "oldest.FirstSequence - 12 <= answered", 3491),
         new(
             "a follower's read takes the index of an earlier request",
             "round.FirstSequence == sequence",
@@ -81,7 +81,7 @@ internal sealed record PlantedFault(string Name, string Find, string Replace, in
             "confirmation is null ? _staleness.Best : new(_local.Now, TimeSpan.Zero)",
             669),
         new("a new leader drops its bound", "confirmation ?? _staleness.Best", "_leader is null ? _staleness.Best : confirmation", 2),
-        new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 1164),
+        new("the quorum age is left out of the echo", "new(stamp, age)", "new(stamp, TimeSpan.Zero)", 1605),
         new("a stamp is echoed before the noop is applied", "Echo? echo = Serving && quorumAge", "Echo? echo = quorumAge", 211),
         new("a bound is used before its commit index is applied", "&& head.Commit <= applied", "", 1),
 
