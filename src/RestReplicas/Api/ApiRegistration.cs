@@ -40,6 +40,7 @@ public static class ApiRegistration
             .AddSingleton<MatcherPolicy, DocumentRoutePolicy>()
             .AddSingleton<HttpForwarder>()
             .AddSingleton<LeaderChanges>()
+            .AddSingleton<ForwardedPorts>()
             .AddSingleton<LeaderRedirect>()
             .AddSingleton<LeaderPortWatch>()
             .AddSingleton<LeaderRouter>()

@@ -7,7 +7,7 @@ namespace RestReplicas.Api.LeaderRouting;
 /// A follower takes no writes, and redirects their clients to the leader. If a client could not follow the redirect safely, the follower
 /// forwards its request instead (<see cref="HttpForwarder"/>).
 /// </summary>
-public sealed class LeaderRedirect(WriteOptions options, AccessOptions access)
+public sealed class LeaderRedirect(WriteOptions options, AccessOptions access, ForwardedPorts ports)
 {
     /// <summary>Redirects with 307, which preserves method and body. It is not cached, because leaders change.</summary>
     public static Task Send(HttpResponse response, string url)
@@ -35,6 +35,11 @@ public sealed class LeaderRedirect(WriteOptions options, AccessOptions access)
     public bool Applies(HttpRequest request, NodeStatus status)
     {
         if (options.OnFollower != OnFollower.Redirect || request.Headers.Authorization.Count > 0 || IsForeignToLeader(request, status))
+        {
+            return false;
+        }
+
+        if (status.LeaderElsewhere is { } leader && ports.WouldMislead(request, leader.PublicUrl))
         {
             return false;
         }

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using Microsoft.OpenApi;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Common;
 using RestReplicas.Scheduling;
@@ -13,7 +14,8 @@ namespace RestReplicas.Api.Swagger;
 /// Generates the document once, on the pool for reads, because that can take seconds. Only its servers are listed for each request.
 /// </summary>
 /// <param name="services">Provides the generator, whose creation is costly, too.</param>
-public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler, AccessOptions access)
+public sealed class OpenApiDocuments(
+    IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler, AccessOptions access, ForwardedPorts ports)
 {
     /// <summary>The maximum number of servers in the document, because Swagger UI shows them in a menu.</summary>
     private const int MaxServers = 32;
@@ -29,7 +31,7 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    private readonly Lazy<Task<Parts>> _whole = new(() => GenerateOnPool(services, scheduler, _ => { }));
+    private readonly Lazy<Task<Parts>> _whole = new(() => GenerateOnPool(services, scheduler, PlainDocument.Rewrite));
     private readonly Lazy<Task<Parts>> _forGenerators = new(() => GenerateOnPool(services, scheduler, GeneratorDocument.Rewrite));
     private readonly Lazy<Task<Parts>> _forPage =
         new(() => GenerateOnPool(services, scheduler, api => PageDocument.Rewrite(api, access.NeedsKey)));
@@ -44,15 +46,16 @@ public sealed class OpenApiDocuments(IServiceProvider services, ClusterStatusCol
     /// <summary>Sends the list of servers alone, to clients that look for the nodes.</summary>
     public Task SendServers(HttpContext context) => Send(context, new Parts("{"u8.ToArray(), "}"u8.ToArray()));
 
-    /// <summary>Lists all known nodes as servers, so that users can send requests directly to the leader.</summary>
+    /// <summary>Lists the nodes that the client can reach as servers, so that it can send requests directly to the leader.</summary>
     private async Task Send(HttpContext context, Parts document)
     {
         var cluster = await collector.Take(context.RequestAborted);
         string Label(string node) => node == cluster.Leader ? $"{node}, which leads" : node;
+        var nodes = cluster.Nodes.Where(node => node.PublicUrl is { } url && !ports.WouldMislead(context.Request, url));
         Server[] servers =
         [
             new($"{context.Request.PathBase.ToUriComponent()}/", $"this address: {Label(cluster.Node)}"),
-            .. cluster.Nodes.Where(n => n.PublicUrl is not null).Take(MaxServers).Select(n => new Server(n.PublicUrl!, Label(n.Name))),
+            .. nodes.Take(MaxServers).Select(node => new Server(node.PublicUrl!, Label(node.Name))),
         ];
         context.Response.ContentType = RequestBodyReader.MediaType;
         context.Response.Headers.CacheControl = "no-cache";

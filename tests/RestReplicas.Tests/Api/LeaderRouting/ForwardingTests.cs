@@ -139,7 +139,9 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
         var view = Views.Following(1, 1) with { Leader = new("n2"), LeaderHeard = true, LeaderAddress = known.Address with { PublicUrl = url } };
         var request = new DefaultHttpContext { Request = { IsHttps = true } }.Request;
 
-        Assert.Equal(isRedirected, new LeaderRedirect(new(), new()).Applies(request, known with { View = view }));
+        var redirect = new LeaderRedirect(new(), new(), new(new() { PublicUrl = known.Address.PublicUrl }));
+
+        Assert.Equal(isRedirected, redirect.Applies(request, known with { View = view }));
     }
 
     /// <summary>By the leader itself, and by a follower that has its answer from the leader.</summary>

@@ -80,7 +80,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     public async Task The_example_filters_for_bulk_writes_in_the_OpenAPI_document_match_no_stored_document(string route)
     {
         await fixture.Node.Put("/v1/prefilled/edda", "{}");
-        var filters = Description.Parameters((await Operations())[route]).Single(p => p.GetProperty("name").GetString() == "filters");
+        var filters = FiltersOf((await Description.Of(fixture.Node, "page.json")).Operations[route]);
         var query = string.Join('&', filters.GetProperty("example").EnumerateObject().Select(filter => $"{filter.Name}={filter.Value}"));
 
         var page = (await fixture.Node.Get($"/v1/prefilled?{query}")).Is(200);
@@ -106,12 +106,23 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         Assert.Equal(written["ETag"], (await fixture.Node.Get("/v1/examples/edda")).Is(200)["ETag"]);
     }
 
+    /// <summary>Bruno would send the example as <c>filters=[object Object]</c>.</summary>
+    [Fact]
+    public async Task The_filters_have_no_example_in_the_document_that_REST_clients_import()
+    {
+        var operations = await Operations();
+        var filters = operations.Values.SelectMany(Description.Parameters).Where(IsFilters).ToList();
+
+        Assert.Equal("object", FiltersOf(operations["GET /v1/{collection}"]).GetProperty("schema").GetProperty("type").GetString());
+        Assert.DoesNotContain(filters, each => each.TryGetProperty("example", out _));
+        Assert.DoesNotContain(filters, each => each.GetProperty("schema").TryGetProperty("example", out _));
+    }
+
     /// <summary>Swagger UI would invent filters, and a restore refuses them beside its body.</summary>
     [Fact, Tier(Tier.Full)]
     public async Task The_filters_in_the_URL_of_a_restore_have_an_empty_example()
     {
-        var parameters = Description.Parameters((await Operations())["POST /v1/{collection}/_restore"]);
-        var filters = parameters.Single(parameter => parameter.GetProperty("name").GetString() == "filters");
+        var filters = FiltersOf((await Description.Of(fixture.Node, "page.json")).Operations["POST /v1/{collection}/_restore"]);
 
         Assert.False(filters.TryGetProperty("example", out _));
         Assert.Empty(filters.GetProperty("schema").GetProperty("example").EnumerateObject());
@@ -196,6 +207,10 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
         Task<TestResponse> Ask(string path) => fixture.Node.Get(path, ("Origin", "http://localhost:3000"));
     }
+
+    private static bool IsFilters(JsonElement parameter) => parameter.GetProperty("name").GetString() == "filters";
+
+    private static JsonElement FiltersOf(JsonElement operation) => Description.Parameters(operation).Single(IsFilters);
 
     private async Task<IReadOnlyDictionary<string, JsonElement>> Operations() => (await Description.Of(fixture.Node)).Operations;
 
