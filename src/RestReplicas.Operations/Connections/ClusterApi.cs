@@ -52,8 +52,16 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     public async Task<ClusterBody> Read(CancellationToken stop) => await PreferLeader((await AskAny(stop)).State!, stop);
 
     /// <summary>Returns the leader's view if it answers, because only the leader knows all learners.</summary>
-    public async Task<ClusterBody> PreferLeader(ClusterBody state, CancellationToken stop) =>
-        state.LeaderUri is { } url && state.Leader != state.Node ? (await Ask(url, stop)).State ?? state : state;
+    public async Task<ClusterBody> PreferLeader(ClusterBody state, CancellationToken stop)
+    {
+        if (state.LeaderUri is not { } url || state.Leader == state.Node)
+        {
+            return state;
+        }
+
+        var reply = await Ask(url, stop);
+        return reply.State is { } ofLeader && !reply.IsOfOtherCluster(state.Cluster) ? ofLeader : state;
+    }
 
     /// <summary>
     /// Returns a node's public URL, or a given address at which that node answers if its public URL does not. A host cannot resolve the
@@ -69,7 +77,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
         return Array.Find(await AskAll(stop), IsOfNode)?.Url ?? url;
 
-        bool IsOfNode(NodeReply reply) => reply.State?.Node == node.Name;
+        bool IsOfNode(NodeReply reply) => reply.State?.Node == node.Name && !reply.IsOfOtherCluster(node.Cluster);
     }
 
     /// <summary>Asks the leader for a change. Returns why it was not made; null if it was.</summary>
@@ -128,9 +136,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         }
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
-            var wasNotSent = (e as HttpRequestException)?.HttpRequestError
-                is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError;
-            var advice = wasNotSent
+            var advice = WasNotSent(e)
                 ? $"If this machine reaches {node.Name} at another address, add that address to --nodes."
                 : "No data is lost. 'restreplicas cluster status' shows whether the node is still compacting.";
             throw new UserErrorException($"{ClusterConnection.Explain(url, e, watch.StallLimit)} {advice}");
@@ -157,6 +163,9 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
     private static bool IsNetworkFailure(Exception e, CancellationToken stop) =>
         e is HttpRequestException or IOException || (e is OperationCanceledException && !stop.IsCancellationRequested);
+
+    private static bool WasNotSent(Exception e) =>
+        e is HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError };
 
     private static async Task<string> ReadDetail(HttpResponseMessage response, CancellationToken stop) =>
         (await ReadRefusal(response, stop)).Detail;
@@ -205,7 +214,14 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
 
         response.Dispose();
         using var redirected = RequestTo(new Uri(url, location));
-        return await _http.SendAsync(redirected, stop);
+        try
+        {
+            return await _http.SendAsync(redirected, stop);
+        }
+        catch (HttpRequestException e) when (WasNotSent(e))
+        {
+            throw new UserErrorException($"{RedirectWatch.Explain(url, redirected.RequestUri!, e)} Nothing was changed.");
+        }
 
         HttpRequestMessage RequestTo(Uri target) => new(method, target) { Content = body is null ? null : JsonContent.Create(body) };
     }
@@ -255,6 +271,10 @@ internal sealed record NodeReply(Uri Url)
 
     /// <summary>Whether nothing listens at the address.</summary>
     public bool IsDown { get; init; }
+
+    /// <summary>Beyond a forwarded port, the public URLs of a cluster may be those of another cluster on this machine.</summary>
+    /// <param name="cluster">The id of the expected cluster; null if it is unknown.</param>
+    public bool IsOfOtherCluster(string? cluster) => cluster is not null && State?.Cluster is { } own && own != cluster;
 }
 
 /// <summary>The reason why a change was not made.</summary>

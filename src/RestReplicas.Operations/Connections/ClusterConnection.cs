@@ -87,7 +87,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
             handler.SslOptions.CertificateChainPolicy = policy;
         }
 
-        var http = new HttpClient(new ConnectErrorHandler(handler)) { Timeout = timeout, BaseAddress = node };
+        var http = new HttpClient(new RedirectWatch(new ConnectErrorHandler(handler))) { Timeout = timeout, BaseAddress = node };
         Add("X-Api-Key", Key);
         Add("Authorization", Variable("RESTREPLICAS_AUTHORIZATION"));
         return http;
