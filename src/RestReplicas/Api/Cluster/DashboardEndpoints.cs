@@ -10,6 +10,7 @@ namespace RestReplicas.Api.Cluster;
 public static class DashboardEndpoints
 {
     private const string Folder = "wwwroot/";
+    private const string Page = $"{Folder}index.html";
 
     private static readonly string[] Read = [HttpMethods.Get, HttpMethods.Head];
 
@@ -20,15 +21,35 @@ public static class DashboardEndpoints
         foreach (var name in resources.Where(name => name.StartsWith(Folder, StringComparison.Ordinal)))
         {
             var type = $"{types.Mappings[Path.GetExtension(name)]}; charset=utf-8";
-            var tag = new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(Open(name)).AsSpan(0, 8))}\"");
+            var tag = TagOf(Open(name));
 
             // Builds on Windows have backslashes.
-            var path = name == Folder + "index.html" ? "/" : name[(Folder.Length - 1)..].Replace('\\', '/');
-            routes.MapMethods(path, Read, (HttpContext context) => Answer(context, Open(name), type, tag))
+            var path = name == Page ? "/" : name[(Folder.Length - 1)..].Replace('\\', '/');
+            routes.MapMethods(path, Read, (HttpContext context) => Serve(context, name, type, tag))
                 .ExcludeFromDescription()
                 .AllowAnonymous();
         }
     }
+
+    /// <summary>
+    /// Under a proxy's prefix, the page names its base URL. A proxy passes on both <c>/db</c> and <c>/db/</c> as <c>/</c>, and a browser at
+    /// <c>/db</c> would look for the scripts outside the prefix.
+    /// </summary>
+    private static FileStreamHttpResult Serve(HttpContext context, string name, string type, EntityTagHeaderValue tag)
+    {
+        if (name != Page || !context.Request.PathBase.HasValue)
+        {
+            return Answer(context, Open(name), type, tag);
+        }
+
+        using var html = new StreamReader(Open(name));
+        var prefix = WebUtility.HtmlEncode(context.Request.PathBase.ToUriComponent());
+        var withBase = html.ReadToEnd().Replace("<title>", $"""<base href="{prefix}/"><title>""", StringComparison.Ordinal);
+        var page = Encoding.UTF8.GetBytes(withBase);
+        return Answer(context, new MemoryStream(page), type, TagOf(new MemoryStream(page)));
+    }
+
+    private static EntityTagHeaderValue TagOf(Stream file) => new($"\"{Convert.ToHexStringLower(SHA256.HashData(file).AsSpan(0, 8))}\"");
 
     private static FileStreamHttpResult Answer(HttpContext context, Stream file, string type, EntityTagHeaderValue tag)
     {
@@ -44,7 +65,7 @@ public static class DashboardEndpoints
     internal static void Protect(IHeaderDictionary headers, string styles)
     {
         headers.ContentSecurityPolicy = $"default-src 'none'; script-src 'self'; style-src {styles}; img-src 'self' data:; connect-src *; "
-            + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+            + "base-uri 'self'; form-action 'none'; frame-ancestors 'none'";
         headers.XContentTypeOptions = "nosniff";
     }
 

@@ -6,6 +6,12 @@ const MAX_RETRIES = 5;
 const RETRIES = 'restreplicas-start-retries'; // a key of sessionStorage, which outlasts a reload
 const MIXED = 'The scripts of this page do not fit together. During an upgrade, a load balancer can mix two releases.';
 
+// Under a proxy's prefix, /db becomes /db/, so that links within the page do not load it again.
+const { pathname } = new URL(document.baseURI);
+if (pathname === `${location.pathname}/`) {
+  history.replaceState(null, '', pathname + location.search + location.hash);
+}
+
 try {
   await import('./main.js');
   sessionStorage.removeItem(RETRIES);

@@ -2,7 +2,7 @@
 
 import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/dom.js';
 import { encoded } from '../shared/names.js';
-import { availableOrigins, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
+import { availableOrigins, detectTunnel, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
 import { showFindings, showOtherChecks } from './checks.js';
 import { checksOf } from './earlier-releases.js';
@@ -191,7 +191,7 @@ export async function watchCluster() {
   let isOpening = true;
   for (;;) {
     await whenVisible();
-    const found = await look();
+    const [found] = await Promise.all([look(), detectTunnel()]);
     const isRefused = found?.refusal?.type?.endsWith('key-refused');
     if (found?.status) {
       show(found, await canChange(found.status));

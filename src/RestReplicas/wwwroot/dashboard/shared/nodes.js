@@ -5,6 +5,7 @@ import { askForKey, currentKey } from './key.js';
 
 const READ_TIMEOUT = 10_000; // milliseconds, as all times here
 const WRITE_TIMEOUT = 30_000;
+const SERVERS_TIMEOUT = 3_000;
 const MAX_FOREIGN_TEXT = 300; // characters that are shown of an error that no node has written
 const RETRY_AFTER = 30_000; // for this long after a failure, a node is asked for the cluster's status only if no other node is left
 
@@ -14,10 +15,23 @@ export const here = new URL('.', location).href.slice(0, -1);
 const store = new ReplicaStore(here); // the store learns the addresses of the other nodes
 const failures = new Map(); // origin → time of its last failure
 let origins = [here]; // in the order in which they are asked for the cluster's status
+let isTunnelled; // whether the nodes' addresses mean other servers on this machine; undefined if unknown
 
-/** Sets the known addresses of nodes. The previous ones stay at the end of the list. */
+/** Finds out whether this page has come through a forwarded port. A node then lists only the address that was asked. */
+export async function detectTunnel() {
+  if (isTunnelled === undefined) {
+    const response = await fetch(`${here}/swagger/v1/servers.json`, { signal: AbortSignal.timeout(SERVERS_TIMEOUT) }).catch(() => {});
+    if (response?.status < 500) {
+      isTunnelled = parseObject(await response.text().catch(() => '')).servers?.length === 1;
+    }
+  }
+}
+
+/** Sets the known addresses of nodes, unless they may lead into another cluster. The previous ones stay at the end of the list. */
 export function learn(urls) {
-  origins = [...new Set([...urls.filter(Boolean).map(url => new URL(url).href.replace(/\/$/, '')), ...origins])];
+  if (isTunnelled === false) {
+    origins = [...new Set([...urls.filter(Boolean).map(url => new URL(url).href.replace(/\/$/, '')), ...origins])];
+  }
 }
 
 export const knownOrigins = () => origins;
