@@ -6,7 +6,7 @@ namespace RestReplicas.Operations.Common;
 /// The output of a command. A file gets its name when it is complete; until then, it has a name that no other run uses. Symbolic links are
 /// followed. If the target is not a regular file, such as a pipe, the command writes into it and does not replace it.
 /// </summary>
-internal sealed class OutputFile : IDisposable
+internal sealed partial class OutputFile : IDisposable
 {
     private const int BufferSize = 64 * 1024;
 
@@ -38,7 +38,7 @@ internal sealed class OutputFile : IDisposable
                 throw new UserErrorException($"There is no folder {folder}. Create it, or name another one.");
             }
 
-            RemoveAbandoned(folder, Path.GetFileName(_target) + ".????????.???.partial");
+            RemoveAbandoned(folder, _target);
             Unfinished = $"{_target}.{Path.GetRandomFileName()}.partial";
             _stream = DurableFile.Create(Unfinished);
             _signals = DeleteOnSignals(Unfinished);
@@ -88,11 +88,12 @@ internal sealed class OutputFile : IDisposable
         return [.. signals.Select(signal => PosixSignalRegistration.Create(signal, _ => File.Delete(file)))];
     }
 
-    private static void RemoveAbandoned(string folder, string names)
+    private static void RemoveAbandoned(string folder, string target)
     {
         try
         {
-            var abandoned = Directory.EnumerateFiles(folder, names)
+            var abandoned = Directory.EnumerateFiles(folder, "*.partial")
+                .Where(file => file.StartsWith(target, StringComparison.Ordinal) && UnfinishedSuffix().IsMatch(file.AsSpan(target.Length)))
                 .Where(file => File.GetLastWriteTimeUtc(file) < DateTime.UtcNow - LongestRun)
                 .ToList();
             abandoned.ForEach(File.Delete);
@@ -102,6 +103,9 @@ internal sealed class OutputFile : IDisposable
             // The files belong to another user.
         }
     }
+
+    [GeneratedRegex(@"\A\.[a-z0-5]{8}\.[a-z0-5]{3}\.partial\z")]
+    private static partial Regex UnfinishedSuffix();
 
     /// <summary>Follows links one by one, even to a file that does not exist yet, but not those in /proc, which are open files.</summary>
     private static string Follow(string path, int left = 40)

@@ -4,7 +4,7 @@
 set -eu
 exec 9>/run/restreplicas-deploy.lock
 flock --wait 15 9 || { echo "@restreplicas busy"; exit 1; }
-rm -rf /var/cache/restreplicas-deploy.*
+rm -rf /var/cache/restreplicas-deploy.??????
 work=$(mktemp -d /var/cache/restreplicas-deploy.XXXXXX)
 trap 'rm -rf "$work"' EXIT
 cd "$work"

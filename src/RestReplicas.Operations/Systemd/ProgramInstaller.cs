@@ -8,7 +8,7 @@ namespace RestReplicas.Operations.Systemd;
 /// Makes the running program <c>/usr/local/bin/restreplicas</c>. The single file is copied there. Any other build is copied to a folder
 /// of its own, and gets a script there, so that no file changes under a running node.
 /// </summary>
-internal sealed class ProgramInstaller
+internal sealed partial class ProgramInstaller
 {
     private const string Command = "/usr/local/bin/restreplicas";
     private const string Builds = "/usr/local/lib/restreplicas";
@@ -96,16 +96,18 @@ internal sealed class ProgramInstaller
         }
 
         string[] own = [Fingerprint, Path.GetFileName(_folder)];
-        var others = new[] { Builds, Unpacked }
-            .Select(parent => new DirectoryInfo(parent))
-            .Where(parent => parent is { Exists: true, LinkTarget: null })
-            .SelectMany(parent => parent.GetDirectories())
-            .Where(build => !own.Contains(build.Name));
-        foreach (var build in others)
+        var builds = FoldersIn(Builds).Where(build => FingerprintForm().IsMatch(build.Name));
+        foreach (var build in builds.Concat(FoldersIn(Unpacked)).Where(build => !own.Contains(build.Name)))
         {
             build.Delete(recursive: true);
         }
     }
+
+    private static DirectoryInfo[] FoldersIn(string path) =>
+        new DirectoryInfo(path) is { Exists: true, LinkTarget: null } parent ? parent.GetDirectories() : [];
+
+    [GeneratedRegex(@"\A[0-9].*-[0-9a-f]{16}\z")]
+    private static partial Regex FingerprintForm();
 
     private static void MakeExecutable(string file) => SystemCommand.Run("chmod", "755", file);
 

@@ -66,7 +66,8 @@ internal sealed class TemporaryData : IDisposable
         }
 
         var withoutLinks = new EnumerationOptions { AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var root in Directory.GetDirectories(Path.GetDirectoryName(_root)!, $"{Prefix}*", withoutLinks).Where(IsAbandoned))
+        var similar = Directory.GetDirectories(Path.GetDirectoryName(_root)!, $"{Prefix}*", withoutLinks);
+        foreach (var root in similar.Where(other => other.Length == _root.Length && IsAbandoned(other))) // a copy has a longer name
         {
             Remove(root, lockFile: null);
         }

@@ -100,14 +100,29 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
         Task<int> Export(string name) => new ExportRun(served.Urls[0], "linked", ExportFormat.Ndjson, Path.Combine(Folder, name), new(null, null)).Run();
     }
 
+    [Theory]
+    [InlineData("x.csv.old.1.partial")]
+    [InlineData("x.csv.20270104.bak.partial")]
+    [InlineData("y.csv.abcdefgh.ijk.partial")]
+    public void An_export_keeps_old_files_that_it_has_not_named(string name)
+    {
+        var other = Path.Combine(Folder, name);
+        File.WriteAllText(other, "");
+        File.SetLastWriteTimeUtc(other, DateTime.UtcNow.AddDays(-2));
+
+        new OutputFile(Path.Combine(Folder, "x.csv")).Dispose();
+
+        Assert.True(File.Exists(other));
+    }
+
     [Fact]
     public void Concurrent_exports_use_separate_temporary_files_and_stale_partial_files_are_removed()
     {
         var file = Path.Combine(Folder, "x.csv");
         using (var killed = new OutputFile(file))
         {
-            var left = killed.Unfinished![..^9] + "_.partial";
-            File.Copy(killed.Unfinished, left);
+            var left = $"{file}.{Path.GetRandomFileName()}.partial";
+            File.Copy(killed.Unfinished!, left);
             File.SetLastWriteTimeUtc(left, DateTime.UtcNow.AddDays(-2));
         }
 

@@ -11,7 +11,7 @@ namespace RestReplicas.Backups.Locations;
 /// Stores backups in a directory. Does not create the directory: if its disk is not mounted, backups would fill another disk. A file gets
 /// its final name only after it was synced and, if it is a backup, read back.
 /// </summary>
-internal sealed class DirectoryStore(string directory) : IBackupStore
+internal sealed partial class DirectoryStore(string directory) : IBackupStore
 {
     private const string Unfinished = ".part";
 
@@ -52,7 +52,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         {
             var backups = Names(cluster, Unfinished).Where(name => name.At < before).Select(name => name + Unfinished);
             var small = _tree.Files(LogFile.FolderOf(cluster), after: "").Concat(_tree.Files(CatalogRecord.FolderOf(cluster), after: ""));
-            return Delete(backups.Concat(small.Where(name => IsUnfinished(name) && WrittenAt(name) < before)));
+            return Delete(backups.Concat(small.Where(name => UnfinishedSmall().IsMatch(name) && WrittenAt(name) < before)));
         },
         cancellation);
 
@@ -70,6 +70,10 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         LowPriorityThread.Run("backup", work).WaitAsync(cancellation);
 
     private static bool IsUnfinished(string name) => name.EndsWith(Unfinished, StringComparison.Ordinal);
+
+    /// <summary>Matches the temporary names of <see cref="WriteOnce"/>. Other programs end names with <c>.part</c>, too.</summary>
+    [GeneratedRegex(@"\.[0-9a-f]{32}\.part\z")]
+    private static partial Regex UnfinishedSmall();
 
     private DateTime WrittenAt(string name) => DirectoryFailure.Explain(PathOf(name), "read", () => File.GetLastWriteTimeUtc(PathOf(name)));
 

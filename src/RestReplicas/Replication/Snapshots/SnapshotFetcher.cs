@@ -76,7 +76,7 @@ public sealed class SnapshotFetcher(
 
     private void DeleteDownloads(string? except)
     {
-        foreach (var file in Directory.EnumerateFiles(directory.Incoming).Where(file => file != except))
+        foreach (var file in OwnNames.CopiesIn(directory.Incoming).Where(file => file != except))
         {
             File.Delete(file);
         }

@@ -113,11 +113,9 @@ public sealed partial class DataDirectory
         }
     }
 
-    private static string Next(string generation)
-    {
-        var number = long.Parse(generation.AsSpan(4), CultureInfo.InvariantCulture);
-        return $"gen-{number + 1}";
-    }
+    private static long NumberOf(string generation) => long.Parse(generation.AsSpan(4), CultureInfo.InvariantCulture);
+
+    private static string Next(string generation) => $"gen-{NumberOf(generation) + 1}";
 
     /// <summary>
     /// Makes the new generation current by renaming its pointer file. The generation and the file are already durable. If renaming fails,
@@ -152,15 +150,20 @@ public sealed partial class DataDirectory
         }
     }
 
-    /// <summary>Deletes all generations that are not current. If one cannot be deleted, the next start tries again.</summary>
+    /// <summary>
+    /// Deletes the earlier generations, and the next one, which never became current. If one cannot be deleted, the next start tries again.
+    /// A higher number is that of an operator's copy, such as <c>gen-20270104</c>.
+    /// </summary>
     private void RemoveOldGenerations()
     {
         try
         {
             File.Delete(Path.Combine(Generation, Unfinished));
-            foreach (var other in Directory.EnumerateDirectories(Root, "gen-*").Append(Path.Combine(Root, Nameless)))
+            var current = Path.GetFileName(Generation);
+            var own = OwnNames.GenerationsIn(Root).Where(other => NumberOf(Path.GetFileName(other)) <= NumberOf(current) + 1);
+            foreach (var other in own.Append(Path.Combine(Root, Nameless)))
             {
-                if (Path.GetFileName(other) != Path.GetFileName(Generation) && Directory.Exists(other))
+                if (Path.GetFileName(other) != current && Directory.Exists(other))
                 {
                     Directory.Delete(other, recursive: true);
                 }

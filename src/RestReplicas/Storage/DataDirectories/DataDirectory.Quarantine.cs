@@ -57,7 +57,7 @@ public sealed partial class DataDirectory
             }
 
             // Oldest first, because the names contain the time.
-            var quarantined = Directory.GetDirectories(Root, QuarantinePrefix + "*").Order(StringComparer.Ordinal);
+            var quarantined = OwnNames.QuarantinesIn(Root).Order(StringComparer.Ordinal);
             foreach (var old in quarantined.Where(old => votes && IsOf(cluster, old)).SkipLast(MaxQuarantined))
             {
                 // Delete the file with the cluster's name last, so that the next start can continue after a crash.
@@ -114,7 +114,7 @@ public sealed partial class DataDirectory
         }
 
         DurableFile.Replace(pointer, Encoding.UTF8.GetBytes(QuarantinePrefix + "\n"));
-        foreach (var generation in Directory.EnumerateDirectories(path, "gen-*").ToList())
+        foreach (var generation in OwnNames.GenerationsIn(path))
         {
             Renames.MoveDirectory(generation, Path.Combine(quarantine, Path.GetFileName(generation)));
         }

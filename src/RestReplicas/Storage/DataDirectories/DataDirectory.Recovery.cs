@@ -31,7 +31,7 @@ public sealed partial class DataDirectory
     private static string? FindUsedGeneration(string path)
     {
         var interrupted = InterruptedGeneration(path);
-        return (Directory.Exists(path) ? Directory.GetDirectories(path, "gen-*") : [])
+        return (Directory.Exists(path) ? OwnNames.GenerationsIn(path) : [])
             .Where(generation => !File.Exists(Path.Combine(generation, Unfinished)))
             .Select(Path.GetFileName)
             .Where(name => name != interrupted)

@@ -66,7 +66,7 @@ public sealed partial class DataDirectory : IDisposable
     /// <summary>Whether the directory's permissions let other users of this machine access it.</summary>
     public bool IsOpenToOthers => FilePermissions.AreOpenToOthers(Root);
 
-    /// <summary>Directory for snapshots created for other nodes. Emptied at every start.</summary>
+    /// <summary>Directory for snapshots created for other nodes. Every start deletes them.</summary>
     public string Snapshots { get; }
 
     /// <summary>Directory for fetched snapshots. After a restart, an incomplete download continues.</summary>
@@ -107,11 +107,7 @@ public sealed partial class DataDirectory : IDisposable
             }
 
             FileCalls.SyncDirectory(path);
-            foreach (var file in Directory.EnumerateFiles(directory.Snapshots))
-            {
-                File.Delete(file);
-            }
-
+            OwnNames.CopiesIn(directory.Snapshots).ForEach(File.Delete);
             directory.RemoveOldGenerations();
             return directory;
         }

@@ -179,7 +179,7 @@ internal sealed partial class SpaceMonitor(DataDirectory directory, StorageOptio
     private void MeasureRoomForCopies(long freeOnDisk, long copyBytes)
     {
         var isScarce = freeOnDisk - (2 * options.Reserve) < options.RoomForCopies * copyBytes;
-        if (!isScarce || !(HasCopies || Directory.EnumerateFiles(directory.Snapshots).Any()))
+        if (!isScarce || !(HasCopies || OwnNames.CopiesIn(directory.Snapshots).Count > 0))
         {
             _isRoomForCopiesScarce = isScarce;
         }

@@ -164,13 +164,15 @@ public sealed class DirectoryStoreTests : BackupTest
     public async Task Old_partial_files_of_interrupted_small_writes_are_removed_from_the_backup_directory(string folder)
     {
         var path = Directory.CreateDirectory(Path.Combine(Folder, folder)).FullName;
-        File.SetLastWriteTimeUtc(Write($"{folder}/left.part", ""), DateTime.UtcNow.AddDays(-2));
+        var suffix = $"{Guid.NewGuid():N}.part";
+        File.SetLastWriteTimeUtc(Write($"{folder}/left.{suffix}", ""), DateTime.UtcNow.AddDays(-2));
+        File.SetLastWriteTimeUtc(Write($"{folder}/foreign.part", ""), DateTime.UtcNow.AddDays(-2));
         File.SetLastWriteTimeUtc(Write($"{folder}/finished", ""), DateTime.UtcNow.AddDays(-2));
-        Write($"{folder}/running.part", "");
+        Write($"{folder}/running.{suffix}", "");
 
         await Store.RemoveUnfinished("shop", DateTime.UtcNow.AddDays(-1), Cancelled);
 
-        Assert.Equal(["finished", "running.part"], Directory.GetFiles(path).Select(Path.GetFileName).Order());
+        Assert.Equal(["finished", "foreign.part", $"running.{suffix}"], Directory.GetFiles(path).Select(Path.GetFileName).Order());
     }
 
     [Fact, Tier(Tier.Full)]

@@ -109,7 +109,7 @@ public sealed class SnapshotTests : StoreTest
         using (var files = World.NewSnapshotCreator())
         {
             await CreateSnapshot(files);
-            await System.IO.File.WriteAllTextAsync(Path.Combine(World.Data.Snapshots, "half.db"), "?", Cancelled);
+            await System.IO.File.WriteAllTextAsync(Path.Combine(World.Data.Snapshots, $"{Guid.NewGuid():N}.db"), "?", Cancelled);
         }
 
         World.Reopen();
