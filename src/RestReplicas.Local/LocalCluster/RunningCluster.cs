@@ -7,6 +7,9 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
     /// <summary>A time without a leader is reported only if it lasts this long.</summary>
     private static readonly TimeSpan IgnoredGap = TimeSpan.FromSeconds(2);
 
+    private static readonly (string Name, string Host)[] LoopbackHosts =
+        [("localhost", "localhost"), ("ipv4", "127.0.0.1"), ("ipv6", "[::1]")];
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
     private DateTime _lastSeen = DateTime.UtcNow;
 
@@ -70,15 +73,17 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
             ["Node__PublicUrl"] = member.Url,
             ["Node__PeerUrl"] = member.PeerUrl,
             ["Node__DataDirectory"] = member.Directory,
-
-            // Any web page can make a browser on this machine send requests here, so accept only local hosts and origins.
-            ["Access__Hosts__0"] = "localhost",
-            ["Access__Hosts__1"] = "127.0.0.1",
-            ["Access__Hosts__2"] = "[::1]",
-            ["Access__Origins__0"] = "http://localhost:*",
-            ["Access__Origins__1"] = "http://127.0.0.1:*",
-            ["Access__Origins__2"] = "http://[::1]:*",
         };
+
+        // Any web page can make a browser on this machine send requests here, so accept only local hosts and origins. The keys are
+        // names, because users number their own entries.
+        foreach (var (name, host) in LoopbackHosts)
+        {
+            settings[$"Access__Hosts__{name}"] = host;
+            settings[$"Access__Origins__http_{name}"] = $"http://{host}:*";
+            settings[$"Access__Origins__https_{name}"] = $"https://{host}:*";
+        }
+
         foreach (var voter in plan.Members)
         {
             settings[$"Cluster__Voters__{voter.Name}"] = voter.PeerUrl;

@@ -41,6 +41,30 @@ public sealed class LocalTests : FolderTest
     }
 
     [Fact]
+    public async Task The_local_cluster_adds_the_users_hosts_and_origins_to_those_of_this_machine()
+    {
+        const string Host = "host.docker.internal";
+        const string Shop = "http://shop.test:3000";
+        const string Foreign = "https://other.test";
+        var variables = new Dictionary<string, string?> { ["Access__Hosts__0"] = Host, ["Access__Origins__0"] = Shop };
+        await using var local = Start(["--replicas", "1", "--redis", "none"], variables);
+        await local.WaitForLine("Ctrl-C");
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_port}") };
+        string[] origins = [Shop, "http://localhost:3000", "https://localhost:7001", "https://127.0.0.1:5173", "https://[::1]"];
+
+        foreach (var header in origins.Select(origin => ("Origin", origin)).Concat([("Host", Host), ("Host", "localhost")]))
+        {
+            (await http.Ask("GET", "/v1/books", null, header)).Succeeded();
+        }
+
+        Assert.Contains("Access__Hosts__1=other.test", (await http.Ask("GET", "/v1/books", null, ("Host", "other.test:80"))).Text);
+        var preflight = await http.Ask("OPTIONS", "/v1/books/a", null, ("Origin", Foreign), ("Access-Control-Request-Method", "PUT"));
+        Assert.Contains($"Access__Origins__1={Foreign}", preflight.Text);
+        await local.Stop();
+        Assert.Single(File.ReadLines(Path.Combine(Folder, "n1.log")), line => line.ContainsAll(Foreign, "Access__Origins__1"));
+    }
+
+    [Fact]
     public async Task The_folder_of_an_earlier_release_gets_no_extended_ids()
     {
         Directory.CreateDirectory(Path.Combine(Folder, "n1"));

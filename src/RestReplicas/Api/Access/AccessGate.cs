@@ -9,7 +9,8 @@ namespace RestReplicas.Api.Access;
 /// Refuses requests that other sites make a user's browser send: from pages of foreign origins, and with foreign host names
 /// that resolve to this address (DNS rebinding). It is not authentication, because programs can send any header.
 /// </summary>
-public sealed class AccessGate(AccessOptions access, NodeOptions options, Node node) : PollingService(TimeSpan.FromSeconds(1))
+public sealed class AccessGate(AccessOptions access, NodeOptions options, Node node, IConfiguration settings, AccessLog log)
+    : PollingService(TimeSpan.FromSeconds(1))
 {
     private readonly List<OriginPattern> _origins = [.. access.Origins.Select(OriginPattern.Parse).OfType<OriginPattern>()];
 
@@ -24,6 +25,9 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
     /// </summary>
     private readonly ConcurrentDictionary<string, WebOrigin?> _nodes = new();
 
+    private readonly string _hostVariable = FindUnusedVariable(settings, nameof(AccessOptions.Hosts));
+    private readonly string _originVariable = FindUnusedVariable(settings, nameof(AccessOptions.Origins));
+
     /// <summary>Returns the reason to refuse the request; null if it is allowed.</summary>
     public Problem? Check(HttpRequest request)
     {
@@ -35,11 +39,20 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
         var host = request.Headers.Host.ToString();
         if (!IsAllowedHost(host))
         {
-            return Problems.ForeignHost(host, options.PublicUrl);
+            return Problems.ForeignHost(host, options.PublicUrl, _hostVariable);
         }
 
-        var isRefused = PageRequests.NeedsOriginCheck(request, access) && IsForeign(request);
-        return isRefused ? Problems.ForeignPage(request.Headers.Origin, options.PublicUrl) : null;
+        if (!PageRequests.NeedsOriginCheck(request, access) || !IsForeign(request))
+        {
+            return null;
+        }
+
+        if (request.Headers.Origin is [{ } origin])
+        {
+            log.RefusedOrigin(origin, _originVariable);
+        }
+
+        return Problems.ForeignPage(request.Headers.Origin, options.PublicUrl, _originVariable);
     }
 
     /// <summary>Whether the origin belongs to a node or is allowed by the settings.</summary>
@@ -47,6 +60,13 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
         WebOrigin.Parse(origin) is { } page && (_origins.Exists(pattern => pattern.Matches(page)) || FindNodes().Contains(page));
 
     protected internal override Task Poll(CancellationToken stopping) => Task.FromResult(FindNodes());
+
+    /// <summary>Returns the environment variable that adds an entry to a list, and replaces none.</summary>
+    private static string FindUnusedVariable(IConfiguration settings, string list)
+    {
+        var unused = Enumerable.InfiniteSequence(0, 1).First(number => settings[$"Access:{list}:{number}"] is null);
+        return $"Access__{list}__{unused}";
+    }
 
     private ICollection<WebOrigin?> FindNodes()
     {

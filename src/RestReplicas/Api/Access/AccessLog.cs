@@ -13,7 +13,15 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     public const string NoKey = "no key";
     public const string WrongKey = "a wrong key";
 
+    /// <summary>The maximum number of refused origins that are logged in a minute.</summary>
+    private const int MaxOrigins = 10;
+
+    private const int MaxOriginLength = 300;
+
     private readonly ConcurrentDictionary<string, int> _refusals = new(StringComparer.Ordinal);
+
+    /// <summary>The origins that were logged in this minute. Also the lock for itself.</summary>
+    private readonly HashSet<string> _origins = [];
 
     /// <param name="request">The method and the path, as the client wrote them.</param>
     public void Did(string key, string request, int status)
@@ -33,6 +41,22 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     /// <param name="key">The name of a valid key, <see cref="NoKey"/> or <see cref="WrongKey"/>.</param>
     public void Refused(string key) => _refusals.AddOrUpdate(key, 1, (_, count) => count + 1);
 
+    /// <summary>Logs an origin immediately, at most once a minute. Browsers hide the response that explains the refusal.</summary>
+    /// <param name="variable">An environment variable that would allow the origin.</param>
+    public void RefusedOrigin(string origin, string variable)
+    {
+        var shown = origin[..Math.Min(origin.Length, MaxOriginLength)];
+        lock (_origins)
+        {
+            if (_origins.Count == MaxOrigins || !_origins.Add(shown))
+            {
+                return;
+            }
+        }
+
+        LogRefusedOrigin(log, shown, variable);
+    }
+
     /// <param name="changes">A sentence for each key that was added, changed or revoked.</param>
     public void Changed(IReadOnlyList<string> changes)
     {
@@ -47,6 +71,11 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     /// <summary>Records the refusals since the last call, as one sum for each key.</summary>
     protected internal override Task Poll(CancellationToken stopping)
     {
+        lock (_origins)
+        {
+            _origins.Clear();
+        }
+
         var refused = _refusals.Keys.Order(StringComparer.Ordinal)
             .ToDictionary(key => key, key => _refusals.TryRemove(key, out var count) ? count : 0);
         if (refused.Count > 0)
@@ -63,6 +92,11 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
 
     [LoggerMessage(LogLevel.Warning, "Requests refused in the last minute: {Refusals}")]
     private static partial void LogRefused(ILogger log, string refusals);
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Refused a request from a web page of {Origin}. To allow that origin, add it to Access:Origins, as with the variable {Variable}")]
+    private static partial void LogRefusedOrigin(ILogger log, string origin, string variable);
 
     [LoggerMessage(LogLevel.Information, "{Change}")]
     private static partial void LogChanged(ILogger log, string change);

@@ -88,19 +88,22 @@ public static partial class Problems
     public static Problem NotFound(string detail) => new("not-found", 404, "Not found.", detail);
 
     /// <param name="publicUrl">The URL at which this node always responds.</param>
-    public static Problem ForeignHost(string host, string publicUrl) =>
+    /// <param name="variable">An environment variable that adds an entry to the setting.</param>
+    public static Problem ForeignHost(string host, string publicUrl, string variable) =>
         new(
             "foreign-host",
             403,
             "This node does not respond under that name.",
-            $"Access:Hosts does not name '{host}'. Nothing happened. Use {publicUrl}, or add that name to the setting.")
+            $"Access:Hosts does not name '{host}'. Nothing happened. Use {publicUrl}, or add that name to the setting: "
+            + $"set the environment variable {variable}={new HostString(host).Host} for every node.")
         {
             Parameter = "Host",
         };
 
     /// <param name="origin">The page's origin as the browser sent it; null if it sent none.</param>
     /// <param name="publicUrl">The URL of this node's own page.</param>
-    public static Problem ForeignPage(string? origin, string publicUrl) =>
+    /// <param name="variable">An environment variable that adds an entry to the setting.</param>
+    public static Problem ForeignPage(string? origin, string publicUrl, string variable) =>
         new(
             "foreign-page",
             403,
@@ -108,7 +111,8 @@ public static partial class Problems
             (origin is null or "null"
                 ? "The request came from a page of another site, with an unknown origin."
                 : $"The request came from a page of {origin}, which Access:Origins does not name.")
-            + $" Nothing happened. Use the page at {publicUrl}, or add the page's origin to Access:Origins of every node.")
+            + $" Nothing happened. Use the page at {publicUrl}, or add the page's origin to Access:Origins: "
+            + $"set the environment variable {variable}={(WebOrigin.Parse(origin) is null ? "ORIGIN" : origin)} for every node.")
         {
             Parameter = "Origin",
         };

@@ -73,8 +73,8 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
     private IEnumerable<Problem> Refusals => context.ApiDescription.RelativePath!.StartsWith("health", StringComparison.Ordinal)
         ? []
         : [
-            Problems.ForeignPage("http://elsewhere.example", "http://127.0.0.1:8081"),
-            Problems.ForeignHost("elsewhere.example", "http://127.0.0.1:8081"),
+            Problems.ForeignPage("http://elsewhere.example", "http://127.0.0.1:8081", "Access__Origins__0"),
+            Problems.ForeignHost("elsewhere.example", "http://127.0.0.1:8081", "Access__Hosts__0"),
         ];
 
     /// <summary>

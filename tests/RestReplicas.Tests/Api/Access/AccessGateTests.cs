@@ -1,3 +1,7 @@
+using Microsoft.Extensions.Logging;
+using RestReplicas.Api.Access;
+using RestReplicas.Telemetry;
+
 namespace RestReplicas.Tests.Api.Access;
 
 /// <summary>What browsers send for pages, to a node that names whom it answers, and to one that does not.</summary>
@@ -63,12 +67,32 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     public async Task A_403_for_a_foreign_host_or_origin_names_the_rejected_header_value_and_the_setting_that_would_allow_it()
     {
         var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host")
-            .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url);
+            .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url, "Access__Hosts__3=evil.example");
         Assert.Equal("Host", host.Field("parameter"));
 
         var page = (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")
-            .AssertDetailContains(Evil, "Access:Origins");
+            .AssertDetailContains("Access:Origins", $"Access__Origins__0={Evil}");
         Assert.Equal("Origin", page.Field("parameter"));
+    }
+
+    [Fact]
+    public async Task A_refused_origin_is_logged_at_once_and_at_a_bounded_rate()
+    {
+        var logger = new RecordingLogger();
+        using var loggers = LoggerFactory.Create(builder => builder.AddProvider(logger));
+        using var log = new AccessLog(nodes.Local.Services.GetRequiredService<EventJournal>(), loggers.CreateLogger<AccessLog>());
+
+        for (var i = 0; i < 1000; i++)
+        {
+            log.RefusedOrigin($"https://shop{i / 2}.test", "Access__Origins__0");
+        }
+
+        Assert.Equal(10, logger.Text.Split('\n').Distinct().Count(line => line.ContainsAll("https://shop", "Access__Origins__0")));
+        Assert.Equal(10, logger.Text.Split('\n').Length);
+
+        await log.Poll(Cancelled);
+        log.RefusedOrigin("https://shop0.test", "Access__Origins__0");
+        Assert.Equal(11, logger.Text.Split('\n').Length);
     }
 
     /// <summary>Whatever routing takes for the path of a backup.</summary>
