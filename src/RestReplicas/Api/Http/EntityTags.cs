@@ -6,7 +6,8 @@ namespace RestReplicas.Api.Http;
 /// <summary>Preconditions of RFC 9110 §13.1. A document's entity tag is its version in quotes; any other tag matches nothing.</summary>
 /// <remarks>
 /// A compressed document has different bytes, and therefore another tag (§8.8.3.3): <c>"7.48213-gzip"</c>. Conditions of writes are about
-/// the document, so for them all its tags mean the same version. Weak tags match too, although If-Match requires a strong comparison
+/// the document, so for them all its tags mean the same version, also with an encoding that a proxy has added: <c>-zstd</c>.
+/// Weak tags match too, although If-Match requires a strong comparison
 /// (§13.1.1), because proxies that compress make our tags weak. That is safe, because a version is never used twice. Last-Modified is only
 /// informative: it cannot distinguish two versions within a second, so reads ignore If-Modified-Since, as writes must (§13.1.3).
 /// </remarks>
@@ -106,9 +107,9 @@ public static class EntityTags
             {
                 // A cache may also send the tags of encodings that other clients requested. This client must not get an encoding that it
                 // does not accept (RFC 9111 §4.3.3).
-                if (known == version && ContentEncodings.IsAccepted(request, coding))
+                if (known == version && coding is { } own && ContentEncodings.IsAccepted(request, own))
                 {
-                    encoding = coding;
+                    encoding = own;
                     isKnown = true;
                     break;
                 }
@@ -134,16 +135,16 @@ public static class EntityTags
             && !tags.Contains(EntityTagHeaderValue.Any);
     }
 
-    private static IEnumerable<(Position Version, ContentEncoding Coding)> Named(IEnumerable<EntityTagHeaderValue> tags)
+    /// <summary>Returns the versions in the tags. The coding is null if this node does not write it.</summary>
+    private static IEnumerable<(Position Version, ContentEncoding? Coding)> Named(IEnumerable<EntityTagHeaderValue> tags)
     {
         foreach (var tag in tags)
         {
             var text = tag.Tag.AsSpan()[1..^1];
             var dash = text.IndexOf('-');
-            if (Position.TryParse(dash < 0 ? text : text[..dash], out var version)
-                && (dash < 0 ? ContentEncoding.Identity : ContentEncodings.Named(text[(dash + 1)..])) is { } encoding)
+            if (Position.TryParse(dash < 0 ? text : text[..dash], out var version) && dash < text.Length - 1)
             {
-                yield return (version, encoding);
+                yield return (version, dash < 0 ? ContentEncoding.Identity : ContentEncodings.Named(text[(dash + 1)..]));
             }
         }
     }
