@@ -25,7 +25,7 @@ internal sealed partial class CollectorHandler(ILogger log) : DelegatingHandler(
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            Report(request, e is HttpRequestException ? e.Message : "it does not answer in time.");
+            Report(request, e is HttpRequestException ? OutboundProxy.DescribeRefusal(e) ?? e.Message : "it does not answer in time.");
             throw;
         }
     }
@@ -35,7 +35,9 @@ internal sealed partial class CollectorHandler(ILogger log) : DelegatingHandler(
         if (DateTime.UtcNow - _reported > Silence)
         {
             _reported = DateTime.UtcNow;
-            LogLost(log, request.RequestUri!.GetLeftPart(UriPartial.Authority), cause.TrimEnd('.'));
+            var collector = request.RequestUri!;
+            var explanation = $"{cause.TrimEnd('.')}.{OutboundProxy.Advise(collector)}";
+            LogLost(log, collector.GetLeftPart(UriPartial.Authority), explanation.TrimEnd('.'));
         }
     }
 

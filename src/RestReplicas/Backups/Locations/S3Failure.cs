@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using Amazon.Runtime;
+using RestReplicas.Common;
 
 namespace RestReplicas.Backups.Locations;
 
@@ -16,6 +17,11 @@ internal static partial class S3Failure
     {
         for (var cause = error; cause is not null; cause = cause.InnerException)
         {
+            if (OutboundProxy.DescribeRefusal(cause) is { } refusal)
+            {
+                return $"cannot be reached: {refusal}.";
+            }
+
             if (cause is SocketException or AuthenticationException or TimeoutException)
             {
                 return $"does not answer: {cause.Message.TrimEnd('.')}. Check Backups:S3Endpoint, and the network route from this machine.";

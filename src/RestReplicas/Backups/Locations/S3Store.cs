@@ -4,6 +4,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Org.BouncyCastle.Crypto.Digests;
 using RestReplicas.Backups.Planning;
+using RestReplicas.Common;
 
 namespace RestReplicas.Backups.Locations;
 
@@ -157,7 +158,7 @@ internal sealed class S3Store : IBackupStore
             }
             catch (Exception e) when (S3Failure.IsRefused(e))
             {
-                throw new UnauthorizedAccessException($"{_server}, asked for {name}, {S3Failure.Describe(e, _accessKey)}");
+                throw new UnauthorizedAccessException($"{_server}, asked for {name}, {Describe(e)}");
             }
         },
         cancellation);
@@ -302,12 +303,27 @@ internal sealed class S3Store : IBackupStore
         }
         catch (Exception e) when (e is not OperationCanceledException or { InnerException: TimeoutException })
         {
-            var message = $"{_server} {S3Failure.Describe(e, _accessKey)}"; // without e, which may quote the server's response
+            var message = $"{_server} {Describe(e)}"; // without e, which may quote the server's response
             throw S3Failure.IsFull(e) ? new LocationFullException(message) : new IOException(message);
         }
         catch (OperationCanceledException e) when (!cancellation.IsCancellationRequested)
         {
-            throw new IOException($"{_server} does not answer within {timeout.TotalSeconds} s.", e);
+            throw new IOException($"{_server} does not answer within {timeout.TotalSeconds} s.{AdviseOnProxy()}", e);
+        }
+    }
+
+    private string Describe(Exception error) => S3Failure.Describe(error, _accessKey) + (S3Failure.IsFull(error) ? "" : AdviseOnProxy());
+
+    private string AdviseOnProxy()
+    {
+        try
+        {
+            var endpoint = _client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = _bucket });
+            return OutboundProxy.Advise(new Uri(endpoint.URL));
+        }
+        catch (AmazonClientException)
+        {
+            return ""; // the settings name no server, so nothing was sent
         }
     }
 
