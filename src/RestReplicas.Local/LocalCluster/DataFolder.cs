@@ -16,6 +16,7 @@ internal sealed class DataFolder : IDisposable
         try
         {
             var folder = new DataFolder();
+            CreateIgnoredByGit(options.Data);
             foreach (var cluster in options.Plans)
             {
                 Directory.CreateDirectory(cluster.Data);
@@ -32,6 +33,16 @@ internal sealed class DataFolder : IDisposable
     }
 
     public void Dispose() => _locks.ForEach(@lock => @lock.Dispose());
+
+    /// <summary>The folder often lies in a user's project. An existing folder stays as it is: it may have the user's files.</summary>
+    private static void CreateIgnoredByGit(string data)
+    {
+        if (!Directory.Exists(data))
+        {
+            Directory.CreateDirectory(data);
+            File.WriteAllText(Path.Combine(data, ".gitignore"), "*\n");
+        }
+    }
 
     private static FileStream Lock(string data)
     {

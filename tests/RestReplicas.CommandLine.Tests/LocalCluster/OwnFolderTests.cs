@@ -20,6 +20,19 @@ public sealed class OwnFolderTests : FolderTest
     }
 
     [Fact]
+    public void Only_a_folder_that_the_local_cluster_creates_is_hidden_from_Git()
+    {
+        var created = Path.Combine(Folder, "data");
+        foreach (var data in (string[])[created, Folder])
+        {
+            DataFolder.Open(new(Clusters: 1, Replicas: 3, Port: 8081, StartOptions.NoRedis, data, Fresh: true)).Dispose();
+        }
+
+        Assert.Equal("*\n", File.ReadAllText(Path.Combine(created, ".gitignore")));
+        Assert.False(File.Exists(Path.Combine(Folder, ".gitignore")));
+    }
+
+    [Fact]
     public void The_local_cluster_uses_the_Redis_address_that_is_given()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
