@@ -76,7 +76,9 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     {
         foreach (var given in meansAll ? [] : list.Filters)
         {
-            if (ForeignList.MeantToExclude(given) is { } meant && await sample.FindEarlyMatch(meant) is { } match)
+            if (ForeignList.MeantToExclude(given) is { } meant
+                && await sample.FindEarlyMatch(meant) is { } match
+                && !await IsStoredAsWritten(given, sample))
             {
                 var advice = $"{ListHints.Of([given])} If you mean the filter as it is, {HowToConfirm(isNegated: true)}.".TrimStart();
                 return new(given.Name, $"{given.Name} does not exclude '{match.Id}', so nothing was changed. {advice}");
@@ -85,6 +87,10 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
 
         return null;
     }
+
+    /// <summary>Whether a document shows that the brackets belong to the value, as in <c>[deleted]</c>.</summary>
+    private static async ValueTask<bool> IsStoredAsWritten(GivenFilter given, GuardSample sample) =>
+        ForeignList.LiterallyExcluded(given) is { } literal && await sample.Find(literal) is not null;
 
     private List<(string Parameter, ZonedBound Bound)> ListZonedBounds() =>
     [

@@ -40,25 +40,6 @@ internal readonly partial record struct TimePeriod(long From, long End)
         return hasOffset && match.Groups["second"].Success ? Of(match) : null;
     }
 
-    /// <summary>
-    /// Returns the offset of a time in minutes, and the time in the form of RFC 3339. Null if the text is no time with an offset.
-    /// </summary>
-    public static (int Offset, string Rfc3339)? ReadOffsetTime(string text)
-    {
-        var match = Date().Match(text);
-        var hasOffset = match.Groups["utc"].Success || match.Groups["sign"].Success;
-        if (!hasOffset || Of(match) is null || ReadOffset(match) is not { } offset)
-        {
-            return null;
-        }
-
-        var minute = $"{text[.."0000-00-00".Length]}T{match.Groups["hour"]}:{match.Groups["minute"]}";
-        var second = match.Groups["second"] is { Success: true } digits ? digits.Value : "00";
-        var fraction = match.Groups["fraction"].Length > 0 ? $".{match.Groups["fraction"]}" : "";
-        var zone = offset == 0 ? "Z" : $"{(offset < 0 ? '-' : '+')}{Math.Abs(offset) / 60:D2}:{Math.Abs(offset) % 60:D2}";
-        return (offset, $"{minute}:{second}{fraction}{zone}");
-    }
-
     private static TimePeriod? Of(Match match)
     {
         var year = Number(match, "year") ?? 0;

@@ -148,6 +148,22 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     }
 
     [Theory]
+    [InlineData("ne", "[deleted]", "deleted")]
+    [InlineData("nin", "[deleted]", "deleted")]
+    [InlineData("ne", "[1,5]", "5")]
+    public async Task Brackets_belong_to_an_excluded_value_that_a_document_has(string relation, string value, string inner)
+    {
+        var target = $"/v1/{_c}?shop=a&author[{relation}]={value}";
+        (await Node.Put($"/v1/{_c}/other", $$"""{"shop":"a","author":"{{inner}}"}""")).Is(201);
+        IsRefused(await Node.Send("DELETE", target), "does not exclude 'other'");
+
+        (await Node.Put($"/v1/{_c}/kept", $$"""{"shop":"a","author":"{{value}}"}""")).Is(201);
+
+        Assert.Equal("1", (await Node.Send("DELETE", target)).Is(200).Field("deleted"));
+        Assert.Equal("kept", (await Node.Get($"/v1/{_c}?shop=a")).JoinItemField("id"));
+    }
+
+    [Theory]
     [InlineData("""{"owner":"64b1","n":{"$ne":"1"}}""")]
     [InlineData("""{"owner":"64b1","n":{"$nin":["2.0","1"]}}""")]
     [InlineData("""{"owner":"64b1","sizes":{"$ne":"2.0"}}""")]

@@ -18,6 +18,11 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
         "2026-12-22 07:00:00 -0500 EST",
         "2026-12-22 07:00:00 -0500 ChST",
         "2026-12-22 07:00:00 -0500",
+        "2026-12-22 07:00:00 -0500 America/New_York",
+        "2026-12-22 07:00:00 -0500 UTC-5",
+        "2026-12-22 07:00:00 UTC-5",
+        "2026-12-22 07:00:00 EST -05:00",
+        "2026-12-22T07:00:00-05:00[America/New_York][u-ca=hebrew]",
     ];
 
     private WebNode Node => fixture.Node;
@@ -37,6 +42,20 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
 
         Assert.Equal("1", (await Node.Send("DELETE", After(Advised))).Is(200).Field("deleted"));
         Assert.Equal("early", (await Node.Get($"/v1/{_c}")).JoinItemField("id"));
+    }
+
+    [Theory]
+    [InlineData("2026-12-22%2010:00:00%20+0900%20Asia/Tokyo", "+09:00")]
+    [InlineData("2026-12-22%2010:00:00%20+0800%20UTC+8", "+08:00")]
+    [InlineData("2026-12-22%2010:00:00%20UTC+8", "+08:00")]
+    [InlineData("2026-12-22%2010:00:00%20JST%20+09:00", "+09:00")]
+    public async Task The_plus_of_an_offset_needs_no_encoding(string bound, string offset)
+    {
+        await Store("2026-12-22T00:00:00Z", "2026-12-22T05:00:00Z");
+
+        var deletion = await Node.Send("DELETE", $"/v1/{_c}?at[lt]={bound}");
+
+        deletion.IsProblem(400, "invalid-request").AssertDetailContains($"2026-12-22T10:00:00{offset}.");
     }
 
     [Fact]

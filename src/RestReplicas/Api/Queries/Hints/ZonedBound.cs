@@ -11,9 +11,6 @@ internal sealed record ZonedBound(Filter.Field Misjudged, string Rfc3339)
     /// <summary>The maximum number of bounds that a hint examines, because each takes a search of the documents.</summary>
     private const int MaxHinted = 4;
 
-    /// <summary>A longer string is no time, even with the name of its zone.</summary>
-    private const int MaxLength = 128;
-
     /// <summary>Returns the bounds of a filter.</summary>
     /// <param name="level">The cluster's level, which decides what an instant is.</param>
     public static IEnumerable<ZonedBound> In(Filter filter, int level) => In(filter, InstantKey.FormsAt(level), above: []);
@@ -56,7 +53,7 @@ internal sealed record ZonedBound(Filter.Field Misjudged, string Rfc3339)
 
         var text = range.BoundText;
         var isComparedAsText = text is [_, _, _, _, (byte)'-', ..] && test.WithInstants(forms).Instants == InstantForms.None;
-        if (!isComparedAsText || text.Length > MaxLength || TimePeriod.ReadOffsetTime(Encoding.UTF8.GetString(text)) is not { } time)
+        if (!isComparedAsText || OffsetTime.Read(Encoding.UTF8.GetString(text)) is not { } time)
         {
             return null;
         }
@@ -83,7 +80,7 @@ internal sealed record ZonedBound(Filter.Field Misjudged, string Rfc3339)
                 return false;
             }
 
-            var offset = TimePeriod.ReadOffsetTime(Encoding.UTF8.GetString(ValueKey.TextOf(key)))?.Offset;
+            var offset = OffsetTime.Read(Encoding.UTF8.GetString(ValueKey.TextOf(key)))?.Offset;
             return offset != Offset || AsText.Include(key) != AsInstant.Include(key);
         }
     }

@@ -27,12 +27,18 @@ internal static partial class ForeignList
             return null;
         }
 
-        var name = given.Name[..given.Name.LastIndexOf('[')];
-        return UrlFilter.Parse($"{name}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), out _);
+        return UrlFilter.Parse($"{PathOf(given)}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), out _);
     }
+
+    /// <summary>Returns the filter for the one value that an exclusion names as it is written; null if it names several.</summary>
+    public static Filter? LiterallyExcluded(GivenFilter given) => given.Operator == "ne" || !given.Value.Contains(',')
+        ? UrlFilter.Parse($"{PathOf(given)}[eq]", given.Value, out _)
+        : null;
 
     /// <summary>Returns the values as they are written after <c>[in]=</c>.</summary>
     public static string Write(IEnumerable<string> values) => string.Join(',', values.Select(Write));
+
+    private static string PathOf(GivenFilter given) => given.Name[..given.Name.LastIndexOf('[')];
 
     private static string Write(string value)
     {
