@@ -21,10 +21,13 @@ internal static class QueryHints
     /// <summary>The maximum number of collections whose names are compared.</summary>
     private const int MaxCollections = 1000;
 
+    /// <summary>The parameters whose misspellings count as filters, because fields have similar names. Longer ones are refused.</summary>
+    private static readonly string[] ShortParameters = ["limit", "cursor", "sort", "fields", "timeout"];
+
     public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
     {
         var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : OfCutPage(list, page);
-        var ofMistake = page.Items is [] ? OfEmpty(list, page, ForeignParameters.ForList, reader, context) : OfItems(list, page, reader);
+        var ofMistake = page.Items is [] ? OfEmpty(list, page, AdviseOnParameter, reader, context) : OfItems(list, page, reader);
         return StopHints.Join(ofStop, StopHints.Join(list.Hint, ofMistake));
     }
 
@@ -46,6 +49,12 @@ internal static class QueryHints
     /// <summary>Returns the hint about the sort by which a document was the first match.</summary>
     public static string? OfSort(QueryRequest list, StoredDocument first, QueryCost cost, DocumentReader reader) =>
         OfSortAndFields(list, new DocumentSample([first]), new(() => DocumentSample.Read(reader, list.Query, cost)));
+
+    private static string? AdviseOnParameter(string name)
+    {
+        var meant = Array.Find(ShortParameters, known => Spelling.DiffersByOneSlip(name, known));
+        return ForeignParameters.ForList(name) ?? (meant is null ? null : $"Did you mean the parameter '{meant}'?");
+    }
 
     private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
         page.Next is null || page.Items.Count == list.Query.Limits.Documents

@@ -9,6 +9,22 @@ internal static class Spelling
     /// <summary>Whether the texts are equal for <c>$ieq</c>.</summary>
     public static bool DiffersInCase(string one, string other) => ValueKey.Comparer.Equals(WithoutCase(one), WithoutCase(other));
 
+    /// <summary>Whether one letter is wrong, missing or too many, or two neighbours are swapped.</summary>
+    public static bool DiffersByOneSlip(ReadOnlySpan<char> typed, ReadOnlySpan<char> meant)
+    {
+        var start = typed.CommonPrefixLength(meant);
+        typed = typed[start..];
+        meant = meant[start..];
+        while (!typed.IsEmpty && !meant.IsEmpty && typed[^1] == meant[^1])
+        {
+            typed = typed[..^1];
+            meant = meant[..^1];
+        }
+
+        var isSwap = typed is [var first, var second] && meant.SequenceEqual([second, first]);
+        return isSwap || Math.Max(typed.Length, meant.Length) == 1;
+    }
+
     public static string ComparedExactly(string stored, FieldPath path) =>
         $"Values are compared exactly, and documents have '{stored}' in '{path}'.";
 

@@ -149,10 +149,10 @@ public sealed record QueryRequest(
         {
             if (Reserved.FirstOrDefault(known => IsReserved(known, name)) is { } meant)
             {
+                var suggestion = name == meant ? "" : $" Did you mean '{meant}'?";
                 query.Refuse(
                     name,
-                    $"The parameter '{meant}' is misspelt, or lists do not take it. "
-                    + $"To filter by a field of that name, write {name}[eq]={value}.");
+                    $"This route takes no parameter '{name}'.{suggestion} To filter by a field named '{name}', write {name}[eq]={value}.");
             }
             else if (name is ".sort" or ".limit")
             {
