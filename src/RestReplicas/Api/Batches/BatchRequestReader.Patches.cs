@@ -129,7 +129,8 @@ public sealed partial class BatchRequestReader
             return Refuse<TargetedPatch>(UpdateFields.NeedsUpsert, Whole(operation), $"{at}/upsert");
         }
 
-        (var patch, _error) = new UpdateFields(parsed, filter, where?.Text ?? default, isUpsert, expiryOnInsert, at).Read(put, limits);
+        var fields = new UpdateFields(parsed, filter, where?.Text ?? default, isUpsert, expiryOnInsert, at) { Ids = _ids };
+        (var patch, _error) = fields.Read(put, limits);
         if (patch is { IsByValue: true, Upsert: null })
         {
             const string Advice = "A batch does not search, so this update needs an 'id'. POST _update changes the first match.";

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Locks;
@@ -37,6 +38,7 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
     private static readonly string[] AllMembers = [.. MembersOf.Values.SelectMany(members => members).Distinct()];
 
     private readonly List<BatchOperation> _operations = [];
+    private readonly IdSequence _ids = new();
     private ValidationError? _error;
 
     /// <summary>Returns the operations, or the first error with its place in the body.</summary>
@@ -136,7 +138,7 @@ public sealed partial class BatchRequestReader(ReadOnlyMemory<byte> body, Docume
 
         // The id of a post is generated once, so that every retry of the command uses the same id.
         var collection = operation.FindString("collection") ?? "";
-        var id = op == "post" ? Guid.CreateVersion7().ToString() : operation.FindString("id") ?? "";
+        var id = op == "post" ? _ids.Next() : operation.FindString("id") ?? "";
         var hasFilter = Optional(operation, "where") is not null;
         var isNamedByFilter = hasFilter && Optional(operation, "id") is null;
         if ((NameRules.CheckCollection(collection) ?? (isNamedByFilter ? null : NameRules.CheckId(id))) is { } nameProblem)

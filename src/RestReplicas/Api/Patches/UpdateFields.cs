@@ -1,4 +1,5 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Documents;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Model.Json;
@@ -13,6 +14,9 @@ internal sealed record UpdateFields(
 {
     public const string NeedsUpsert = "'expiresOnInsert' is for a new document. Add \"upsert\": true, or write 'expires'.";
 
+    /// <summary>The ids of the request's new documents.</summary>
+    public IdSequence Ids { get; init; } = new();
+
     /// <param name="put">The change without its body. If its id is unknown, it gets the id that the filter names.</param>
     public (TargetedPatch? Patch, ValidationError? Fault) Read(Change.Put put, DocumentOptions limits)
     {
@@ -24,7 +28,7 @@ internal sealed record UpdateFields(
             return (null, wrong);
         }
 
-        var upsert = IsUpsert ? new Upsert(seed!, Update, Expiry.Resolve(ExpiryOnInsert ?? put.Expiry)) : null;
+        var upsert = IsUpsert ? new Upsert(seed!, Update, Expiry.Resolve(ExpiryOnInsert ?? put.Expiry), Ids.Next()) : null;
         return (new TargetedPatch(put with { Id = filter?.Id ?? put.Id }, Update) { Where = filter, Upsert = upsert }, null);
     }
 

@@ -9,7 +9,7 @@ namespace RestReplicas.Documents.Patches;
 /// The document that an upsert would create, and the unique value that names it. Both are checked even if the document exists, so that a
 /// wrong request fails in a program's first test, and not at its first new document.
 /// </summary>
-public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
+public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry, string newId)
 {
     private const string Parameter = "upsert";
 
@@ -17,7 +17,7 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry)
     internal Expiry? Expiry => expiry;
 
     /// <summary>The id of a new document that is named by its value.</summary>
-    internal string NewId { get; } = Guid.CreateVersion7().ToString();
+    internal string NewId => newId;
 
     /// <summary>Returns the new document, or the refusal.</summary>
     /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
