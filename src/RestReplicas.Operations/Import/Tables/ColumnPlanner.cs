@@ -110,8 +110,22 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
         note += stated is null && best.Kind == ColumnKind.Number ? DayNote(survey) : "";
         note += best.Unit is { } unit ? $"  (without '{unit}')" : "";
-        note += best.Kind != ColumnKind.Text && survey.Missing.Count > 0 ? $"  (no value where it is '{survey.Missing.Example.Text}')" : "";
+        note += stated == ColumnKind.Text ? "" : MissingNote(survey.Missing, best.Kind);
         return new(survey.Name, best.Kind, Readers(best, name), note) { IsTextInIds = mayBeText && best.HasDecimalsOfVersions };
+    }
+
+    /// <summary>Says what becomes of placeholders such as <c>NULL</c>. Among texts they stay, because <c>NA</c> may be Namibia.</summary>
+    private static string MissingNote(Candidate placeholders, ColumnKind kind)
+    {
+        if (placeholders.Count == 0)
+        {
+            return "";
+        }
+
+        var word = placeholders.Example.Text;
+        return kind == ColumnKind.Text
+            ? $"  ('{word}' stays text; no value with --missing {ShellWord.Quoted(word)})"
+            : $"  (no value where it is '{word}')";
     }
 
     /// <summary>Whether every cell is a number, with the same decimal separator and all its digits.</summary>
