@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 
@@ -7,6 +8,12 @@ namespace RestReplicas.Local.LocalCluster;
 /// <summary>Creates a file beside a replica's folder, which tells the process that runs the cluster to start the replica.</summary>
 internal static class StartCommand
 {
+    private const string Examples = """
+        Examples:
+          restreplicas start n2                     in the folder in which the cluster was started
+          restreplicas start n2 --data /tmp/five    if the cluster was started with --data
+        """;
+
     /// <summary>How long the cluster's process may take to react: several times the interval at which it looks for the file.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
 
@@ -14,7 +21,8 @@ internal static class StartCommand
 
     public static Command Create(Option<string> data)
     {
-        var command = new Command("start", "Restarts a stopped replica of a cluster that runs on this machine") { Replica, data };
+        const string Description = "Restarts a stopped replica of a cluster that runs on this machine";
+        var command = new CommandWithExamples("start", Description, Examples) { Replica, data };
         command.SetAction(parsed => Ask(parsed.GetRequiredValue(Replica), Path.GetFullPath(parsed.GetRequiredValue(data))));
         return command;
     }

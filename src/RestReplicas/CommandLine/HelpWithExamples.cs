@@ -5,7 +5,7 @@ using System.CommandLine.Invocation;
 namespace RestReplicas.CommandLine;
 
 /// <summary>Prints a command's help and its examples, with the command by which the user runs the program.</summary>
-/// <param name="generalExamples">The examples for commands that have none of their own.</param>
+/// <param name="generalExamples">The examples of the root command.</param>
 internal sealed partial class HelpWithExamples(string program, string generalExamples) : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;

@@ -7,18 +7,40 @@ internal static class KeyCommand
 {
     private const string Examples = """
         Examples:
+          restreplicas key create shop --scopes read,write
+          restreplicas key list
+          restreplicas key revoke shop
+
+        Each of these commands has its own --help.
+        """;
+
+    private const string WhichFile =
+        "In a cluster's folder, the tool changes the keys in all nodes' folders. Elsewhere, name the keys file with --file.";
+
+    private const string CreateExamples = $"""
+        Examples:
           restreplicas key create shop --scopes read,write --collections 'orders,shop-*'    prints the key, once
           restreplicas key create shop                                                      a new key; the previous one stays valid
-          restreplicas key revoke shop --previous                                           only the new key stays valid
-          restreplicas key revoke shop
-          restreplicas key list --file /etc/restreplicas/keys.json
 
-        In a cluster's folder, the tool changes the keys in all nodes' folders. Elsewhere, name the keys file with --file. Without a file,
-        'key create' prints the entry for the nodes' settings to standard error.
-
-        In a cluster's folder, or with the tool's option --nodes, a revocation takes effect on all nodes immediately. It cannot be undone.
+        {WhichFile}
+        Without a file, this command prints the entry for the nodes' settings to standard error.
 
         A name has at most two valid keys. With --file, a third key revokes the first. In a cluster's folder, it is refused.
+        """;
+
+    private const string ListExamples = """
+        Examples:
+          restreplicas key list --file /etc/restreplicas/keys.json
+        """;
+
+    private const string RevokeExamples = $"""
+        Examples:
+          restreplicas key revoke shop --previous    only the new key stays valid
+          restreplicas key revoke shop
+
+        {WhichFile}
+
+        In a cluster's folder, or with the tool's option --nodes, a revocation takes effect on all nodes immediately. It cannot be undone.
         """;
 
     private const string Name = "NAME";
@@ -31,7 +53,7 @@ internal static class KeyCommand
     {
         var name = new Argument<string>(Name) { Description = "The key's name" };
         var file = ServerOption.Text(KeysPath, "FILE", "The file that Access:KeysFile names; the tool finds it in a cluster's folder");
-        var create = new CommandWithExamples("create", "Creates an API key, and prints it once.", Examples)
+        var create = new CommandWithExamples("create", "Creates an API key, and prints it once.", CreateExamples)
         {
             ReadsResponseFiles = false,
             Arguments = { name },
@@ -43,8 +65,8 @@ internal static class KeyCommand
             },
         };
         var previous = new Option<bool>(Previous) { Description = "Revoke only the key that this name had before" };
-        var list = new CommandWithExamples("list", "Lists the names and rights of the API keys.", Examples) { file };
-        var revoke = new CommandWithExamples("revoke", "Revokes an API key for good.", Examples) { name, previous, file };
+        var list = new CommandWithExamples("list", "Lists the names and rights of the API keys.", ListExamples) { file };
+        var revoke = new CommandWithExamples("revoke", "Revokes an API key for good.", RevokeExamples) { name, previous, file };
         host.AddRevokeOptions(revoke);
         create.SetAction(parsed => CreateKey(parsed, host));
         list.SetAction(parsed => WithExistingKeys(parsed, host, editor => List(parsed, editor)));

@@ -17,15 +17,13 @@ internal static class CommandsPage
         foreach (var (name, command) in commands)
         {
             AddCommand(text, name, command);
-            var examples = ExamplesOf(command);
-            var isShared = commands.Count(other => ExamplesOf(other.Command) == examples) > 1;
-            text.AddCode("text", isShared ? SelectExamples(examples, name) : examples);
+            text.AddCode("text", ExamplesOf(command));
         }
 
         return GeneratedPage.Within("docs/reference/commands.md", text);
     }
 
-    private static IEnumerable<(string Name, Command Command)> Walk(string name, Command command) =>
+    public static IEnumerable<(string Name, Command Command)> Walk(string name, Command command) =>
         command.Subcommands.Where(below => !below.Hidden).SelectMany(below => Walk($"{name} {below.Name}", below)).Prepend((name, command));
 
     private static string[] ToRow(string name, Command command)
@@ -50,14 +48,6 @@ internal static class CommandsPage
 
     private static string ExamplesOf(Command command) => (command is CommandWithExamples own ? own.Examples : ToolCommand.Examples)
         .Replace(AppContext.BaseDirectory, "PROGRAM_FOLDER/", StringComparison.Ordinal);
-
-    /// <summary>Returns the lines that call one command, from examples that several commands share in their help.</summary>
-    private static string SelectExamples(string examples, string name)
-    {
-        var lines = examples.ReplaceLineEndings("\n").Split('\n');
-        var own = lines.Where(line => $"{line} ".StartsWith($"  {name} ", StringComparison.Ordinal));
-        return string.Join('\n', own.Prepend("Examples:"));
-    }
 
     private static string UsageOf(Argument argument)
     {
