@@ -67,15 +67,25 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     /// Returns a node's public URL, or a given address at which that node answers if its public URL does not. A host cannot resolve the
     /// names of its containers.
     /// </summary>
+    /// <exception cref="UserErrorException">Only a node of another cluster is found.</exception>
     public async Task<Uri> Locate(ClusterNode node, CancellationToken stop)
     {
         var url = node.PublicUri!;
-        if (!node.Reachable || urls.Contains(url) || IsOfNode(await Ask(url, stop)))
+        if (!node.Reachable || urls.Contains(url))
         {
             return url;
         }
 
-        return Array.Find(await AskAll(stop), IsOfNode)?.Url ?? url;
+        var atOwnUrl = await Ask(url, stop);
+        if ((IsOfNode(atOwnUrl) ? atOwnUrl : Array.Find(await AskAll(stop), IsOfNode)) is { } found)
+        {
+            return found.Url;
+        }
+
+        return atOwnUrl.IsOfOtherCluster(node.Cluster)
+            ? throw new UserErrorException(
+                $"On this machine, {node.PublicUrl} belongs to another cluster. Add the address at which you reach {node.Name} to --nodes.")
+            : url;
 
         bool IsOfNode(NodeReply reply) => reply.State?.Node == node.Name && !reply.IsOfOtherCluster(node.Cluster);
     }

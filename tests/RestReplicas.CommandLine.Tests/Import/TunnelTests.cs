@@ -1,3 +1,4 @@
+using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.CommandLine.Tests.Import;
@@ -32,7 +33,7 @@ public sealed class TunnelTests : ClusterTest
     }
 
     [Fact]
-    public async Task The_tool_does_not_take_the_status_of_another_cluster_at_the_leaders_URL()
+    public async Task The_tool_neither_reads_nor_compacts_another_cluster_at_a_nodes_URL()
     {
         var other = await StartCluster(new() { Replicas = 1, RedisServers = 0 });
         using var api = new ClusterApi([new Uri(other.Nodes[0].Url)], new(null, null));
@@ -41,6 +42,11 @@ public sealed class TunnelTests : ClusterTest
 
         Assert.Equal("n1", (await api.PreferLeader(ofFollower, Cancelled)).Node);
         Assert.Equal("n2", (await api.PreferLeader(ofFollower with { Cluster = $"{Guid.NewGuid():N}" }, Cancelled)).Node);
+
+        using var tunnelled = new ClusterApi([new Uri($"http://127.0.0.1:{Ports.Free()}")], new(null, null));
+        var far = ofOther.Own with { Cluster = $"{Guid.NewGuid():N}" };
+        var refusal = await Assert.ThrowsAsync<UserErrorException>(() => tunnelled.Compact(far, mayPause: true, Cancelled));
+        Assert.True(refusal.Message.ContainsAll("another cluster", "--nodes"), refusal.Message);
     }
 
     [Fact]
