@@ -1,3 +1,4 @@
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Tests.Api.History;
 using RestReplicas.Tests.Api.Queries;
 
@@ -21,6 +22,8 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
         "2026-12-22 07:00:00 -0500 America/New_York",
         "2026-12-22 07:00:00 -0500 UTC-5",
         "2026-12-22 07:00:00 UTC-5",
+        "2026-12-22 07:00:00UTC - 05:00",
+        "2026-12-22 07:00:00 AM -05:00",
         "2026-12-22 07:00:00 EST -05:00",
         "2026-12-22T07:00:00-05:00[America/New_York][u-ca=hebrew]",
     ];
@@ -57,6 +60,16 @@ public sealed class ZonedBoundTests(WebNodeFixture fixture) : IClassFixture<WebN
 
         deletion.IsProblem(400, "invalid-request").AssertDetailContains($"2026-12-22T10:00:00{offset}.");
     }
+
+    [Theory]
+    [InlineData("2026-12-22 10:00:00 PM +09:00", "2026-12-22T22:00:00+09:00")]
+    [InlineData("2026-12-22 12:30 a.m. GMT+9", "2026-12-22T00:30:00+09:00")]
+    [InlineData("2026-12-22 24:00:00 +0900 JST", "2026-12-23T00:00:00+09:00")]
+    [InlineData("2026-12-22 10:00:00,5UTC", "2026-12-22T10:00:00.5Z")]
+    [InlineData("2026-12-22 10:00:00 Asia/Tokyo", null)]
+    [InlineData("2026-02-30 10:00:00 +0900", null)]
+    [InlineData("9999-12-31 24:00:00 +0900", null)]
+    public void The_advice_has_the_time_that_was_meant(string bound, string? meant) => Assert.Equal(meant, OffsetTime.Read(bound)?.Rfc3339);
 
     [Fact]
     public async Task An_index_does_not_hide_the_other_offset()

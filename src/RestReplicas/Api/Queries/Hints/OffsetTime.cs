@@ -5,23 +5,41 @@ namespace RestReplicas.Api.Queries.Hints;
 /// follows. This is only for warnings and refusals. Queries compare by stricter rules.
 /// </summary>
 /// <param name="Offset">The minutes by which the time is ahead of UTC.</param>
-/// <param name="Rfc3339">The same time in the form of RFC 3339, unless its date or time does not exist.</param>
+/// <param name="Rfc3339">The same time in the form of RFC 3339.</param>
 internal sealed partial record OffsetTime(int Offset, string Rfc3339)
 {
     /// <summary>Returns null if the text does not begin with a date and a time, or has no offset after them.</summary>
     public static OffsetTime? Read(string text)
     {
-        if (Parts().Match(text) is not { Success: true, Groups: var parts })
+        if (Parts().Match(text) is not { Success: true, Groups: var parts } || ReadHour(parts) is not { } hour)
         {
             return null;
         }
 
         var minutes = (Number(parts["offsetHours"]) * 60) + Number(parts["offsetMinutes"]);
-        var isBehind = parts["sign"].Value is "-" or "\u2212";
+        var isBehind = parts["minus"].Success;
         var zone = minutes == 0 ? "Z" : $"{(isBehind ? '-' : '+')}{minutes / 60:D2}:{minutes % 60:D2}";
         var fraction = parts["fraction"].Success ? $".{parts["fraction"]}" : "";
-        var time = $"{Number(parts["hour"]):D2}:{parts["minute"]}:{Number(parts["second"]):D2}{fraction}";
-        return new OffsetTime(isBehind ? -minutes : minutes, $"{parts["date"]}T{time}{zone}");
+        var time = $"{hour:yyyy-MM-dd'T'HH}:{parts["minute"]}:{Number(parts["second"]):D2}{fraction}";
+        return new OffsetTime(isBehind ? -minutes : minutes, time + zone);
+    }
+
+    /// <summary>Returns the beginning of the hour; null if the day does not exist. 24:00 is the next day's beginning.</summary>
+    private static DateTime? ReadHour(GroupCollection parts)
+    {
+        if (!DateOnly.TryParseExact(parts["date"].ValueSpan, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day))
+        {
+            return null;
+        }
+
+        var hours = parts["half"].Value switch
+        {
+            "A" or "a" => Number(parts["hour"]) % 12,
+            "P" or "p" => (Number(parts["hour"]) % 12) + 12,
+            _ => Number(parts["hour"]),
+        };
+        var ticks = day.ToDateTime(TimeOnly.MinValue).Ticks + (hours * TimeSpan.TicksPerHour);
+        return ticks <= DateTime.MaxValue.Ticks ? new DateTime(ticks) : null;
     }
 
     private static int Number(Group digits) => digits.Success ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
@@ -32,12 +50,13 @@ internal sealed partial record OffsetTime(int Offset, string Rfc3339)
         \A (?>
             (?<date>[0-9]{4}-[0-9]{2}-[0-9]{2}) [^0-9]+
             (?<hour>[0-9]{1,2}) : (?<minute>[0-9]{2}) (: (?<second>[0-9]{2}) ([.,] (?<fraction>[0-9]{1,9}) [0-9]*)?)?
+            (\s? (?<half>[AaPp]) \.? [Mm] (?![A-Za-z]))?
         )
         (
             [Zz]
             | .*? (
-                (?<sign>[-+\u2212\ ]) (?<offsetHours>[01][0-9] | 2[0-3] | [0-9]) (:? (?<offsetMinutes>[0-5][0-9]))?
-                | \b (UTC | GMT | Z) \b (?! \ ? [-+\u2212\ ] [0-9])
+                ((\+ | (?<minus>[-\u2212])) \ ? | \ ) (?<offsetHours>[01][0-9] | 2[0-3] | [0-9]) (:? (?<offsetMinutes>[0-5][0-9]))?
+                | (?<![A-Za-z]) (UTC | GMT | Z) (?! [A-Za-z] | [-+\u2212\ ]{1,3} [0-9])
             )
         )
         """,
