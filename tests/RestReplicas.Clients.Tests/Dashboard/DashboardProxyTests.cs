@@ -20,6 +20,7 @@ public sealed class DashboardProxyTests(ServedCluster served) : BrowserTest
         await Eventually.Holds(() => asked.Count(url => url.AbsolutePath == "/cluster") >= 3);
 
         await Expect(CardOf("n3")).ToBeVisibleAsync();
+        await Expect(Page.Locator("a[href^='http']:not(#api)")).ToHaveCountAsync(0);
         Assert.Equal([port], asked.Select(url => url.Port).Distinct());
     }
 

@@ -43,7 +43,7 @@ public static class DashboardEndpoints
         }
 
         using var html = new StreamReader(Open(name));
-        var prefix = WebUtility.HtmlEncode(context.Request.PathBase.ToUriComponent());
+        var prefix = WebUtility.HtmlEncode(context.Request.PathBase.ToUriComponent().TrimEnd('/'));
         var withBase = html.ReadToEnd().Replace("<title>", $"""<base href="{prefix}/"><title>""", StringComparison.Ordinal);
         var page = Encoding.UTF8.GetBytes(withBase);
         return Answer(context, new MemoryStream(page), type, TagOf(new MemoryStream(page)));

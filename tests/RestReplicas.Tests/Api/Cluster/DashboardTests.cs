@@ -33,7 +33,7 @@ public sealed partial class DashboardTests(WebNodeFixture fixture) : IClassFixtu
         var file = (await fixture.Node.Get(path)).Is(200);
 
         Assert.StartsWith("default-src 'none'; script-src 'self'; ", file["Content-Security-Policy"], StringComparison.Ordinal);
-        Assert.EndsWith("; base-uri 'none'; form-action 'none'; frame-ancestors 'none'", file["Content-Security-Policy"], StringComparison.Ordinal);
+        Assert.EndsWith("; base-uri 'self'; form-action 'none'; frame-ancestors 'none'", file["Content-Security-Policy"], StringComparison.Ordinal);
         Assert.Equal("nosniff", file["X-Content-Type-Options"]);
     }
 

@@ -2,7 +2,7 @@
 
 import { $, ask, clock, fill, make, pause, whenVisible, write } from '../shared/dom.js';
 import { encoded } from '../shared/names.js';
-import { availableOrigins, detectTunnel, knownOrigins, learn, problemOf, send } from '../shared/nodes.js';
+import { availableOrigins, detectTunnel, knownOrigins, learn, problemOf, reachesNodes, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
 import { showFindings, showOtherChecks } from './checks.js';
 import { checksOf } from './earlier-releases.js';
@@ -134,7 +134,7 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
   const leads = node.name === leader;
   const put = (part, text) => write(element.querySelector(part), text || '');
   element.classList.toggle('leads', leads);
-  if (node.publicUrl) {
+  if (node.publicUrl && reachesNodes()) {
     element.querySelector('a').href = node.publicUrl;
   }
 

@@ -27,9 +27,12 @@ export async function detectTunnel() {
   }
 }
 
+/** Whether the nodes' own addresses lead to them from this browser. */
+export const reachesNodes = () => isTunnelled === false;
+
 /** Sets the known addresses of nodes, unless they may lead into another cluster. The previous ones stay at the end of the list. */
 export function learn(urls) {
-  if (isTunnelled === false) {
+  if (reachesNodes()) {
     origins = [...new Set([...urls.filter(Boolean).map(url => new URL(url).href.replace(/\/$/, '')), ...origins])];
   }
 }
