@@ -11,7 +11,7 @@ public sealed class PlaceholderTests
 
         Assert.Equal("""{"city":"Reims","region":"NULL","shipped":"1996-07-16"}""", ImportReader.Documents("orders.csv", Orders)[0]);
         var note = Assert.Single(lines, line => line.Contains("--missing", StringComparison.Ordinal));
-        Assert.Matches("^  region .*'NULL' stays text.* --missing .?NULL", note);
+        Assert.Matches("^  region .*'NULL' stays text.* --missing .?NULL.*changes the ids", note);
     }
 
     [Fact]

@@ -115,7 +115,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     }
 
     /// <summary>Says what becomes of placeholders such as <c>NULL</c>. Among texts they stay, because <c>NA</c> may be Namibia.</summary>
-    private static string MissingNote(Candidate placeholders, ColumnKind kind)
+    private string MissingNote(Candidate placeholders, ColumnKind kind)
     {
         if (placeholders.Count == 0)
         {
@@ -123,8 +123,9 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         }
 
         var word = placeholders.Example.Text;
+        var effectOnIds = options.Id is null ? ", which changes the ids" : "";
         return kind == ColumnKind.Text
-            ? $"  ('{word}' stays text; no value with --missing {ShellWord.Quoted(word)})"
+            ? $"  ('{word}' stays text; no value with --missing {ShellWord.Quoted(word)}{effectOnIds})"
             : $"  (no value where it is '{word}')";
     }
 
