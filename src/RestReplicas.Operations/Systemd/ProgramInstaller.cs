@@ -106,7 +106,7 @@ internal sealed partial class ProgramInstaller
     private static DirectoryInfo[] FoldersIn(string path) =>
         new DirectoryInfo(path) is { Exists: true, LinkTarget: null } parent ? parent.GetDirectories() : [];
 
-    [GeneratedRegex(@"\A[0-9].*-[0-9a-f]{16}\z")]
+    [GeneratedRegex(@"\A[0-9].*-[0-9a-f]{16}(\.unfinished)?\z")]
     private static partial Regex FingerprintForm();
 
     private static void MakeExecutable(string file) => SystemCommand.Run("chmod", "755", file);
