@@ -20,6 +20,6 @@ internal static class OutboundProxy
     /// <summary>Describes a tunnel that the proxy has refused; null for other errors. .NET's own message may contain the password.</summary>
     public static string? DescribeRefusal(Exception error) =>
         error is HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: var status }
-            ? $"a proxy refuses the connection with {(int?)status}"
+            ? $"a proxy refuses the connection{(status is null ? "" : $" with {(int)status}")}"
             : null;
 }

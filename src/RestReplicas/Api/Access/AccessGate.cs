@@ -47,12 +47,9 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
             return null;
         }
 
-        if (request.Headers.Origin is [{ } origin])
-        {
-            log.RefusedOrigin(origin, _originVariable);
-        }
-
-        return Problems.ForeignPage(request.Headers.Origin, options.PublicUrl, _originVariable);
+        var refusal = Problems.ForeignPage(request.Headers.Origin, options.PublicUrl, _originVariable);
+        log.RefusedPage(refusal.Detail);
+        return refusal;
     }
 
     /// <summary>Whether the origin belongs to a node or is allowed by the settings.</summary>

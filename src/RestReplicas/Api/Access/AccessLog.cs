@@ -13,15 +13,15 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     public const string NoKey = "no key";
     public const string WrongKey = "a wrong key";
 
-    /// <summary>The maximum number of refused origins that are logged in a minute.</summary>
-    private const int MaxOrigins = 10;
+    /// <summary>The maximum number of refused pages that are logged in a minute.</summary>
+    private const int MaxPages = 10;
 
-    private const int MaxOriginLength = 300;
+    private const int MaxExplanation = 1000;
 
     private readonly ConcurrentDictionary<string, int> _refusals = new(StringComparer.Ordinal);
 
-    /// <summary>The origins that were logged in this minute. Also the lock for itself.</summary>
-    private readonly HashSet<string> _origins = [];
+    /// <summary>The refusals of pages that were logged in this minute. Also the lock for itself.</summary>
+    private readonly HashSet<string> _pages = [];
 
     /// <param name="request">The method and the path, as the client wrote them.</param>
     public void Did(string key, string request, int status)
@@ -41,20 +41,19 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     /// <param name="key">The name of a valid key, <see cref="NoKey"/> or <see cref="WrongKey"/>.</param>
     public void Refused(string key) => _refusals.AddOrUpdate(key, 1, (_, count) => count + 1);
 
-    /// <summary>Logs an origin immediately, at most once a minute. Browsers hide the response that explains the refusal.</summary>
-    /// <param name="variable">An environment variable that would allow the origin.</param>
-    public void RefusedOrigin(string origin, string variable)
+    /// <summary>Logs a refused page immediately, because browsers hide the response. The same refusal is logged once a minute.</summary>
+    public void RefusedPage(string explanation)
     {
-        var shown = origin[..Math.Min(origin.Length, MaxOriginLength)];
-        lock (_origins)
+        var shown = explanation[..Math.Min(explanation.Length, MaxExplanation)];
+        lock (_pages)
         {
-            if (_origins.Count == MaxOrigins || !_origins.Add(shown))
+            if (_pages.Count == MaxPages || !_pages.Add(shown))
             {
                 return;
             }
         }
 
-        LogRefusedOrigin(log, shown, variable);
+        LogRefusedPage(log, shown);
     }
 
     /// <param name="changes">A sentence for each key that was added, changed or revoked.</param>
@@ -71,9 +70,9 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     /// <summary>Records the refusals since the last call, as one sum for each key.</summary>
     protected internal override Task Poll(CancellationToken stopping)
     {
-        lock (_origins)
+        lock (_pages)
         {
-            _origins.Clear();
+            _pages.Clear();
         }
 
         var refused = _refusals.Keys.Order(StringComparer.Ordinal)
@@ -93,10 +92,8 @@ public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> l
     [LoggerMessage(LogLevel.Warning, "Requests refused in the last minute: {Refusals}")]
     private static partial void LogRefused(ILogger log, string refusals);
 
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Refused a request from a web page of {Origin}. To allow that origin, add it to Access:Origins, as with the variable {Variable}")]
-    private static partial void LogRefusedOrigin(ILogger log, string origin, string variable);
+    [LoggerMessage(LogLevel.Warning, "Refused a web page. {Explanation}")]
+    private static partial void LogRefusedPage(ILogger log, string explanation);
 
     [LoggerMessage(LogLevel.Information, "{Change}")]
     private static partial void LogChanged(ILogger log, string change);

@@ -108,11 +108,11 @@ public static partial class Problems
             "foreign-page",
             403,
             "Pages from elsewhere may not do this here.",
-            (origin is null or "null"
-                ? "The request came from a page of another site, with an unknown origin."
-                : $"The request came from a page of {origin}, which Access:Origins does not name.")
-            + $" Nothing happened. Use the page at {publicUrl}, or add the page's origin to Access:Origins: "
-            + $"set the environment variable {variable}={(WebOrigin.Parse(origin) is null ? "ORIGIN" : origin)} for every node.")
+            WebOrigin.Parse(origin) is null
+                ? "The request came from a page of another site or from a file, with an unknown origin. Nothing happened. "
+                    + $"Use the page at {publicUrl}, or serve your page from an origin that Access:Origins names."
+                : $"The request came from a page of {origin}, which Access:Origins does not name. Nothing happened. "
+                    + $"Use the page at {publicUrl}, or set the environment variable {variable}={origin} for every node.")
         {
             Parameter = "Origin",
         };

@@ -73,6 +73,9 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
         var page = (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")
             .AssertDetailContains("Access:Origins", $"Access__Origins__0={Evil}");
         Assert.Equal("Origin", page.Field("parameter"));
+
+        var file = (await nodes.Local.Get("/v1/books", ("Origin", "null"))).IsProblem(403, "foreign-page");
+        Assert.DoesNotContain("Access__Origins", file.Text, StringComparison.Ordinal); // no entry can allow it
     }
 
     [Fact]
@@ -84,14 +87,14 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
 
         for (var i = 0; i < 1000; i++)
         {
-            log.RefusedOrigin($"https://shop{i / 2}.test", "Access__Origins__0");
+            log.RefusedPage($"https://shop{i / 2}.test");
         }
 
-        Assert.Equal(10, logger.Text.Split('\n').Distinct().Count(line => line.ContainsAll("https://shop", "Access__Origins__0")));
+        Assert.Equal(10, logger.Text.Split('\n').Distinct().Count());
         Assert.Equal(10, logger.Text.Split('\n').Length);
 
         await log.Poll(Cancelled);
-        log.RefusedOrigin("https://shop0.test", "Access__Origins__0");
+        log.RefusedPage("https://shop0.test");
         Assert.Equal(11, logger.Text.Split('\n').Length);
     }
 

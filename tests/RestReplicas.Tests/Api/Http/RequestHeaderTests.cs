@@ -25,7 +25,7 @@ public class RequestHeaderTests
     [InlineData("\"7.48213-gzip\"", true)]
     [InlineData("W/\"7.48213-br\"", true)]
     [InlineData("\"something else\"", false)]
-    [InlineData("\"7.48213-zstd\"", false)]
+    [InlineData("\"7.48213-zstd\"", true)]
     [InlineData("\"7.48213-\"", false)]
     public void An_ETag_weakened_or_suffixed_by_a_compressing_proxy_still_matches_its_version(string tag, bool isOurs)
     {

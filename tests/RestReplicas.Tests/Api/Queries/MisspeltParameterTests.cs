@@ -5,7 +5,7 @@ public sealed class MisspeltParameterTests(WebNodeFixture fixture) : IClassFixtu
     [Theory]
     [InlineData("consistancy=linearizable", "no parameter 'consistancy'. Did you mean 'consistency'? To filter")]
     [InlineData("Limit=2", "no parameter 'Limit'. Did you mean 'limit'? To filter")]
-    [InlineData("acks=all", "no parameter 'acks'. To filter")]
+    [InlineData("acks=all", "'acks' is not taken here. To filter")]
     public async Task A_refusal_blames_what_was_written(string query, string detail) =>
         (await fixture.Node.Get($"/v1/todos?{query}")).IsProblem(400, "invalid-request").AssertDetailContains(detail);
 

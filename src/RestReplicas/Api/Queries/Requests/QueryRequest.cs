@@ -149,10 +149,10 @@ public sealed record QueryRequest(
         {
             if (Reserved.FirstOrDefault(known => IsReserved(known, name)) is { } meant)
             {
-                var suggestion = name == meant ? "" : $" Did you mean '{meant}'?";
-                query.Refuse(
-                    name,
-                    $"This route takes no parameter '{name}'.{suggestion} To filter by a field named '{name}', write {name}[eq]={value}.");
+                var fault = name == meant
+                    ? $"The parameter '{name}' is not taken here."
+                    : $"There is no parameter '{name}'. Did you mean '{meant}'?";
+                query.Refuse(name, $"{fault} To filter by a field named '{name}', write {name}[eq]={value}.");
             }
             else if (name is ".sort" or ".limit")
             {
