@@ -21,4 +21,34 @@ internal static class LiveFile
         using var copy = File.Create(target);
         file.CopyTo(copy);
     }
+
+    /// <summary>Copies a data directory that is in use, as a crash would leave it.</summary>
+    public static void CopyDataDirectory(string source, string target)
+    {
+        Directory.CreateDirectory(target);
+        foreach (var directory in Directory.EnumerateDirectories(source, "*", SearchOption.AllDirectories))
+        {
+            Directory.CreateDirectory(InTarget(directory));
+        }
+
+        foreach (var file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
+        {
+            if (IsLocked(file))
+            {
+                File.WriteAllBytes(InTarget(file), []);
+            }
+            else
+            {
+                Copy(file, InTarget(file));
+            }
+        }
+
+        string InTarget(string path) => Path.Combine(target, Path.GetRelativePath(source, path));
+    }
+
+    /// <summary>
+    /// Whether a lock may prevent reading the file. The directory's lock file has no content. On Windows, SQLite's writer locks a part of
+    /// the WAL's index, which SQLite rebuilds after a crash.
+    /// </summary>
+    private static bool IsLocked(string file) => Path.GetFileName(file) == "lock" || file.EndsWith("-shm", StringComparison.Ordinal);
 }

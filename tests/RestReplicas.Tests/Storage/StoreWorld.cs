@@ -386,18 +386,7 @@ internal sealed class StoreWorld : IDisposable
     public string CopyAsIfCrashed(string name = "crashed")
     {
         var root = System.IO.Path.Combine(_root, name);
-        var copy = System.IO.Path.Combine(root, "data");
-        foreach (var directory in Directory.EnumerateDirectories(Path, "*", SearchOption.AllDirectories))
-        {
-            Directory.CreateDirectory(System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, directory)));
-        }
-
-        // Skip the lock file, which this process holds.
-        foreach (var file in Directory.EnumerateFiles(Path, "*", SearchOption.AllDirectories).Where(f => System.IO.Path.GetFileName(f) != "lock"))
-        {
-            LiveFile.Copy(file, System.IO.Path.Combine(copy, System.IO.Path.GetRelativePath(Path, file)));
-        }
-
+        LiveFile.CopyDataDirectory(Path, System.IO.Path.Combine(root, "data"));
         return root;
     }
 

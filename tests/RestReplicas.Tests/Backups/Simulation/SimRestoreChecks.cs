@@ -97,8 +97,7 @@ internal sealed class SimRestoreChecks(SimSite site, Accidents accidents)
             await Record.ExceptionAsync(() => site.Operator.FromLocation(RestoreTarget.Newest));
             Location.InterruptsAt = null;
             Assert.True(isKilled || directory.Interrupt());
-            Directory.Move(directory.Root, data); // the process has ended, so it disposes nothing here
-            Directory.CreateDirectory(directory.Root);
+            LiveFile.CopyDataDirectory(directory.Root, data); // the process has ended, so it disposes nothing in the copy
         }
 
         Assert.True(isKilled || !HasBackup(data), "a signal removes the decrypted backup");
