@@ -29,7 +29,8 @@ public sealed class JavaScriptTests(ServedCluster served) : ClusterTest
     {
         var folder = Directory.CreateDirectory(Path.Combine(served.Folder, "types")).FullName;
         var modules = Directory.CreateDirectory(Path.Combine(folder, "node_modules")).FullName;
-        Directory.CreateSymbolicLink(Path.Combine(modules, "restreplicas"), Path.Combine(Programs.Repository, "src", "RestReplicas.JavaScript"));
+        var package = Path.Combine(Programs.Repository, "src", "RestReplicas.JavaScript");
+        SymbolicLinks.CreateToFolder(Path.Combine(modules, "restreplicas"), package);
         Directory.CreateDirectory(Path.Combine(folder, "support"));
         foreach (var file in (string[])["programs.mjs", "leading.mjs", "support/checks.mjs"])
         {

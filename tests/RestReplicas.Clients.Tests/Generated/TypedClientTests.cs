@@ -10,7 +10,7 @@ public sealed class TypedClientTests(ServedCluster cluster)
     public async Task A_TypeScript_client_generated_from_OpenAPI_compiles_strictly_and_works_through_a_follower()
     {
         var folder = Copy("typescript");
-        Directory.CreateSymbolicLink(Path.Combine(folder, "node_modules"), NodeTool.Modules);
+        SymbolicLinks.CreateToFolder(Path.Combine(folder, "node_modules"), NodeTool.Modules);
         await Succeeds(NodeTool.Run("openapi-typescript", folder, await cluster.SaveOpenApiDocument(), "--output", "restreplicas.ts"));
         await Succeeds(NodeTool.Run("tsc", folder));
         var (_, follower) = await cluster.Roles();

@@ -35,7 +35,7 @@ public sealed class BootstrapGuardTests : ClusterFolderTest
         Assert.Contains("already contains data", await RunIn(PathOf("n1"), $"recover --from {BackupLocation}", code: 1));
 
         unmounted.Delete();
-        unmounted.CreateAsSymbolicLink(BackupLocation);
+        SymbolicLinks.CreateToFolder(unmounted.FullName, BackupLocation);
         Serve("n1");
         await WaitUntilWell();
         Assert.Contains("Edda", await Run("export"));

@@ -57,7 +57,7 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
         using var disk = SmallDisk.TryMount(megabytes: 1);
         Needs.Root(disk is not null || !line.Contains("full", StringComparison.Ordinal), "mount a file system");
         disk?.Fill();
-        File.CreateSymbolicLink(Path.Combine(Folder, "full"), disk?.Path ?? "none");
+        SymbolicLinks.CreateToFile(Path.Combine(Folder, "full"), disk?.Path ?? "none");
         await Put("piped", new { n = 1 });
         await Task.WhenAll(Enumerable.Range(0, 4).Select(i => Put("large", new { text = new string('x', 1_000_000) }, $"{i}")));
         string[] export = [Programs.DotNet, Programs.Local, "export", "--from", served.Urls[0].ToString(), "--collection", "piped"];
@@ -73,8 +73,8 @@ public sealed class ExportFileTests(ServedCluster served) : FolderTest
     {
         await Put("linked", new { n = 1 });
         Directory.CreateDirectory(Path.Combine(Folder, "releases/2"));
-        File.CreateSymbolicLink(Path.Combine(Folder, "current"), "releases/2");
-        File.CreateSymbolicLink(Path.Combine(Folder, "current/latest"), "../../stored"); // which is not there yet
+        SymbolicLinks.CreateToFile(Path.Combine(Folder, "current"), "releases/2");
+        SymbolicLinks.CreateToFile(Path.Combine(Folder, "current/latest"), "../../stored"); // which is not there yet
         await Export("current/latest");
         Assert.Equal("../../stored", new FileInfo(Path.Combine(Folder, "current/latest")).LinkTarget);
         Assert.Equal("""{"id":"a","document":{"n":1}}""" + "\n", await File.ReadAllTextAsync(Path.Combine(Folder, "stored"), Cancelled));

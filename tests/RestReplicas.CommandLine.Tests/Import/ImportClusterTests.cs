@@ -153,6 +153,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     [UnsupportedOSPlatform("windows")]
     public async Task Export_backup_and_rejected_line_files_are_readable_only_by_their_owner()
     {
+        Needs.Unix("read permissions");
         (await Http.PutAsJsonAsync("/v1/secrets/a?timeout=60000", new { a = 1 }, Cancelled)).Dispose();
         var (exported, backup) = (Path.Combine(Folder, "all.ndjson"), Path.Combine(Folder, "backup.db"));
         await File.WriteAllTextAsync(exported, "readable by all", Cancelled);

@@ -49,7 +49,7 @@ public sealed class ServiceFilesTests : DeliveryTest
     public void An_upgrade_keeps_a_link_to_a_certificate_that_another_program_renews()
     {
         File.Delete(Installed("tls.pem"));
-        File.CreateSymbolicLink(Installed("tls.pem"), Source("tls.pem"));
+        SymbolicLinks.CreateToFile(Installed("tls.pem"), Source("tls.pem"));
 
         Upgrade.Copy();
 

@@ -46,7 +46,7 @@ public sealed class LostFileTests : FolderTest
         using var writer = SqliteConnections.OpenWriter(target, create: true);
         var files = new DatabaseFiles();
 
-        files.Watch(File.CreateSymbolicLink(Path.Combine(Folder, "replica.db"), target).FullName);
+        files.Watch(SymbolicLinks.CreateToFile(Path.Combine(Folder, "replica.db"), target).FullName);
 
         Assert.Null(files.FindLost());
         files.StopWatching();
@@ -88,7 +88,7 @@ public sealed class LostFileTests : FolderTest
         files.Watch(database);
 
         Directory.Move(generation, $"{generation}.away");
-        File.CreateSymbolicLink(generation, generation);
+        SymbolicLinks.CreateToFile(generation, generation);
         Assert.Null(files.FindLost());
 
         File.Delete(generation);

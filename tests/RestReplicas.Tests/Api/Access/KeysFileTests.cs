@@ -22,7 +22,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Mount("1", Keys.Entry("shop", "read,write"));
-        System.IO.File.CreateSymbolicLink(File, "current");
+        SymbolicLinks.CreateToFile(File, "current");
         _node = Own(await WebNode.StartAlone(Folder, ("Access:KeysFile", File), ("Changes:LongestWait", "00:10:00")));
     }
 
@@ -105,7 +105,7 @@ public sealed class KeysFileTests : FolderTest, IAsyncLifetime
     {
         System.IO.File.WriteAllText(Path.Combine(Folder, version), content);
         var link = Path.Combine(Folder, "link");
-        System.IO.File.CreateSymbolicLink(link, version);
+        SymbolicLinks.CreateToFile(link, version);
         System.IO.File.Move(link, Path.Combine(Folder, "current"), overwrite: true);
     }
 

@@ -61,6 +61,7 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
     [Fact, UnsupportedOSPlatform("windows")]
     public async Task A_directory_store_makes_backups_owner_only_and_removes_older_partial_files()
     {
+        Needs.Unix("read permissions");
         using var store = Open(isBucket: false, "");
         var file = Write("content", "content");
         var (left, running) = (Write($"{Name("shop", 1)}.part", "cont"), Write($"{Name("shop", 3)}.part", "cont"));

@@ -1,9 +1,7 @@
-using System.Runtime.Versioning;
 using RestReplicas.Backups.Locations;
 
 namespace RestReplicas.Tests.Backups.Locations;
 
-[UnsupportedOSPlatform("windows")]
 public sealed class DirectoryStoreTests : BackupTest
 {
     private const string LogFolder = "log/shop/";
@@ -44,7 +42,7 @@ public sealed class DirectoryStoreTests : BackupTest
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         if (isLink)
         {
-            File.CreateSymbolicLink(path, Path.Combine(Folder, "unmounted"));
+            SymbolicLinks.CreateToFile(path, Path.Combine(Folder, "unmounted"));
         }
         else
         {
@@ -133,7 +131,7 @@ public sealed class DirectoryStoreTests : BackupTest
         var elsewhere = Directory.CreateDirectory(Path.Combine(Folder, "elsewhere")).FullName;
         await Store.AddSmall("log/shop/a/1.log", [1], Cancelled);
         await Store.AddSmall("log/shop/a/2.log", [1], Cancelled);
-        Directory.CreateSymbolicLink(Path.Combine(Folder, "log/shop/b"), elsewhere);
+        SymbolicLinks.CreateToFolder(Path.Combine(Folder, "log/shop/b"), elsewhere);
         await Store.AddSmall("log/shop/b/1.log", [1], Cancelled);
         await Store.AddSmall("log/shop/b/2.log", [1], Cancelled);
 

@@ -133,6 +133,7 @@ public sealed class CredentialFileTests : FolderTest
     [Fact, Tier(Tier.Full), UnsupportedOSPlatform("windows")]
     public void A_world_readable_secret_or_key_file_causes_a_warning_with_the_chmod_command()
     {
+        Needs.Unix("set permissions");
         var secret = Path.Combine(Folder, "secret");
         File.WriteAllText(secret, "0123456789abcdef\n");
         string[] files = [secret, _authority.Key("n1")];
@@ -144,12 +145,12 @@ public sealed class CredentialFileTests : FolderTest
         Assert.Empty(credentials.FindAdvice());
     }
 
-    [Fact, UnsupportedOSPlatform("windows")]
+    [Fact]
     public void A_certificate_in_the_PEM_file_that_is_not_part_of_the_chain_causes_a_warning()
     {
         using var other = new TestAuthority(Folder, "other");
         other.Issue("n2");
-        File.SetUnixFileMode(_authority.Key("n1"), UnixFileMode.UserRead);
+        Permissions.MakePrivate(_authority.Key("n1"));
         Assert.Empty(Read().FindAdvice());
 
         File.AppendAllText(_authority.Certificate("n1"), $"{File.ReadAllText(_authority.File)}\n"); // clients have the root
