@@ -51,7 +51,7 @@ internal static class ImportReader
         }
         finally
         {
-            folder.Delete(recursive: true);
+            TemporaryFolders.Delete(folder.FullName);
         }
     }
 }

@@ -114,7 +114,7 @@ internal sealed partial class RedisProcess(string host, int port, string folder,
 
         if (_ownsFolder)
         {
-            Directory.Delete(folder, recursive: true);
+            TemporaryFolders.Delete(folder);
         }
     }
 

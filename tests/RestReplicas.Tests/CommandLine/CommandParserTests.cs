@@ -62,7 +62,7 @@ public sealed class CommandParserTests
     [InlineData("key", "revoke")]
     [InlineData("serve -h", "Node__Name=n1")]
     public void Each_command_has_its_help(string line, string part) =>
-        Assert.Contains(part, Run(line.Split(' ')).Output, StringComparison.Ordinal);
+        Assert.Contains(part, Run(line.Split(' ')).Output.ReplaceLineEndings("\n"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("--Clustr:Name=drill", "Cluster")]

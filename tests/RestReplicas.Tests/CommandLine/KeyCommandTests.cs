@@ -47,7 +47,7 @@ public sealed class KeyCommandTests : IDisposable
         var notes = Enumerable.Range(0, 3).Select(_ => Run("create", "shop", "--scopes", "read", "--file", _file).Notes).ToList();
 
         Assert.Equal([false, false, true], notes.Select(note => note.Contains("the oldest key is revoked", StringComparison.Ordinal)));
-        Assert.Contains($"key revoke shop --previous --file {_file}", notes[1], StringComparison.Ordinal);
+        Assert.Contains($"key revoke shop --previous --file {ShellWord.Of(_file)}", notes[1], StringComparison.Ordinal);
     }
 
     /// <summary>Nodes read the members of an entry in any case.</summary>

@@ -8,7 +8,7 @@ namespace RestReplicas.Tests.Harness;
 /// </summary>
 internal static class NonUtcTimeZone
 {
-    public static readonly TimeSpan Offset = new(5, 45, 0);
+    private static readonly TimeSpan Offset = new(5, 45, 0);
 
     /// <summary>A file of its own (RFC 9636, version 1: one type of time, no changes), for machines that know no zones.</summary>
     private static readonly byte[] Zone =
@@ -19,6 +19,15 @@ internal static class NonUtcTimeZone
         0, 0, (byte)((int)Offset.TotalSeconds >> 8), (byte)(int)Offset.TotalSeconds, 0, 0,
         .. "FAR\0"u8,
     ];
+
+    /// <summary>Checks nothing on Windows, where .NET ignores <c>TZ</c> and the tests run in the machine's zone.</summary>
+    public static void AssertInstalled()
+    {
+        if (!CurrentSystem.IsWindows)
+        {
+            Assert.Equal(Offset, TimeZoneInfo.Local.BaseUtcOffset);
+        }
+    }
 
     [ModuleInitializer]
     internal static void Install()

@@ -12,7 +12,7 @@ public sealed class HeaderValueTests(WebNodeFixture fixture) : FolderTest, IClas
     [Fact]
     public async Task The_update_time_is_the_same_UTC_instant_in_lists_the_feed_and_Last_Modified()
     {
-        Assert.Equal(NonUtcTimeZone.Offset, TimeZoneInfo.Local.BaseUtcOffset);
+        NonUtcTimeZone.AssertInstalled();
         var before = DateTimeOffset.UtcNow.AddSeconds(-1);
         var position = (await Node.Put("/v1/times/x", "{}")).Is(201)["Replica-Position"];
         var after = DateTimeOffset.UtcNow.AddSeconds(1);

@@ -28,6 +28,11 @@ public sealed class ConnectErrorHandlerTests
         }));
 
         var error = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri($"http://{listener.LocalEndpoint}/"), cancelled));
-        Assert.Equal(HttpRequestError.ConnectionError, error.HttpRequestError);
+
+        // Windows still knows the remote address after a reset, so the request fails later, when it is sent.
+        if (!CurrentSystem.IsWindows)
+        {
+            Assert.Equal(HttpRequestError.ConnectionError, error.HttpRequestError);
+        }
     }
 }
