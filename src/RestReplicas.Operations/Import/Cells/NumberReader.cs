@@ -113,9 +113,9 @@ internal sealed partial class NumberReader(char sign) : CellReader
     private static int Format(double value, Span<byte> json)
     {
         int length;
-        if (value is > 1e-9 and < 1e28)
+        if (SpreadsheetNumber.IsInRange(value))
         {
-            ((decimal)value).TryFormat(json, out length, default, CultureInfo.InvariantCulture);
+            SpreadsheetNumber.Round(value).TryFormat(json, out length, default, CultureInfo.InvariantCulture);
         }
         else
         {

@@ -39,7 +39,10 @@ internal static partial class ExtendedJson
     private static string ToUuid(Match binary)
     {
         var base64 = binary.Groups["bytes"].Value.Replace(@"\/", "/", StringComparison.Ordinal);
-        return $"\"{new Guid(Convert.FromBase64String(base64), bigEndian: true)}\"";
+
+        // Decode the padding as data. From .NET 11 on, unused bits that are not zero would be an error.
+        var bytes = Convert.FromBase64String(base64.Replace('=', 'A'));
+        return $"\"{new Guid(bytes.AsSpan(0, 16), bigEndian: true)}\"";
     }
 
     /// <summary>Matches both versions of Extended JSON.</summary>

@@ -128,8 +128,8 @@ internal static partial class ExportedCell
             return false;
         }
 
-        var inCell = number.GetDouble();
-        return Math.Abs(inCell) is 0 or (> 1e-9 and < 1e15) && (decimal)inCell == exact;
+        var inCell = Math.Abs(number.GetDouble());
+        return inCell == 0 || (inCell < 1e15 && SpreadsheetNumber.IsInRange(inCell) && SpreadsheetNumber.Round(inCell) == Math.Abs(exact));
     }
 
     /// <summary>
