@@ -57,17 +57,20 @@ public static partial class Problems
         StatusCodes.Status431RequestHeaderFieldsTooLarge =>
             InvalidRequest(e.StatusCode, "There are more than 64 headers, or more than 32,768 bytes of them."),
         StatusCodes.Status505HttpVersionNotsupported => InvalidRequest(e.StatusCode, "This port takes HTTP/1.1 and HTTP/1.0."),
-        var status => InvalidRequest(status, e.Message.Split(':')[0] switch
-        {
-            // Kestrel does not say what is wrong there, so these texts name the usual causes.
-            "Invalid request target" or "Invalid request line" =>
-                "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
-                + "curl does that with -G: curl -G URL --data-urlencode 'city=Malmö'.",
-            "Invalid request header" =>
-                "A header cannot be read. It lacks a colon, or contains an invalid character, such as a line end read from a key file.",
-            _ => $"The request is not valid HTTP: {e.Message}",
-        }),
+        var status => InvalidRequest(status, $"The request is not valid HTTP: {e.Message}"),
     };
+
+    /// <summary>Kestrel does not say what is wrong with the line, so this names the usual causes.</summary>
+    public static Problem BrokenRequestLine() => InvalidRequest(
+        StatusCodes.Status400BadRequest,
+        "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
+        + "curl does that with -G: curl -G URL --data-urlencode 'city=Malmö'.");
+
+    /// <summary>Leaves out what Kestrel quotes after a colon, because that may be a key.</summary>
+    public static Problem BrokenHeaders(BadHttpRequestException e) => InvalidRequest(
+        StatusCodes.Status400BadRequest,
+        $"The headers are not valid: {e.Message.Split(':')[0].TrimEnd('.')}. "
+        + "A header needs a colon, and must not contain a line end, such as one read from a key file.");
 
     public static Problem InvalidDocument(ValidationError error) =>
         new("invalid-document", 400, "The body is not a document.", error.Detail) { Offset = error.Offset, Path = error.Path };

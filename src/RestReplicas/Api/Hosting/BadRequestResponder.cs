@@ -38,6 +38,18 @@ public sealed class BadRequestResponder(IServiceProvider services) : IObserver<K
     {
     }
 
+    /// <summary>Decides by how far Kestrel has come, because its messages differ between runtimes.</summary>
+    private static Problem Explain(BadHttpRequestException fault, HttpRequest request)
+    {
+        if (fault.StatusCode != StatusCodes.Status400BadRequest)
+        {
+            return Problems.Of(fault);
+        }
+
+        var hasFirstLine = !string.IsNullOrEmpty(request.Protocol);
+        return hasFirstLine ? Problems.BrokenHeaders(fault) : Problems.BrokenRequestLine();
+    }
+
     private void Respond(IFeatureCollection request, BadHttpRequestException fault)
     {
         // Kestrel has no stream for the body yet, so the body is written into the connection, after the headers.
@@ -45,7 +57,7 @@ public sealed class BadRequestResponder(IServiceProvider services) : IObserver<K
         var context = new DefaultHttpContext(new FeatureCollection(request)) { RequestServices = services, Response = { Body = body } };
         context.Response.Headers.Connection = "close";
         context.Response.Headers[ReplicaHeaders.NodeName] = services.GetRequiredService<Node>().Status.Name.Value;
-        _ = Problems.Of(fault).ExecuteAsync(context);
+        _ = Explain(fault, context.Request).ExecuteAsync(context);
         _ = request.GetRequiredFeature<IHttpResponseBodyFeature>().StartAsync();
         var content = HttpMethods.IsHead(context.Request.Method) ? [] : body.ToArray();
         _ = request.GetRequiredFeature<IConnectionTransportFeature>().Transport.Output.WriteAsync(content).AsTask();
