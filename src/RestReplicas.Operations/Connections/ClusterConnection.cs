@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Client;
 using RestReplicas.Operations.ClusterFolders;
@@ -76,6 +75,7 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     public HttpClient CreateClient(TimeSpan timeout, Uri? node = null)
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = RefusedCertificateException.ThrowIfInvalid;
         if (Authorities is not null)
         {
             var policy = new X509ChainPolicy
@@ -166,21 +166,21 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
                 when node.Scheme == Uri.UriSchemeHttp =>
                 $"{address} closes the connection. It may expect TLS: try https:// instead of http://.",
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                ExplainTlsFailure(address, error.InnerException, reason),
+                ExplainTlsFailure(address, RefusedCertificateException.FindIn(error), reason),
             _ => $"{address} cannot be reached: {reason}.",
         };
     }
 
-    private static string ExplainTlsFailure(string address, Exception? cause, string reason) => cause switch
+    private static string ExplainTlsFailure(string address, RefusedCertificateException? refusal, string reason) => refusal switch
     {
-        AuthenticationException when reason.Contains("NotTimeValid", StringComparison.Ordinal) =>
+        null => $"{address} does not speak TLS: try http:// instead of https://. ({reason}.)",
+        { IsOutOfDate: true } =>
             $"{address} has a certificate that has expired, or a clock is wrong. In a cluster's folder, 'cluster renew' makes new ones.",
-        AuthenticationException when reason.Contains("certificate chain", StringComparison.Ordinal) =>
+        { IsUntrusted: true } =>
             $"{address} has a certificate from an authority that is not trusted here. "
             + $"Name the file with that authority's certificate: --authority FILE, or {AuthorityVariable}.",
-        AuthenticationException when reason.Contains("NameMismatch", StringComparison.Ordinal) =>
-            $"{address} has a certificate for another name. Use the name in the certificate.",
-        _ => $"{address} does not speak TLS: try http:// instead of https://. ({reason}.)",
+        { IsForOtherName: true } => $"{address} has a certificate for another name. Use the name in the certificate.",
+        _ => $"{address} presents no certificate.",
     };
 
     /// <summary>Returns an environment variable, without the line end that a file from Windows leaves in it.</summary>

@@ -32,6 +32,7 @@ public sealed class SecureImportTests : ClusterTest
     private static async Task AssertConnectionErrorsGiveAdvice(Uri node, Uri plain, ClusterConnection connection)
     {
         Assert.Contains("--authority FILE", await Fault(node, connection with { Authorities = null }), StringComparison.Ordinal);
+        Assert.Contains("another name", await Fault(new($"https://[::ffff:127.0.0.1]:{node.Port}"), connection), StringComparison.Ordinal);
         Assert.Contains("try https://", await Fault(new($"http://{node.Authority}"), connection), StringComparison.Ordinal);
         Assert.Contains("try http://", await Fault(new($"https://{plain.Authority}"), connection), StringComparison.Ordinal);
         Assert.Contains("--key-file", await Fault(node, connection with { Key = "wrong" }), StringComparison.Ordinal);
