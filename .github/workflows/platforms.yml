@@ -12,11 +12,12 @@ defaults:
 
 jobs:
   readme:
-    name: ${{ matrix.system }}
+    name: ${{ matrix.system }}, SDK ${{ matrix.sdk }}
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, windows-latest]
+        sdk: [10, 11]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
@@ -24,9 +25,15 @@ jobs:
         with:
           fetch-depth: 0 # the version counts commits
 
+      # In a folder of its own, because the runners have the SDK 10, which global.json prefers.
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: ${{ matrix.sdk }}.0.x
+        env:
+          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
+
+      - name: Check that only this SDK is found
+        run: dotnet --version | grep '^${{ matrix.sdk }}\.'
 
       # First, because Windows cannot build while the cluster runs.
       - name: Run the tests
