@@ -25,7 +25,8 @@ public sealed partial class ReplicaCollection<T>
         var json = Format.Write(document, unknown);
         return Format.FindReadFailure(json.Span, _store.Options) is { } failure
             ? throw new InvalidOperationException(
-                $"The update would make the document '{id}' in '{Name}' unreadable. Nothing was changed. {failure.Message}", failure)
+                $"The update would make the document '{id}' in '{Name}' unreadable. Nothing was changed. {failure.Message}",
+                RefusedValueException.Unwrap(failure))
             : json;
     }
 

@@ -1,3 +1,5 @@
+using RestReplicas.Client.Reading;
+
 namespace RestReplicas.Client;
 
 /// <summary>
@@ -12,7 +14,7 @@ public sealed class UnreadableDocumentException : JsonException
             (cause as JsonException)?.Path,
             (cause as JsonException)?.LineNumber,
             (cause as JsonException)?.BytePositionInLine,
-            cause)
+            RefusedValueException.Unwrap(cause))
     {
         Collection = collection;
         Id = id;

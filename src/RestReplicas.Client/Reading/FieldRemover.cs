@@ -15,14 +15,14 @@ internal static class FieldRemover
 
     /// <summary>Like <see cref="Without"/>, but only for properties without a public setter.</summary>
     public static byte[] WithoutPrivate(ISet<string> properties, ReadOnlySpan<byte> json, ReadType type) =>
-        Rewrite(json, type, (property, _) => MayBeLeftOut(property) && property.IsIn(properties));
+        Rewrite(json, type, (property, _) => property.MayBeLeftOut && property.IsIn(properties));
 
     /// <summary>Removes the innermost values without a public setter that no data could make readable.</summary>
     /// <param name="failures">Receives their properties, each with the reason.</param>
     public static byte[] WithoutUncreatable(ReadOnlySpan<byte> json, ReadType type, Dictionary<ReadProperty, Exception> failures) =>
         Rewrite(json, type, (property, value) =>
         {
-            if (!MayBeLeftOut(property) || FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), property) is not { } failure)
+            if (!property.MayBeLeftOut || FindUncreatable(JsonText.Parse(Encoding.UTF8.GetBytes(value)), property) is not { } failure)
             {
                 return false;
             }
@@ -30,8 +30,6 @@ internal static class FieldRemover
             failures[property] = failure;
             return true;
         });
-
-    private static bool MayBeLeftOut(ReadProperty property) => property is { HasPublicSetter: false, IsSet: true };
 
     private static byte[] Rewrite(ReadOnlySpan<byte> json, ReadType type, Removes removes) =>
         Encoding.UTF8.GetBytes(Rewrite(JsonText.Parse(json), type, removes));

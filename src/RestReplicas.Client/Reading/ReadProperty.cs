@@ -56,6 +56,9 @@ internal sealed class ReadProperty
     /// <summary>Whether it is set after the object's creation, so that the object can exist without the stored value.</summary>
     public bool IsSet { get; }
 
+    /// <summary>Whether a read can omit the stored value even without <see cref="ReplicaStoreOptions.PreserveStoredValues"/>.</summary>
+    public bool MayBeLeftOut => IsSet && !HasPublicSetter;
+
     /// <summary>Whether the serializer fills the property's initial value, so that it need not create one.</summary>
     public bool IsPopulated { get; }
 

@@ -27,7 +27,7 @@ internal static class TypedRead
             if (!TryRead(json, contract, out value))
             {
                 json = FieldRemover.WithoutPrivate(discarded, json, ReadType.Of(contract));
-                value = WholeNumbers.Deserialize(json, contract)!; // throws if other data does not fit
+                value = ReadOrThrow(json, contract);
             }
         }
 
@@ -65,6 +65,24 @@ internal static class TypedRead
         {
             value = null;
             return false;
+        }
+    }
+
+    /// <summary>Throws if the data does not fit. The serializer adds the value's path to only two types of exception.</summary>
+    private static object ReadOrThrow(ReadOnlySpan<byte> json, JsonTypeInfo contract)
+    {
+        try
+        {
+            return WholeNumbers.Deserialize(json, contract)!;
+        }
+        catch (Exception error) when (error is not (JsonException or NotSupportedException or OutOfMemoryException))
+        {
+            if (RefusedValues.Find(error, json, ReadType.Of(contract)) is { } refusal)
+            {
+                throw refusal;
+            }
+
+            throw;
         }
     }
 
