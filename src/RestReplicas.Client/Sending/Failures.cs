@@ -48,7 +48,7 @@ internal sealed class Failures(Request request)
         }
         else
         {
-            Record(node, "unreachable", $"closed the connection or cannot be reached ({(error.InnerException ?? error).Message})");
+            Record(node, "unreachable", $"closed the connection or cannot be reached ({error.GetBaseException().Message})");
         }
     }
 

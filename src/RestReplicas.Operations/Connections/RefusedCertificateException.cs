@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace RestReplicas.Operations.Connections;
 
-/// <summary>Says in fields why a server's certificate is refused. .NET says so only in a message, and not on every runtime.</summary>
+/// <summary>Says in fields why a server's certificate is refused. .NET says so only in a message, which differs between runtimes.</summary>
 internal sealed class RefusedCertificateException(SslPolicyErrors errors, X509ChainStatusFlags chain)
     : AuthenticationException($"The certificate is not valid: {errors}, {chain}.")
 {

@@ -32,7 +32,7 @@ public sealed partial class PeerClient
         }
         catch (HttpRequestException e) when (e.InnerException is AuthenticationException untrusted)
         {
-            UpdatePeerState(link, PeerState.Untrusted, untrusted.Message);
+            UpdatePeerState(link, PeerState.Untrusted, untrusted.GetBaseException().Message); // .NET 11 wraps the reason
         }
         catch (WireFormatException e)
         {
