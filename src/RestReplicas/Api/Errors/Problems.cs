@@ -66,11 +66,11 @@ public static partial class Problems
         "The first line of the request cannot be read. Spaces and letters such as ö must be percent-encoded (%C3%B6, %20). "
         + "curl does that with -G: curl -G URL --data-urlencode 'city=Malmö'.");
 
-    /// <summary>Leaves out what Kestrel quotes after a colon, because that may be a key.</summary>
+    /// <summary>Kestrel names a wrong header, but not one that it cannot read.</summary>
     public static Problem BrokenHeaders(BadHttpRequestException e) => InvalidRequest(
         StatusCodes.Status400BadRequest,
-        $"The headers are not valid: {e.Message.Split(':')[0].TrimEnd('.')}. "
-        + "A header needs a colon, and must not contain a line end, such as one read from a key file.");
+        $"The request is not valid HTTP: {e.Message.TrimEnd('.')}. If that names no particular header, one lacks a colon, or contains "
+        + "an invalid character, such as a line end read from a key file.");
 
     public static Problem InvalidDocument(ValidationError error) =>
         new("invalid-document", 400, "The body is not a document.", error.Detail) { Offset = error.Offset, Path = error.Path };
