@@ -18,6 +18,9 @@ internal sealed class MetricFamily
     private static readonly double[] Bounds =
         [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, double.PositiveInfinity];
 
+    /// <summary>Counters in .NET 10, and gauges from .NET 11 on. Their names must not change with the runtime.</summary>
+    private static readonly string[] FormerCounters = ["dotnet.thread_pool.thread.count", "dotnet.thread_pool.queue.length"];
+
     /// <summary>The series by their labels, which are in Prometheus' format without the braces.</summary>
     private readonly Dictionary<string, Series> _series = [];
     private readonly Instrument _instrument;
@@ -28,6 +31,7 @@ internal sealed class MetricFamily
         _instrument = instrument;
         _type = instrument.GetType().Name switch
         {
+            _ when FormerCounters.Contains(instrument.Name) => "counter",
             var kind when kind.StartsWith("Histogram", StringComparison.Ordinal) => "histogram",
             var kind when kind.Contains("UpDown", StringComparison.Ordinal) || kind.Contains("Gauge", StringComparison.Ordinal) => "gauge",
             _ => "counter",
