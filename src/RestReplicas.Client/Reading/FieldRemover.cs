@@ -40,6 +40,10 @@ internal static class FieldRemover
         {
             case (JsonValueKind.Array, JsonTypeInfoKind.Enumerable):
                 return $"[{string.Join(',', json.EnumerateArray().Select(element => Rewrite(element, type!.Items, removes)))}]";
+            case (JsonValueKind.Object, JsonTypeInfoKind.Enumerable): // with preserved references, the array is in $values
+                return Write(
+                    from field in json.EnumerateObject()
+                    select (field.Name, Rewrite(field.Value, field.NameEquals("$values") ? type : null, removes)));
             case (JsonValueKind.Object, JsonTypeInfoKind.Dictionary):
                 return Write(json.EnumerateObject().Select(entry => (entry.Name, Rewrite(entry.Value, type!.Items, removes))));
             case (JsonValueKind.Object, JsonTypeInfoKind.Object):

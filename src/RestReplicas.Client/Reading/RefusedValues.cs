@@ -15,7 +15,7 @@ internal static class RefusedValues
     {
         var path = new List<Part>();
         var parts = PartsOf(JsonText.Parse(json), type);
-        while (parts.FirstOrDefault(part => Throws(part, failure)) is { } failing)
+        while (parts.FirstOrDefault(part => !part.IsNullStruct && Throws(part, failure)) is { } failing)
         {
             path.Add(failing);
             parts = PartsOf(failing.Json, failing.Type);
@@ -72,6 +72,9 @@ internal static class RefusedValues
     /// <param name="Property">Null for an element or an entry.</param>
     private sealed record Part(string Name, JsonElement Json, ReadType? Type, ReadProperty? Property = null)
     {
+        /// <summary>The serializer passes no null to the converter of a nullable struct, but <see cref="Read"/> would.</summary>
+        public bool IsNullStruct => Json.ValueKind == JsonValueKind.Null && (Property?.Member.ValueType ?? Type!.Contract.Type).IsValueType;
+
         public object? Read() => Property is null
             ? WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(Json.GetRawText()), Type!.Contract)
             : Property.Member.Read(Json.GetRawText());

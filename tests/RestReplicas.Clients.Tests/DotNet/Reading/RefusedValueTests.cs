@@ -136,6 +136,19 @@ public sealed partial class RefusedValueTests(ServedCluster cluster) : OlderDocu
         using var store = new ReplicaStore(options);
 
         Assert.Contains("Member.Mail at 'members.0.mail'", (await Refusal(store.Collection<Club>(Name))).Message, StringComparison.Ordinal);
+
+        var lenient = new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit, DiscardedProperties = { "Member.Mail" } };
+        lenient.SerializerOptions.ReferenceHandler = ReferenceHandler.Preserve;
+        using var discarding = new ReplicaStore(lenient);
+        Assert.Single((await Get(discarding.Collection<Club>(Name))).Members);
+    }
+
+    [Fact]
+    public async Task The_null_of_a_nullable_struct_is_not_blamed()
+    {
+        await Put("0", """{"spare":null,"main":"bad"}""");
+
+        Assert.Contains("Door.Main at 'main'", (await Refusal(Store.Collection<Door>(Name))).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -333,6 +346,24 @@ public sealed partial class RefusedValueTests(ServedCluster cluster) : OlderDocu
         public static int Instances { get; private set; }
 
         public int Serial { get; private set; }
+    }
+
+    private sealed class Door
+    {
+        public Code? Spare { get; private set; }
+
+        public Code Main { get; private set; }
+    }
+
+    [JsonConverter(typeof(CodeText))]
+    private readonly record struct Code;
+
+    private sealed class CodeText : JsonConverter<Code>
+    {
+        public override Code Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.GetString() == "good" ? default : throw new ArgumentException("no code");
+
+        public override void Write(Utf8JsonWriter writer, Code value, JsonSerializerOptions options) => writer.WriteStringValue("good");
     }
 
     private sealed class MoneyText : JsonConverter<Money>
