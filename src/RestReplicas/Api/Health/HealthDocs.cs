@@ -34,10 +34,12 @@ public static class HealthDocs
         Problems = Unfit,
     };
 
+    /// <summary>Lists no <c>maxStaleness</c>, because a new parameter would change the method of generated clients.</summary>
     public static readonly RouteDocs Joined = new(
         "checkJoined",
         "The node is ready, and does not wait for its vote",
-        "Passes if the node is ready, unless it replaces a voter's disk and does not vote yet. Wait for it before you stop the next node.")
+        "Passes if the node is ready, unless it replaces a voter's disk and does not vote yet. Wait for it before you stop the next node. "
+        + "With ?maxStaleness=10000, it also fails if the state may be staler than so many milliseconds.")
     {
         Responses = Ok,
         Problems = Unfit,

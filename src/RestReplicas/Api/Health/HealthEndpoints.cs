@@ -19,8 +19,8 @@ public static class HealthEndpoints
             .WithMetadata(HealthDocs.Live, new NoParameters());
         health.MapMethods("/ready", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => Unready(node, bound)))
             .WithMetadata(HealthDocs.Ready);
-        health.MapMethods("/joined", Methods, (HttpContext context, Node node) => Answer(context, NotJoined(node)))
-            .WithMetadata(HealthDocs.Joined, new NoParameters());
+        health.MapMethods("/joined", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => NotJoined(node, bound)))
+            .WithMetadata(HealthDocs.Joined);
         health.MapMethods(
             "/leader",
             Methods,
@@ -50,10 +50,10 @@ public static class HealthEndpoints
 
     private static string? Unready(Node node, TimeSpan? bound) => node.Status.WhyNotReady(node.Now, bound);
 
-    private static string? NotJoined(Node node)
+    private static string? NotJoined(Node node, TimeSpan? bound)
     {
         var status = node.Status;
-        return status.WhyNotReady(node.Now)
+        return status.WhyNotReady(node.Now, bound)
             ?? (node.AwaitsVote(status) ? "This node has a new disk, and does not vote yet. Do not stop another voter." : null);
     }
 

@@ -65,6 +65,21 @@ public sealed class HealthTests
         Assert.True(status.View.Configuration!.Names(status.Name, status.Disk));
     }
 
+    [Fact]
+    public async Task A_node_that_has_lost_the_others_has_joined_only_without_a_bound()
+    {
+        await using var cluster = await WebCluster.Start(3);
+        var follower = await cluster.Follower();
+        await Passes(follower, "joined?maxStaleness=1000");
+
+        await Task.WhenAll(cluster.Nodes.Where(node => node != follower).Select(node => node.Name).ToList().Select(cluster.Kill));
+
+        await Eventually.Holds(async () => (await follower.Get("/health/joined?maxStaleness=1000")).Status == 503);
+        (await follower.Get("/health/joined?maxStaleness=600000")).Is(200);
+        (await follower.Get("/health/joined")).Is(200);
+        (await follower.Get("/health/joined?maxStaleness=soon")).Is(400);
+    }
+
     private static Task Passes(WebNode node, string check) =>
         Eventually.Holds(async () => (await node.Get($"/health/{check}")).Status == 200);
 

@@ -57,7 +57,10 @@ public class OpenApiWholeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         var routes = fixture.Node.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().ToList();
         var shown = routes.Where(route => route.Metadata.GetMetadata<IExcludeFromDescriptionMetadata>() is null).ToList();
 
-        Assert.All(shown, route => Assert.Equal( // or the route would take any
+        // The parameter of /health/joined is only described, because it would change the method of generated clients.
+        var joined = shown.Single(route => route.RoutePattern.RawText == "/health/joined");
+        Assert.Empty(joined.Metadata.GetRequiredMetadata<RouteDocs>().Parameters);
+        Assert.All(shown.Except([joined]), route => Assert.Equal( // or the route would take any
             route.Metadata.GetMetadata<NoParameters>() is null, route.Metadata.GetRequiredMetadata<RouteDocs>().Parameters.Any(parameter => parameter.In == "query")));
 
         // Skip routes without a method: they only respond with 405 to the methods that no other route takes.
