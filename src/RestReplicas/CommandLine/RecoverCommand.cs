@@ -89,10 +89,12 @@ internal static class RecoverCommand
         directory.Begin();
         var options = new RecoveryOptions(arguments.Cluster.Name, arguments.Name)
         {
-            Approve = voters.RefuseUnknown,
+            Approve = voters.Approve,
             ExpectsOtherVoters = !arguments.IsCopy,
         };
-        return await new Restorer(arguments).Restore(directory, options);
+        var restored = await new Restorer(arguments).Restore(directory, options);
+        PrintWarning(voters);
+        return restored;
     }
 
     /// <summary>Prints the plan before it looks at the nodes and the directory, so that it is of use while the cluster runs.</summary>
@@ -106,7 +108,8 @@ internal static class RecoverCommand
 
         var voters = new VoterCheck(arguments, invocation);
         await voters.RefuseResponding();
-        voters.RefuseUnknown(inForce);
+        voters.Approve(inForce);
+        PrintWarning(voters);
         if (disk is null && (!arguments.Backups.IsGuarded || HasCluster(arguments.Data)))
         {
             DataDirectory.RefuseData(Path.GetFullPath(arguments.Data));
@@ -125,6 +128,14 @@ internal static class RecoverCommand
         }
 
         Console.WriteLine(plan.Missing is { } missing ? $"The plan is incomplete. {missing.TrimEnd()}" : "The plan is complete.");
+    }
+
+    private static void PrintWarning(VoterCheck voters)
+    {
+        if (voters.Warning is { } warning)
+        {
+            Console.Error.WriteLine(warning);
+        }
     }
 
     private static bool HasCluster(string data)

@@ -175,6 +175,21 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         Assert.Contains($"restored from  {restored.Data.From} at {restored.Data.Last}", clusters[1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, "--name", "job-x7")]
+    [InlineData(true, "--name", "job-x7", "--dry-run")]
+    [InlineData(false, "--name", "n1")]
+    [InlineData(false, "--name", "job-x7", "--Cluster:Voters:job-x7=http://127.0.0.1:1")]
+    [InlineData(false, "--name", "job-x7", "--of", "restreplicas", "--Cluster:Name=drill")]
+    public async Task Recover_warns_of_a_name_that_neither_the_settings_nor_the_backup_know(bool warns, params string[] options)
+    {
+        var settings = await LocationWithLog();
+
+        var output = await Cli.Output([.. Server, "recover", .. Arguments(settings, [.. options, "--force"])]);
+
+        Assert.Equal(warns, output.Contains($"Warning: {options[1]} is neither in Cluster:Voters nor", StringComparison.Ordinal));
+    }
+
     /// <returns>Whether the backup has the document.</returns>
     private static bool ChangeAmount(string backup)
     {

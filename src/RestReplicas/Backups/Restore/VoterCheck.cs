@@ -16,6 +16,9 @@ internal sealed class VoterCheck(RestoreArguments arguments, Invocation invocati
 
     private bool IsSkipped => arguments.Force || arguments.IsCopy;
 
+    /// <summary>The result of <see cref="Approve"/> if nobody seems to know the node's name; otherwise null.</summary>
+    public string? Warning { get; private set; }
+
     /// <summary>Refuses if the address of a voter accepts a connection, unless that voter only waits for a cluster.</summary>
     public async Task RefuseResponding()
     {
@@ -30,8 +33,20 @@ internal sealed class VoterCheck(RestoreArguments arguments, Invocation invocati
         }
     }
 
+    /// <summary>Checks the settings against the voters in force.</summary>
+    public void Approve(IReadOnlyList<Voter> voters)
+    {
+        RefuseUnknown(voters);
+        var name = arguments.Name;
+        var isKnown = arguments.Cluster.Voters.ContainsKey(name.Value) || voters.Any(voter => voter.Name == name);
+        Warning = isKnown || arguments.IsCopy
+            ? null
+            : $"Warning: {name} is neither in Cluster:Voters nor a voter of the restored data, so the other nodes will not find it. "
+                + "To use this name, add it to Cluster:Voters of all nodes. For another name, recover into an empty directory with --name.";
+    }
+
     /// <summary>Refuses if the address of a voter in force is unknown.</summary>
-    public void RefuseUnknown(IReadOnlyList<Voter> voters)
+    private void RefuseUnknown(IReadOnlyList<Voter> voters)
     {
         var unknown = voters
             .Select(voter => voter.Name.Value)
