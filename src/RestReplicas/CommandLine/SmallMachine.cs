@@ -15,6 +15,7 @@ internal static class SmallMachine
     /// </summary>
     private static readonly Dictionary<string, string> QuotaSettings = new()
     {
+        ["DOTNET_PROCESSOR_COUNT"] = "1", // .NET does not see the quota of a parent group
         ["DOTNET_TC_CallCounting"] = "0",
         ["DOTNET_TieredPGO"] = "0",
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
@@ -23,7 +24,7 @@ internal static class SmallMachine
     /// <summary>Must be called first, because it may restart the program.</summary>
     public static void Adapt()
     {
-        if (Environment.ProcessorCount > 1)
+        if (Environment.ProcessorCount > 1 && !ProcessorQuota.IsFractional)
         {
             return;
         }

@@ -2,12 +2,12 @@ namespace RestReplicas.Platform;
 
 /// <summary>
 /// Reads the quota of processor time from Linux's control groups. <see cref="Environment.ProcessorCount"/> does not tell it, because .NET
-/// rounds a quota up to a whole processor.
+/// rounds a quota up to a whole processor, and ignores that of a parent group.
 /// </summary>
 internal static class ProcessorQuota
 {
     /// <summary>Whether this process may use less than one processor.</summary>
-    public static bool IsFractional { get; } = CurrentSystem.IsLinux && Environment.ProcessorCount == 1 && Read("/") < 1;
+    public static bool IsFractional { get; } = CurrentSystem.IsLinux && Read("/") < 1;
 
     /// <summary>Returns the smallest quota of this process's group and of those above it, in processors; null if there is none.</summary>
     /// <param name="root">The root of the file system.</param>
