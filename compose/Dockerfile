@@ -23,11 +23,12 @@ COPY global.json .gi[t] .git/
 ARG VERSION
 RUN dotnet publish src/RestReplicas.Local --no-restore --output /app $TARGET ${VERSION:+-p:Version=$VERSION}
 # The server's own entry point gets the tool's list of libraries and its runtime settings.
+# The commands are scripts for bash, because sh drops variables with a hyphen, such as Cluster__Voters__restreplicas-0.
 RUN cp /app/RestReplicas.Local.deps.json /app/RestReplicas.deps.json \
     && cp /app/RestReplicas.Local.runtimeconfig.json /app/RestReplicas.runtimeconfig.json \
     && mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
-    && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
-    && printf '#!/bin/sh\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \
+    && printf '#!/bin/bash\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
+    && printf '#!/bin/bash\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \
     && cp compose/check-health.sh /commands/restreplicas-health \
     && chmod 755 /commands/* /app/RestReplicas
 
