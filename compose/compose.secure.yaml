@@ -27,7 +27,7 @@ x-replica: &replica
     test: restreplicas-health "$$Node__PublicListen"
     interval: 5s
     timeout: 5s
-    start_period: 2m
+    start_period: 1h # a new node may fetch data for so long, and `up --wait` gives up afterwards
   # The data is not in /data, where compose.yaml mounts its volumes: docker-compose 1 would reuse the volumes of the containers that it replaces.
   tmpfs: /data
 

@@ -28,7 +28,7 @@ x-replica: &replica
     test: restreplicas-health "$$Node__PublicListen"
     interval: 5s
     timeout: 5s
-    start_period: 2m
+    start_period: 1h # a new node may fetch data for so long, and `up --wait` gives up afterwards
   secrets:
     - cluster_secret
 
