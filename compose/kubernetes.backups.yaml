@@ -1,4 +1,4 @@
-# Backups in an S3 bucket for kubernetes.yaml, whose pods read these settings when they start: docs/operate/containers.md.
+# Backups in an S3 bucket for kubernetes.yaml, whose pods read these settings when they start: docs/operate/kubernetes.md.
 # Fill in the bucket, its endpoint and region, and the id of the access key. The two files come from the secret "restreplicas".
 
 apiVersion: v1

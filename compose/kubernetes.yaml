@@ -1,4 +1,5 @@
-# Three replicas in Kubernetes, the Redis for their lease, and one address for clients: docs/operate/containers.md.
+# Three replicas in Kubernetes, the Redis for their lease, and one address for clients: docs/operate/kubernetes.md.
+# By itself, this file is for trials. For production, kustomization.yaml builds on it.
 
 apiVersion: v1
 kind: Service
@@ -39,7 +40,7 @@ metadata:
 spec:
   serviceName: restreplicas
   replicas: 3
-  # The first start needs all replicas at the same time. Begin an upgrade only while all are ready: docs/operate/containers.md.
+  # The first start needs all replicas at the same time. Begin an upgrade only while all are ready: docs/operate/kubernetes.md.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: restreplicas }
@@ -153,6 +154,12 @@ spec:
         - name: redis
           image: redis:7-alpine
           args: ["redis-server", "--save", "", "--appendonly", "no"]
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 999 # the image's user redis
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
           resources:
             requests: { cpu: 50m, memory: 32Mi }
           ports:
