@@ -19,10 +19,10 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<bool> ConvertFirstMatches(SingleUpdate update, CancellationToken cancelled)
     {
         var matches = await FindMatches(update.Query, ConvertedMatches, cancelled).ConfigureAwait(false);
-        var convertible = update.Forms.Convertible;
+        var convertible = update.Legacy.Convertible;
         if (matches.Where(match => match.MayMeet(convertible)).Select(match => match.Id).ToList() is [_, ..] ids)
         {
-            await ConvertAll(update.Query.WithPredicate(FieldTest.HasId(ids)), update.Forms.Steps, cancelled).ConfigureAwait(false);
+            await ConvertAll(update.Query.WithPredicate(FieldTest.HasId(ids)), update.Legacy.Steps, cancelled).ConfigureAwait(false);
         }
 
         return matches.Count > 0;
@@ -33,7 +33,7 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<string?> ConvertVersion(SingleUpdate update, string key, CancellationToken cancelled)
     {
         var match = await FindFirstMatch(update, cancelled).ConfigureAwait(false);
-        if (match is not null && match.Version == update.IfVersion && !match.MayMeet(update.Forms.Convertible))
+        if (match is not null && match.Version == update.IfVersion && !match.MayMeet(update.Legacy.Convertible))
         {
             return null;
         }
@@ -41,7 +41,8 @@ public sealed partial class ReplicaCollection<T>
         try
         {
             var ownKey = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{PathOf(update.Id!)} {key}")));
-            return await Patch(new PatchAttempt(update.Id!, update.Forms.Steps, update.IfVersion), ownKey, cancelled).ConfigureAwait(false);
+            var attempt = new PatchAttempt(update.Id!, update.Legacy.Steps, update.IfVersion);
+            return await Patch(attempt, ownKey, cancelled).ConfigureAwait(false);
         }
         catch (ReplicaStoreException refusal) when (refusal is { Outcome: WriteOutcome.NotApplied, StatusCode: not null })
         {
@@ -53,8 +54,8 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<string?> FindObstacle(SingleUpdate update, StoredMatch match, CancellationToken cancelled)
     {
         var unconverted = new Obstacle(
-            update.Forms.Convertible, "has an earlier form that could not be converted. Write it again with UpdateAsync(id, d => d).");
-        foreach (var obstacle in update.Forms.Obstacles.Append(unconverted).Where(obstacle => match.MayMeet(obstacle.Documents)))
+            update.Legacy.Convertible, "has an earlier form that could not be converted. Write it again with UpdateAsync(id, d => d).");
+        foreach (var obstacle in update.Legacy.Obstacles.Append(unconverted).Where(obstacle => match.MayMeet(obstacle.Documents)))
         {
             var unfit = update.Query.Where(Condition.And(FieldTest.HasId(match.Id), obstacle.Documents));
             if (await FindId(unfit, cancelled).ConfigureAwait(false) is not null)
@@ -81,7 +82,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<bool> PrepareSearch(SingleUpdate update, CancellationToken cancelled)
     {
         var first = await FindFirstMatch(update, cancelled).ConfigureAwait(false);
-        if (first is not null && first.MayMeet(update.Forms.Convertible))
+        if (first is not null && first.MayMeet(update.Legacy.Convertible))
         {
             await ConvertFirstMatches(update, cancelled).ConfigureAwait(false);
         }

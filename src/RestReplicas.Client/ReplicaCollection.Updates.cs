@@ -47,7 +47,7 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<Document<T>?> ModifyFirst(QueryParts query, SingleUpdate update, string? key, CancellationToken cancelled)
     {
         await CheckUndecided(query, cancelled).ConfigureAwait(false);
-        if (!update.IsSearch || update.Forms.Unfit.IsFalse)
+        if (!update.IsSearch || update.Legacy.Unfit.IsFalse)
         {
             return await TryModify(update, key, cancelled).ConfigureAwait(false);
         }
@@ -71,17 +71,17 @@ public sealed partial class ReplicaCollection<T>
             return new(Patched: 0, Unfit: 0);
         }
 
-        var forms = new EarlierForms(update, compared: []);
-        var unfit = query.Where(forms.Unfit) with { Consistency = ReadConsistency.Linearizable };
+        var legacy = new LegacyValues(update, compared: []);
+        var unfit = query.Where(legacy.Unfit) with { Consistency = ReadConsistency.Linearizable };
         var skipped = 0L;
         if (!unfit.IsEmpty && await FindId(unfit, cancelled).ConfigureAwait(false) is not null)
         {
-            await ConvertAll(query, forms.Steps, cancelled).ConfigureAwait(false);
+            await ConvertAll(query, legacy.Steps, cancelled).ConfigureAwait(false);
             skipped = await new ReplicaQuery<T>(this, unfit).CountAsync(cancelled).ConfigureAwait(false);
         }
 
         var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
-        var fit = query.Where(Condition.Not(forms.Unfit));
+        var fit = query.Where(Condition.Not(legacy.Unfit));
         var result = await ChangeAll(request, fit, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
         return new(result.Patched, result.Unfit + skipped) { Request = result.Request };
     }

@@ -20,7 +20,7 @@ internal sealed record ElementUpdate(Condition Match, TypedUpdate Changes)
             throw Unsupported.Because(source, "An element needs a change, other than Rename, SetOnInsert, ExpireAfter and ModifyElements.");
         }
 
-        var unfit = And(Match, Or(Not(Match), new EarlierForms(Changes, compared: []).Unfit));
+        var unfit = And(Match, Or(Not(Match), new LegacyValues(Changes, compared: []).Unfit));
         var documents = Matches.Possible(new AnyElement(list.Path, unfit));
         return new UpdateOperation(UpdateOperator.InElements, list, "") { Elements = this, Undecided = documents };
 

@@ -11,7 +11,7 @@ internal sealed record SingleUpdate
         Query = query.WithPredicate(query.Filter) with { Consistency = ReadConsistency.Linearizable };
         Changes = changes;
         Upsert = isUpsert ? new(query, changes) : null;
-        Forms = new(changes, Upsert?.Compared ?? []);
+        Legacy = new(changes, Upsert?.Compared ?? []);
     }
 
     /// <summary>Finds the document, in any stored form.</summary>
@@ -22,7 +22,7 @@ internal sealed record SingleUpdate
     /// <summary>Null if the document must exist.</summary>
     public Upsert? Upsert { get; }
 
-    public EarlierForms Forms { get; }
+    public LegacyValues Legacy { get; }
 
     public string? Id { get; private init; }
 

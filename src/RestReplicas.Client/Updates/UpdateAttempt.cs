@@ -33,7 +33,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
 
     private Stage StageAfterMiss => _stage switch
     {
-        Stage.AsAsked when !update.Forms.Convertible.IsFalse => Stage.AfterConversion,
+        Stage.AsAsked when !update.Legacy.Convertible.IsFalse => Stage.AfterConversion,
         Stage.Update => Stage.Create,
         Stage.Create => Stage.UpdateAgain,
         Stage.UpdateAgain => Stage.CreateAgain,
@@ -86,7 +86,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
     private void WriteUpdate(Utf8JsonWriter json, Condition condition)
     {
         update.Changes.Write(json, Upsert?.Fields ?? []);
-        var filter = And(update.Upsert?.Filter ?? update.Query.Filter, condition, And(Upsert?.Seeds ?? []), Not(update.Forms.Unfit));
+        var filter = And(update.Upsert?.Filter ?? update.Query.Filter, condition, And(Upsert?.Seeds ?? []), Not(update.Legacy.Unfit));
         json.WritePropertyName("where");
         json.WriteRawValue(WhereJson.Write(filter), skipInputValidation: true);
         if (Upsert is not null)

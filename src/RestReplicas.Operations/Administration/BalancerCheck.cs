@@ -32,7 +32,7 @@ internal static class BalancerCheck
     /// <summary>Warns before the balancer's certificate expires. No node sees that certificate, so no node can warn.</summary>
     private static async Task<CheckResult?> CheckCertificate(string url, CancellationToken stop)
     {
-        if (await ServerCertificate.ReadValidity(new Uri(url), stop) is not var (start, end))
+        if (await CertificateProbe.ReadValidity(new Uri(url), stop) is not var (start, end))
         {
             var detail = $"The balancer does not answer at {url}, so its certificate was not checked.";
             return FolderCheck.Folder.Result(CheckStates.Unknown, detail);

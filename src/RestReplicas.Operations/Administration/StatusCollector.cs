@@ -94,7 +94,7 @@ internal sealed class StatusCollector(ClusterApi api)
     {
         var described = api.Folder?.Description.Nodes.GetValueOrDefault(node.Name);
         var url = node.PublicUri ?? (described is null ? null : new Uri(described.Endpoint.PublicUrl));
-        var end = url?.Scheme == Uri.UriSchemeHttps ? (await ServerCertificate.ReadValidity(url, stop))?.End : null;
+        var end = url?.Scheme == Uri.UriSchemeHttps ? (await CertificateProbe.ReadValidity(url, stop))?.End : null;
         return new StatusRow(node.Name, url?.GetLeftPart(UriPartial.Authority), RoleOf(state, node), node.LagEntries, node.Version, end)
         {
             SilentMs = node.SilentMs,

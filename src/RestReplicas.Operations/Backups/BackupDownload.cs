@@ -35,7 +35,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         {
             throw new UserErrorException($"{ClusterConnection.Explain(node, error)} No file was written.");
         }
-        catch (UnsyncedNameException error)
+        catch (DirectorySyncException error)
         {
             throw new UserErrorException(error.Message);
         }

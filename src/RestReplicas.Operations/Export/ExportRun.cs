@@ -35,7 +35,7 @@ internal sealed class ExportRun(
             throw new UserErrorException(
                 $"The documents cannot be stored in a temporary file: {error.Message} Set TMPDIR to a folder with more space.");
         }
-        catch (UnsyncedNameException error)
+        catch (DirectorySyncException error)
         {
             throw new UserErrorException(error.Message);
         }

@@ -59,7 +59,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         text = text.TrimStart(" T,");
         if (text.IsEmpty)
         {
-            return Write(day.Date, json, suffix: null) with { Doubts = day.Doubts };
+            return Write(day.Date, json, suffix: null) with { Caveats = day.Caveats };
         }
 
         if (ClockTime.Read(text.ToString()) is not { } time)
@@ -68,7 +68,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         }
 
         var ticks = day.Date.Ticks + time.Time.Ticks;
-        return ticks is >= 0 and < MaxTicks ? Write(new DateTime(ticks), json, time.Suffix) with { Doubts = day.Doubts } : default;
+        return ticks is >= 0 and < MaxTicks ? Write(new DateTime(ticks), json, time.Suffix) with { Caveats = day.Caveats } : default;
     }
 
     /// <param name="months">For each month, its names with spaces between them.</param>
@@ -109,7 +109,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         return new(length + 1 + Encoding.ASCII.GetBytes(suffix + '"', json[(length + 1)..]));
     }
 
-    private (DateTime Date, Doubts Doubts)? ReadDay(ref ReadOnlySpan<char> text)
+    private (DateTime Date, Caveats Caveats)? ReadDay(ref ReadOnlySpan<char> text)
     {
         var a = Part.Take(ref text);
         var b = Part.Take(ref text);
@@ -137,7 +137,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         return isDayFirst ? Create(year: c, month: b, day: a) : Create(year: c, month: a, day: b);
     }
 
-    private static (DateTime Date, Doubts Doubts)? Create(Part year, Part month, Part day)
+    private static (DateTime Date, Caveats Caveats)? Create(Part year, Part month, Part day)
     {
         if (year.Digits is not (2 or 4) || month.Digits > 2 || day.Digits is not (1 or 2))
         {
@@ -151,7 +151,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
             return null;
         }
 
-        return (new DateTime(full, month.Value, day.Value), year.Digits == 2 ? Doubts.ShortYear : Doubts.None);
+        return (new DateTime(full, month.Value, day.Value), year.Digits == 2 ? Caveats.ShortYear : Caveats.None);
     }
 
     /// <summary>A number or the name of a month.</summary>

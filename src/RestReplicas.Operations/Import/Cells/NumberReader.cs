@@ -66,9 +66,9 @@ internal sealed partial class NumberReader(char sign) : CellReader
             return default; // programs write 1.25E+01 or 1.25E1, but 1E01 may be the name of a room
         }
 
-        var doubts = beside.HasPlus || (whole is [(byte)'0', _, ..] && e < 0) ? Doubts.Loses : 0;
-        doubts |= separator >= 0 && whole[separator] == ' ' ? Doubts.Spaced : 0;
-        doubts |= fraction is [_, .., (byte)'0'] && e < 0 ? Doubts.EndsWithZero : 0; // not for 1.0, which programs write for 1
+        var caveats = beside.HasPlus || (whole is [(byte)'0', _, ..] && e < 0) ? Caveats.Loses : 0;
+        caveats |= separator >= 0 && whole[separator] == ' ' ? Caveats.Spaced : 0;
+        caveats |= fraction is [_, .., (byte)'0'] && e < 0 ? Caveats.EndsWithZero : 0; // not for 1.0, which programs write for 1
         var length = 0;
         foreach (var b in whole.TrimStart((byte)'0'))
         {
@@ -76,7 +76,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
             length += char.IsAsciiDigit((char)b) ? 1 : 0;
         }
 
-        doubts |= length > ExactDigits && point < 0 ? Doubts.Loses : 0;
+        caveats |= length > ExactDigits && point < 0 ? Caveats.Loses : 0;
         json[length] = (byte)'0';
         length = Math.Max(length, 1);
         if (fraction.TrimEnd((byte)'0') is { IsEmpty: false } decimals)
@@ -95,7 +95,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
                 return default;
             }
 
-            doubts |= value >= ShortenedFrom && length <= 7 ? Doubts.Shortened : 0;
+            caveats |= value >= ShortenedFrom && length <= 7 ? Caveats.Shortened : 0;
             length = Format(value, json);
         }
 
@@ -106,7 +106,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
             length++;
         }
 
-        return new(length, doubts, e > 0 ? 0 : fraction.Length, beside.Unit);
+        return new(length, caveats, e > 0 ? 0 : fraction.Length, beside.Unit);
     }
 
     /// <summary>Writes a number, without an exponent if a decimal can hold it. Returns the length.</summary>

@@ -32,7 +32,7 @@ internal sealed class Candidate(ColumnKind kind)
     public (string Text, long Line)? Deciding { get; private set; }
 
     /// <summary>The first cell that may mean something other than the value read from it.</summary>
-    public (string Text, long Line) Doubtful { get; private set; } = ("", 0);
+    public (string Text, long Line) WithCaveat { get; private set; } = ("", 0);
 
     /// <summary>Whether a workbook marks some cells as this kind.</summary>
     public bool IsCertain { get; private set; }
@@ -40,20 +40,20 @@ internal sealed class Candidate(ColumnKind kind)
     /// <summary>The unit beside the numbers; null if there is none, or if there are several.</summary>
     public string? Unit { get; private set; }
 
-    public Doubts Doubts { get; private set; }
+    public Caveats Caveats { get; private set; }
 
     /// <summary>The readers that have read every cell of this kind; none if no reader can read them all.</summary>
     public IReadOnlyList<CellReader> Survivors => _survivors;
 
     /// <summary>Whether the values would lose information that the cells have.</summary>
-    public bool Loses => Doubts.HasFlag(Doubts.Loses) || (_units > 0 ? HasDifferentUnits : MayBePhoneNumbers || MayBeVersionNumbers);
+    public bool Loses => Caveats.HasFlag(Caveats.Loses) || (_units > 0 ? HasDifferentUnits : MayBePhoneNumbers || MayBeVersionNumbers);
 
     /// <summary>Whether the decimals are those of version numbers: <c>1.10</c> beside <c>1.9</c>.</summary>
-    public bool HasDecimalsOfVersions => _units == 0 && Doubts.HasFlag(Doubts.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
+    public bool HasDecimalsOfVersions => _units == 0 && Caveats.HasFlag(Caveats.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
 
     private bool HasDifferentUnits => Unit is null || _units < Count;
 
-    private bool MayBePhoneNumbers => Doubts.HasFlag(Doubts.Spaced) && _decimals == 0;
+    private bool MayBePhoneNumbers => Caveats.HasFlag(Caveats.Spaced) && _decimals == 0;
 
     private bool MayBeVersionNumbers => HasDecimalsOfVersions && !_hasCommaOrMinus;
 
@@ -79,15 +79,15 @@ internal sealed class Candidate(ColumnKind kind)
         else if (readers.Count > 1 && !json[..first.Length].SequenceEqual(_other.AsSpan(0, second.Length)))
         {
             Ambiguous ??= (Shorten(cell), line);
-            reading = reading with { Doubts = Doubts.None, Decimals = 0 };
+            reading = reading with { Caveats = Caveats.None, Decimals = 0 };
         }
 
-        if (Doubtful.Line == 0 && (reading.Doubts != Doubts.None || reading.Unit is not null))
+        if (WithCaveat.Line == 0 && (reading.Caveats != Caveats.None || reading.Unit is not null))
         {
-            Doubtful = (Shorten(cell), line);
+            WithCaveat = (Shorten(cell), line);
         }
 
-        Doubts |= reading.Doubts;
+        Caveats |= reading.Caveats;
         _hasCommaOrMinus |= json[0] == '-' || cell.Contains((byte)',');
         _decimals |= reading.Decimals > 0 ? 1u << reading.Decimals : 0;
         if (reading.Unit is { } unit)

@@ -133,7 +133,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     private static bool HasOnlyPlainNumbers(ColumnSurvey survey) =>
         survey[ColumnKind.Number] is { Survivors.Count: > 0 } numbers
         && numbers.Count == survey.Count - survey.Missing.Count
-        && !numbers.Doubts.HasFlag(Doubts.Shortened);
+        && !numbers.Caveats.HasFlag(Caveats.Shortened);
 
     /// <summary>Returns a question for the user if a column may be of another kind than its likeliest one; otherwise null.</summary>
     private string? Check(ColumnSurvey survey, Candidate best, string name)
@@ -163,7 +163,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
         if (best.Loses)
         {
-            var (text, line) = best.Doubtful;
+            var (text, line) = best.WithCaveat;
             var cause = $"'{text}' (line {line}) is text, and others are {Word(kind)}s.";
             return Ask(name, cause, (kind, $"reads {Convert(text, kind)}"), allAsText);
         }
@@ -176,13 +176,13 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
                 $"there is '{Printable.Of(unit)}' beside every number.",
                 (kind, "leaves it out"),
                 (ColumnKind.Text, $"keeps '{example}'")),
-            _ when best.Doubts.HasFlag(Doubts.Shortened) => Ask(
+            _ when best.Caveats.HasFlag(Caveats.Shortened) => Ask(
                 name,
                 $"a spreadsheet has shortened long numbers, such as '{example}'. Save them as text in the spreadsheet, or:",
                 (kind, "reads the shortened numbers")),
             { Kind: ColumnKind.Number, Survivors.Count: 0 } =>
                 Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), allAsText),
-            _ when best.Doubts.HasFlag(Doubts.ShortYear) =>
+            _ when best.Caveats.HasFlag(Caveats.ShortYear) =>
                 Ask(name, $"'{example}' has no century.", (kind, $"reads {Convert(example, kind)}"), (ColumnKind.Text, "keeps it as text")),
             _ => null,
         };
@@ -242,7 +242,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     private static string DayNote(ColumnSurvey survey)
     {
         var numbers = survey[ColumnKind.Number];
-        if (survey.Likeliest != ColumnKind.Number || !survey.AreDays || numbers.Doubts != Doubts.None)
+        if (survey.Likeliest != ColumnKind.Number || !survey.AreDays || numbers.Caveats != Caveats.None)
         {
             return "";
         }

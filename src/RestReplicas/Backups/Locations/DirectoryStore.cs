@@ -207,7 +207,7 @@ internal sealed partial class DirectoryStore(string directory) : IBackupStore
             target.CompleteAs(finished);
             return true;
         }
-        catch (UnsyncedNameException e)
+        catch (DirectorySyncException e)
         {
             File.Delete(finished); // a listed backup counts as made
             throw new FileWriteException("The directory could not be synced.", e.HResult);

@@ -16,7 +16,7 @@ internal sealed partial class DurableFile
     public static DurableFile CreateBeside(string path) => Create($"{path}.new", isPrivate: false);
 
     /// <summary>Renames a completed file, replacing the target.</summary>
-    /// <exception cref="UnsyncedNameException">The target is replaced. After any other exception, it is unchanged.</exception>
+    /// <exception cref="DirectorySyncException">The target is replaced. After any other exception, it is unchanged.</exception>
     public static void Rename(string temporary, string path)
     {
         Renames.MoveFile(temporary, path);
@@ -88,7 +88,7 @@ internal sealed partial class DurableFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new UnsyncedNameException(path, e);
+            throw new DirectorySyncException(path, e);
         }
     }
 }

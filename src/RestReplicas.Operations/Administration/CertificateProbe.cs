@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace RestReplicas.Operations.Administration;
 
 /// <summary>Looks at the certificate of a node or a balancer.</summary>
-internal static class ServerCertificate
+internal static class CertificateProbe
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 

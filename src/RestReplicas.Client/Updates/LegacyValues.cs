@@ -10,7 +10,7 @@ namespace RestReplicas.Client.Updates;
 /// The stored forms for which an update's operators would give another result than C#, such as a missing field that reads as 100. The
 /// update's filter excludes them. Most can be converted by a patch, after which the document reads as before.
 /// </summary>
-internal sealed class EarlierForms
+internal sealed class LegacyValues
 {
     private const string WriteAgain = "Write it again with UpdateAsync(id, d => d).";
 
@@ -19,7 +19,7 @@ internal sealed class EarlierForms
     private readonly HashSet<string> _containers = [];
 
     /// <param name="compared">The members that an upsert compares with a value. In the cluster, a missing field equals no value.</param>
-    public EarlierForms(TypedUpdate update, IEnumerable<StoredMember> compared)
+    public LegacyValues(TypedUpdate update, IEnumerable<StoredMember> compared)
     {
         foreach (var field in compared.SelectMany(member => member.Fields))
         {
