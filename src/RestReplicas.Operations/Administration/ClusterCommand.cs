@@ -52,7 +52,7 @@ internal static class ClusterCommand
     {
         const string description = "Shows the nodes, the last backup and all warnings.";
         var command = new CommandWithExamples("status", description, ClusterExamples.Status) { Json, Nodes };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             using var api = ClusterTarget.Of(parsed, Nodes).OpenApi();
@@ -83,7 +83,7 @@ internal static class ClusterCommand
     {
         const string description = "Replaces the nodes' shared secret, in two steps.";
         var command = new CommandWithExamples("change-secret", description, ClusterExamples.ChangeSecret) { Finish };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             var folder = ClusterFolder.Required;
@@ -94,7 +94,7 @@ internal static class ClusterCommand
                 return;
             }
 
-            using var api = new ClusterApi(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+            using var api = new ClusterApi(folder.Urls, ClusterCredentials.Of(parsed, folder), folder);
             await change.Finish(api, stop);
         });
         return command;
@@ -103,7 +103,7 @@ internal static class ClusterCommand
     private static CommandWithExamples Change(CommandWithExamples command, Func<ClusterChanges, ParseResult, Task> run)
     {
         command.Add(Nodes);
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             using var api = ClusterTarget.Of(parsed, Nodes).OpenApi();

@@ -26,7 +26,7 @@ internal sealed class CompactCommand(ClusterApi api, bool mayPause, Cancellation
         var names = new Argument<string[]>("NAME") { Description = "Only these nodes" };
         var pause = new Option<bool>("--pause") { Description = "Compact even if all writes must pause meanwhile" };
         var command = new CommandWithExamples("compact", "Returns unused space to the nodes' disks.", Examples) { names, pause, nodes };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             using var api = ClusterTarget.Of(parsed, nodes).OpenApi();

@@ -21,7 +21,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
     public static void AddOptions(Command command)
     {
         command.Add(Nodes);
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
     }
 
     public async Task Run()
@@ -120,7 +120,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
     private string? FindOwnKey()
     {
         var folder = revocation.KeysFile is null ? ClusterTarget.FolderOf(GivenUrls) : null;
-        var key = (folder is null ? ClusterTarget.Of(parsed, Nodes).Connection : ClusterConnection.Of(parsed)).Key;
+        var key = (folder is null ? ClusterTarget.Of(parsed, Nodes).Credentials : ClusterCredentials.Of(parsed)).Key;
         return key is null ? null : KeyEntries.HashOf(key);
     }
 

@@ -34,7 +34,7 @@ internal sealed class StatusCollector(ClusterApi api)
             Copies = [.. state?.DescribeCopies() ?? []],
             LastBackup = nodes.Max(node => node.Backup?.At),
             RestorableUntil = nodes.Max(node => node.Backup?.RestorableUntil),
-            AuthorityExpires = api.Connection.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
+            AuthorityExpires = api.Credentials.Authorities?.Max(authority => authority.NotAfter.ToUniversalTime()),
         };
     }
 

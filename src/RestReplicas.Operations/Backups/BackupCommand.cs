@@ -35,11 +35,11 @@ internal static class BackupCommand
         {
             From, Output,
         };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             var target = ClusterTarget.Of(parsed, From);
-            using var http = target.Connection.CreateClient(Timeout.InfiniteTimeSpan);
+            using var http = target.Credentials.CreateClient(Timeout.InfiniteTimeSpan);
             return await new BackupDownload(http, await target.ChooseNode(stop), parsed.GetValue(Output)!).Run(stop);
         });
         return command;

@@ -33,7 +33,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         }
         catch (HttpRequestException error)
         {
-            throw new UserErrorException($"{ClusterConnection.Explain(node, error)} No file was written.");
+            throw new UserErrorException($"{ClusterCredentials.Explain(node, error)} No file was written.");
         }
         catch (DirectorySyncException error)
         {

@@ -9,7 +9,7 @@ namespace RestReplicas.Operations.Connections;
 
 /// <summary>The routes under <c>/cluster</c>, at whichever of the nodes answer.</summary>
 /// <param name="folder">The cluster's folder; null if the command runs elsewhere.</param>
-internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection connection, ClusterFolder? folder = null) : IDisposable
+internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterCredentials credentials, ClusterFolder? folder = null) : IDisposable
 {
     public const string RevocationsPath = "cluster/revocations";
 
@@ -21,11 +21,11 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     /// <summary>The time limit of a change, which is longer than any that a node applies by default.</summary>
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(70);
 
-    private readonly HttpClient _http = connection.CreateClient(ChangeTimeout);
+    private readonly HttpClient _http = credentials.CreateClient(ChangeTimeout);
 
     public ClusterFolder? Folder => folder;
 
-    public ClusterConnection Connection => connection;
+    public ClusterCredentials Credentials => credentials;
 
     public Task<NodeReply[]> AskAll(CancellationToken stop) => Task.WhenAll(urls.Select(url => Ask(url, stop)));
 
@@ -122,7 +122,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         }
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
-            throw new UserErrorException($"{state.LeaderObstacle ?? ClusterConnection.Explain(url, e, ChangeTimeout)} {Unknown}");
+            throw new UserErrorException($"{state.LeaderObstacle ?? ClusterCredentials.Explain(url, e, ChangeTimeout)} {Unknown}");
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
     {
         var url = await Locate(node, stop);
         var target = new Uri(url, $"cluster/compact/{node.Name}{(mayPause ? "?pause=true" : "")}");
-        using var http = connection.CreateClient(Timeout.InfiniteTimeSpan);
+        using var http = credentials.CreateClient(Timeout.InfiniteTimeSpan);
         var watch = new CopyWatch(http, url, CopyPurposes.Compaction);
         try
         {
@@ -149,7 +149,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
             var advice = WasNotSent(e)
                 ? $"If this machine reaches {node.Name} at another address, add that address to --nodes."
                 : "No data is lost. 'restreplicas cluster status' shows whether the node is still compacting.";
-            throw new UserErrorException($"{ClusterConnection.Explain(url, e, watch.StallLimit)} {advice}");
+            throw new UserErrorException($"{ClusterCredentials.Explain(url, e, watch.StallLimit)} {advice}");
         }
     }
 
@@ -204,11 +204,11 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         var address = url.GetLeftPart(UriPartial.Authority);
         return response.StatusCode switch
         {
-            HttpStatusCode.Unauthorized when connection.Key is null => $"{address} needs an API key: name its file with --key-file.",
-            HttpStatusCode.Unauthorized => $"{address} does not know the key in {connection.KeySource}, or that key is revoked. "
+            HttpStatusCode.Unauthorized when credentials.Key is null => $"{address} needs an API key: name its file with --key-file.",
+            HttpStatusCode.Unauthorized => $"{address} does not know the key in {credentials.KeySource}, or that key is revoked. "
                 + "To get back in, add a new key to the nodes' files with 'key create'.",
-            HttpStatusCode.Forbidden when connection.Key is not null && IsProblem(response) =>
-                $"{address} refuses the key in {connection.KeySource}: {await ReadDetail(response, stop)}",
+            HttpStatusCode.Forbidden when credentials.Key is not null && IsProblem(response) =>
+                $"{address} refuses the key in {credentials.KeySource}: {await ReadDetail(response, stop)}",
             _ => $"{address} refuses the request: {await ReadDetail(response, stop)}",
         };
     }
@@ -267,7 +267,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterConnection conn
         catch (Exception e) when (IsNetworkFailure(e, stop))
         {
             var isDown = e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
-            return new NodeReply(url) { Error = ClusterConnection.Explain(url, e, StatusTimeout), IsDown = isDown };
+            return new NodeReply(url) { Error = ClusterCredentials.Explain(url, e, StatusTimeout), IsDown = isDown };
         }
     }
 }

@@ -8,7 +8,7 @@ namespace RestReplicas.Operations.Connections;
 
 /// <summary>The cluster of a command: the one that its options name, or else the one in whose folder or container it runs.</summary>
 /// <param name="Folder">Null unless all addresses are of that folder's nodes, so that its key goes to no other server.</param>
-internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection Connection, ClusterFolder? Folder)
+internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterCredentials Credentials, ClusterFolder? Folder)
 {
     public static ClusterTarget Of(ParseResult parsed, Option<Uri> option) =>
         Of(parsed, option.Name, parsed.GetValue(option) is { } url ? [url] : []);
@@ -19,7 +19,7 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
     public static ClusterFolder? FolderOf(Uri[] given) =>
         ClusterFolder.Current is { } folder && given.All(folder.Urls.Contains) ? folder : null;
 
-    public ClusterApi OpenApi() => new(Urls, Connection, Folder);
+    public ClusterApi OpenApi() => new(Urls, Credentials, Folder);
 
     /// <summary>Returns the address of a node that answers, and that is ready if any is.</summary>
     public async Task<Uri> ChooseNode(CancellationToken stop = default)
@@ -30,7 +30,7 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
         }
 
         // The command's own key may lack the scope 'monitor'.
-        using var api = new ClusterApi(Urls, Connection.WithKeyFile(Folder.PathOf(FileNames.MonitorKey)), Folder);
+        using var api = new ClusterApi(Urls, Credentials.WithKeyFile(Folder.PathOf(FileNames.MonitorKey)), Folder);
         return (await api.AskAny(stop)).Url;
     }
 
@@ -38,12 +38,12 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
     {
         if (FolderOf(given) is { } folder)
         {
-            return new ClusterTarget(given.Length > 0 ? given : folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+            return new ClusterTarget(given.Length > 0 ? given : folder.Urls, ClusterCredentials.Of(parsed, folder), folder);
         }
 
         if (given.Length > 0)
         {
-            return new ClusterTarget(given, ClusterConnection.Of(parsed), Folder: null);
+            return new ClusterTarget(given, ClusterCredentials.Of(parsed), Folder: null);
         }
 
         return OfOwnNode(parsed)
@@ -56,7 +56,7 @@ internal sealed record ClusterTarget(IReadOnlyList<Uri> Urls, ClusterConnection 
         var settings = new ConfigurationBuilder().AddEnvironmentVariables().Build();
         DerivedSettings.AddTo(settings);
         return Uri.TryCreate(settings["Node:PublicUrl"], UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
-            ? new ClusterTarget([url], ClusterConnection.Of(parsed, defaultAuthority: settings["Tls:Authority"]), Folder: null)
+            ? new ClusterTarget([url], ClusterCredentials.Of(parsed, defaultAuthority: settings["Tls:Authority"]), Folder: null)
             : null;
     }
 }

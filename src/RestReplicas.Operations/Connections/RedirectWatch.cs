@@ -15,7 +15,7 @@ internal sealed class RedirectWatch(HttpMessageHandler inner) : DelegatingHandle
 
     /// <summary>Says why the target of a redirect does not respond, and what to do.</summary>
     public static string Explain(Uri from, Uri to, Exception error) =>
-        $"{AddressOf(from)} redirects to the leader. {ClusterConnection.Explain(to, error)} "
+        $"{AddressOf(from)} redirects to the leader. {ClusterCredentials.Explain(to, error)} "
         + "If this machine cannot reach that address, set Writes:OnFollower to Forward on the nodes.";
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -40,7 +40,7 @@ internal static class DeployCommand
     {
         const string Description = "Makes the machines match the cluster's folder, over SSH.";
         var command = new CommandWithExamples("deploy", Description, Examples) { Folder, DryRun, Replace, Program };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(Run);
         return command;
     }
@@ -93,7 +93,7 @@ internal static class DeployCommand
 
         async Task GrantVote(string name)
         {
-            using var api = new ClusterApi(folder.Urls, ClusterConnection.Of(parsed, folder), folder);
+            using var api = new ClusterApi(folder.Urls, ClusterCredentials.Of(parsed, folder), folder);
             await new ClusterChanges(api, stop).GrantVote(name);
         }
     }

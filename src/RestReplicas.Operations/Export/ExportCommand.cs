@@ -72,7 +72,7 @@ internal static class ExportCommand
     {
         const string description = "Writes the documents of a cluster into a file, as they are at one point in time.";
         var command = new CommandWithExamples("export", description, Examples) { Node, Collection, Where, Since, At, Format, Output };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(parsed => CreateRun(parsed, ClusterTarget.Of(parsed, Node)).Run().GetAwaiter().GetResult());
         return command;
     }
@@ -82,7 +82,7 @@ internal static class ExportCommand
         ImportCommand.CheckCollection(parsed.GetValue(Collection)),
         parsed.GetValue(Format) ?? FormatOf(parsed.GetValue(Output)),
         parsed.GetValue(Output),
-        target.Connection,
+        target.Credentials,
         parsed.GetValue(Since),
         parsed.GetValue(At),
         parsed.GetValue(Where) is { } where ? ExportFilter.Parse(where) : null);

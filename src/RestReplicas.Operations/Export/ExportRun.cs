@@ -14,7 +14,7 @@ internal sealed class ExportRun(
     string? collection,
     ExportFormat format,
     string? output,
-    ClusterConnection connection,
+    ClusterCredentials credentials,
     string? since = null,
     string? at = null,
     ExportFilter? filter = null)
@@ -76,7 +76,7 @@ internal sealed class ExportRun(
     private async Task Export()
     {
         using var file = new OutputFile(output);
-        using var store = await connection.Open(node, CancellationToken.None);
+        using var store = await credentials.Open(node, CancellationToken.None);
         using var state = new ConsistentState();
         var reader = new StateReader(store, collection, state, since, at, filter);
         var reading = reader.ReadAll();

@@ -77,7 +77,7 @@ internal static class ImportCommand
             Files, Node, Collection, Id, KeepIds, DryRun, Replace, Strict,
             Encoding, Separator, Sheet, Header, Columns, Skip, Missing, Types, Dates, Decimal, ShortLines, Records,
         };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction(parsed => ImportRun.Run(Read(parsed)).GetAwaiter().GetResult());
         return command;
     }
@@ -111,7 +111,7 @@ internal static class ImportCommand
             parsed.GetValue(Replace),
             parsed.GetValue(Strict),
             dryRun,
-            target?.Connection ?? ClusterConnection.Of(parsed));
+            target?.Credentials ?? ClusterCredentials.Of(parsed));
     }
 
     private static InputOptions ReadInputOptions(ParseResult parsed)

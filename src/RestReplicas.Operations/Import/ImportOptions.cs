@@ -16,4 +16,4 @@ internal sealed record ImportOptions(
     bool Replace,
     bool Strict,
     bool DryRun,
-    ClusterConnection Connection);
+    ClusterCredentials Credentials);

@@ -38,7 +38,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
     {
         // Step 1 of "The life of an import" (docs/contribute/client-and-tool-internals.md).
         // Connect before the files are read, which may take minutes.
-        using var store = options.DryRun ? null : await options.Connection.Open(options.Node!, CancellationToken.None);
+        using var store = options.DryRun ? null : await options.Credentials.Open(options.Node!, CancellationToken.None);
         var files = options.Files.Select(path => new InputFile(path)).ToList();
         try
         {

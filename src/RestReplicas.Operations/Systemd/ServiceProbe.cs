@@ -12,7 +12,7 @@ internal sealed class ServiceProbe(NodeFolder node, Func<string> readInvocation)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     private readonly Uri _url = new(node.Settings.Node.PublicUrl);
-    private readonly HttpClient _http = ClusterConnection.Of(node).CreateClient(Limit);
+    private readonly HttpClient _http = ClusterCredentials.Of(node).CreateClient(Limit);
 
     /// <summary>The reply has a state only if it comes from the service.</summary>
     public async Task<(NodeReply Reply, bool IsFromOtherProcess)> Ask(CancellationToken stop)
@@ -50,7 +50,7 @@ internal sealed class ServiceProbe(NodeFolder node, Func<string> readInvocation)
 
     private async Task<NodeReply> ExplainFailure(CancellationToken stop)
     {
-        using var api = new ClusterApi([_url], ClusterConnection.Of(node));
+        using var api = new ClusterApi([_url], ClusterCredentials.Of(node));
         var reply = (await api.AskAll(stop))[0];
         return reply.State is null ? reply : new NodeReply(_url) { IsDown = true };
     }

@@ -59,7 +59,7 @@ internal static class SystemdService
     /// <summary>Connects to the installed node.</summary>
     /// <param name="credentials">The folder with the key for monitoring and the authority; null for the installed folder.</param>
     public static ClusterApi OpenApi(NodeFolder? credentials = null) =>
-        new([new Uri(Folder.Settings.Node.PublicUrl)], ClusterConnection.Of(credentials ?? Folder));
+        new([new Uri(Folder.Settings.Node.PublicUrl)], ClusterCredentials.Of(credentials ?? Folder));
 
     public static void CreateUser()
     {

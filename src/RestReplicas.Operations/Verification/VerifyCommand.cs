@@ -41,7 +41,7 @@ internal static class VerifyCommand
         {
             Nodes, Seconds, Seed, Concurrency, Keys,
         };
-        ClusterConnection.AddOptions(command);
+        ClusterCredentials.AddOptions(command);
         command.SetAction((parsed, stop) =>
         {
             var concurrency = parsed.GetValue(Concurrency);
@@ -52,7 +52,7 @@ internal static class VerifyCommand
                 parsed.GetResult(Seed) is null ? Random.Shared.Next() : parsed.GetValue(Seed),
                 concurrency,
                 parsed.GetResult(Keys) is null ? Math.Max(4, concurrency) : parsed.GetValue(Keys),
-                target.Connection).Run(stop);
+                target.Credentials).Run(stop);
         });
         return command;
     }

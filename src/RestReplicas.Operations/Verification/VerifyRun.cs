@@ -9,7 +9,8 @@ namespace RestReplicas.Operations.Verification;
 /// <summary>Runs clients against an existing cluster for a while, then checks what they recorded, and prints the report.</summary>
 /// <param name="length">How long clients send requests.</param>
 /// <param name="keys">The number of documents in use at a time.</param>
-internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int seed, int concurrency, int keys, ClusterConnection connection)
+internal sealed class VerifyRun(
+    IReadOnlyList<Uri> urls, TimeSpan length, int seed, int concurrency, int keys, ClusterCredentials credentials)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(30);
@@ -25,7 +26,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         var nodes = await FindNodes();
         var names = string.Join(", ", nodes.Select(n => n.Name));
         Say($"Verifying {names}: {concurrency} clients for {length.TotalSeconds} s, seed {seed}, collection {_collection}.");
-        using var http = connection.CreateClient(RequestTimeout);
+        using var http = credentials.CreateClient(RequestTimeout);
         var clients = Enumerable.Range(1, concurrency).Select(number => CreateClient(number, http)).ToList();
         var feed = new FeedReader(urls, _collection, http);
         await feed.Begin();
@@ -73,7 +74,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         foreach (var url in urls)
         {
             var address = url.AbsoluteUri.TrimEnd('/');
-            var (name, cluster) = await connection.Identify(url, RequestTimeout, CancellationToken.None)
+            var (name, cluster) = await credentials.Identify(url, RequestTimeout, CancellationToken.None)
                 ?? throw new UserErrorException(
                     $"{address} does not identify itself: it is not a node's address, or the key needs the scope 'monitor'.");
             if (cluster is null)
@@ -93,7 +94,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
                 throw new UserErrorException($"{first.Address} and {address} are the same node, {name}: name every node once.");
             }
 
-            found.Add((new(name, connection.CreateClient(RequestTimeout, url)), cluster, address));
+            found.Add((new(name, credentials.CreateClient(RequestTimeout, url)), cluster, address));
         }
 
         return [.. found.Select(f => f.Target)];
@@ -118,7 +119,7 @@ internal sealed class VerifyRun(IReadOnlyList<Uri> urls, TimeSpan length, int se
         using var timeout = new CancellationTokenSource(CleanupTimeout);
         try
         {
-            using var store = await connection.Open(urls[0], timeout.Token);
+            using var store = await credentials.Open(urls[0], timeout.Token);
             var request = new Request(HttpMethod.Delete, $"/v1/{_collection}") { Query = "all=true", IdempotencyKey = _collection };
             await store.Send(request, timeout.Token);
         }

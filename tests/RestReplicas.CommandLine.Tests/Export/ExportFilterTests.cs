@@ -42,7 +42,7 @@ public sealed class ExportFilterTests(ServedCluster served) : FolderTest
             """{"at": {"$gte": "2027-01-01T00:00:00Z"}, ".id": {"$ne": "excluded"}, ".updatedAt": {"$gt": "2020-01-01"}}""";
         const string Early = """{"at":"2027-01-01T00:30:00+01:00"}""";
         const string Late = """{"at":"2026-12-31T23:30:00-01:00"}""";
-        using var store = await new ClusterConnection(null, null).Open(served.Urls[0], Cancelled);
+        using var store = await new ClusterCredentials(null, null).Open(served.Urls[0], Cancelled);
         var start = await store.GetPositionAsync(Cancelled);
         (string Id, string Json)[] writes = [("leaves", Late), ("enters", Early), ("excluded", Late), ("leaves", Early), ("enters", Late)];
         foreach (var (id, json) in writes)

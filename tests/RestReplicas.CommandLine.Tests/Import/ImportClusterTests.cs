@@ -18,7 +18,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     /// <summary>It waits long, because a thread of low priority copies the data for a backup.</summary>
     private HttpClient Http { get; } = new() { BaseAddress = served.Urls[0], Timeout = Eventually.Limit };
 
-    private static ClusterConnection Connection => new(null, null);
+    private static ClusterCredentials Credentials => new(null, null);
 
     [Fact]
     public async Task An_export_under_concurrent_writes_is_a_consistent_snapshot_at_the_log_position_it_reports()
@@ -26,7 +26,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         const int Documents = 4000, Writers = 4;
         var file = Path.Combine(Folder, "changing.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(0, Documents).Select(i => $$"""{"id":"{{i:d4}}","n":0}"""), Cancelled);
-        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "changing", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Connection)));
+        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "changing", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Credentials)));
 
         // A few documents, far apart, change by themselves again and again.
         using var ending = new CancellationTokenSource();
@@ -47,7 +47,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         var exports = new List<(long Position, Dictionary<string, int> Values)>();
         for (var round = 0; round < 5; round++)
         {
-            using var store = await Connection.Open(served.Urls[round % 3], Cancelled);
+            using var store = await Credentials.Open(served.Urls[round % 3], Cancelled);
             using var state = new ConsistentState();
             var position = Position.Parse(await new StateReader(store, "changing", state).ReadAll()).Index;
             exports.Add((position, state.Read().ToDictionary(d => d.Id, d => JsonElement.Parse(d.Body!).GetProperty("n").GetInt32())));
@@ -86,7 +86,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         const int Documents = 4000;
         var file = Path.Combine(Folder, "emptied.ndjson");
         await File.WriteAllLinesAsync(file, Enumerable.Range(0, Documents).Select(i => $$"""{"id":"{{i:d4}}"}"""), Cancelled);
-        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "emptied", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Connection)));
+        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "emptied", new() { Id = "id" }, Replace: false, Strict: false, DryRun: false, Credentials)));
         using var http = new HttpClient(new EmptyingHandler());
         var limit = Eventually.Limit; // the handler's requests count as time of the one for the first page
         using var store = new ReplicaStore(
@@ -108,7 +108,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         await Put("deleted", "1");
         await Put("_Kept", "1&expires=2099-01-01T00:00:00Z");
         await Put("renewed", "1&expires=2099-01-01T00:00:00Z");
-        using var store = await Connection.Open(served.Urls[0], Cancelled);
+        using var store = await Credentials.Open(served.Urls[0], Cancelled);
         await Copy(null);
         var position = await store.GetPositionAsync(Cancelled);
         await Put("changed", "2");
@@ -130,8 +130,8 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         async Task Copy(string? since)
         {
             var file = Path.Combine(Folder, "copy.ndjson");
-            Assert.Equal(0, await new ExportRun(served.Urls[0], "original", ExportFormat.Ndjson, file, Connection, since).Run());
-            Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "copy", new(), Replace: true, Strict: false, DryRun: false, Connection)));
+            Assert.Equal(0, await new ExportRun(served.Urls[0], "original", ExportFormat.Ndjson, file, Credentials, since).Run());
+            Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "copy", new(), Replace: true, Strict: false, DryRun: false, Credentials)));
         }
     }
 
@@ -140,12 +140,12 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     {
         var (file, documents) = (Path.Combine(Folder, "then.ndjson"), new[] { """{"id":"a","document":{"n":1}}""", """{"id":"b","document":{"n":2}}""" });
         await File.WriteAllLinesAsync(file, documents, Cancelled);
-        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "gone", new(), Replace: true, Strict: false, DryRun: false, Connection)));
+        Assert.Equal(0, await ImportRun.Run(new([file], served.Urls[0], "gone", new(), Replace: true, Strict: false, DryRun: false, Credentials)));
         using var store = new ReplicaStore(new ReplicaStoreOptions { Nodes = $"{served.Urls[0]}", Timeout = Eventually.Limit });
         var before = $"{(await store.CreateRestorePoint()).UtcDateTime:yyyy-MM-ddTHH:mm:ss.fffZ}";
         (await Http.DeleteAsync("/v1/gone?all=true&timeout=60000", Cancelled)).EnsureSuccessStatusCode().Dispose();
 
-        Assert.Equal(0, await new ExportRun(served.Urls[0], "gone", ExportFormat.Ndjson, file, Connection, at: before).Run());
+        Assert.Equal(0, await new ExportRun(served.Urls[0], "gone", ExportFormat.Ndjson, file, Credentials, at: before).Run());
         Assert.Equal(documents, await File.ReadAllLinesAsync(file, Cancelled));
     }
 
@@ -157,7 +157,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         (await Http.PutAsJsonAsync("/v1/secrets/a?timeout=60000", new { a = 1 }, Cancelled)).Dispose();
         var (exported, backup) = (Path.Combine(Folder, "all.ndjson"), Path.Combine(Folder, "backup.db"));
         await File.WriteAllTextAsync(exported, "readable by all", Cancelled);
-        await new ExportRun(served.Urls[0], "secrets", ExportFormat.Ndjson, exported, Connection).Run();
+        await new ExportRun(served.Urls[0], "secrets", ExportFormat.Ndjson, exported, Credentials).Run();
         await new BackupDownload(Http, served.Urls[0], backup).Run(Cancelled);
         await File.WriteAllTextAsync(Path.Combine(Folder, "x.ndjson"), "{\"a\":1}\nbroken\n", Cancelled);
         Assert.Equal(2, (await Import(Path.Combine(Folder, "x.ndjson"), "secrets")).Code);
@@ -186,7 +186,7 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
         Assert.Contains("http://127.0.0.1:1", await Refused(new("http://127.0.0.1:1")), StringComparison.Ordinal);
 
         static async Task<string> Refused(Uri node) =>
-            (await Assert.ThrowsAsync<UserErrorException>(() => ImportRun.Run(new(["no such file"], node, "c", new(), Replace: false, Strict: false, DryRun: false, Connection)))).Message;
+            (await Assert.ThrowsAsync<UserErrorException>(() => ImportRun.Run(new(["no such file"], node, "c", new(), Replace: false, Strict: false, DryRun: false, Credentials)))).Message;
     }
 
     [Fact]

@@ -192,7 +192,7 @@ public sealed class ImportConstraintTests(ServedCluster served) : FolderTest
 
     private async Task Delete(string rest)
     {
-        using var store = await new RestReplicas.Operations.Connections.ClusterConnection(null, null).Open(served.Urls[0], Cancelled);
+        using var store = await new RestReplicas.Operations.Connections.ClusterCredentials(null, null).Open(served.Urls[0], Cancelled);
         var parts = $"/v1/{_name}{rest}?".Split('?');
         await store.Send(new(HttpMethod.Delete, parts[0]) { Query = parts[1], IdempotencyKey = $"{Guid.NewGuid()}" }, Cancelled);
     }

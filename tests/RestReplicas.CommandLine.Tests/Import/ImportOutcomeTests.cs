@@ -19,7 +19,7 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
     private readonly string _name = $"outcome{Guid.NewGuid():N}";
     private readonly int _seed = int.TryParse(Environment.GetEnvironmentVariable("SEED"), out var given) ? given : 1;
 
-    private static ClusterConnection Connection => new(null, null);
+    private static ClusterCredentials Credentials => new(null, null);
 
     public void Dispose()
     {
@@ -155,14 +155,14 @@ public sealed class ImportOutcomeTests(ServedCluster served) : IDisposable
 
         async Task<List<(string, string)>> Indexes()
         {
-            using var store = await Connection.Open(served.Urls[0], Cancelled);
+            using var store = await Credentials.Open(served.Urls[0], Cancelled);
             var definitions = await new StateReader(store, collection: null, state: null!).ReadDefinitions([_name, other]);
             return [.. definitions.Select(each => (each.Collection, each.Definition.ToJson()))];
         }
     }
 
     private Task<int> Import(IReadOnlyList<string> files, InputOptions read, bool replaces, bool all = false) =>
-        ImportRun.Run(new(files, served.Urls[0], all ? null : _name, read, replaces, Strict: false, DryRun: false, Connection));
+        ImportRun.Run(new(files, served.Urls[0], all ? null : _name, read, replaces, Strict: false, DryRun: false, Credentials));
 
     private async Task<string> Write(string name, IEnumerable<string> lines)
     {

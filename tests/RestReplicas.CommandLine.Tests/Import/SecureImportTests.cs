@@ -29,16 +29,16 @@ public sealed class SecureImportTests : ClusterTest
             new(Key, trusted), new(leader.Settings["Node__PublicUrl"]!), new(follower.Settings["Node__PublicUrl"]!));
     }
 
-    private static async Task AssertConnectionErrorsGiveAdvice(Uri node, Uri plain, ClusterConnection connection)
+    private static async Task AssertConnectionErrorsGiveAdvice(Uri node, Uri plain, ClusterCredentials credentials)
     {
-        Assert.Contains("--authority FILE", await Fault(node, connection with { Authorities = null }), StringComparison.Ordinal);
-        Assert.Contains("another name", await Fault(new($"https://[::ffff:127.0.0.1]:{node.Port}"), connection), StringComparison.Ordinal);
-        Assert.Contains("try https://", await Fault(new($"http://{node.Authority}"), connection), StringComparison.Ordinal);
-        Assert.Contains("try http://", await Fault(new($"https://{plain.Authority}"), connection), StringComparison.Ordinal);
-        Assert.Contains("--key-file", await Fault(node, connection with { Key = "wrong" }), StringComparison.Ordinal);
+        Assert.Contains("--authority FILE", await Fault(node, credentials with { Authorities = null }), StringComparison.Ordinal);
+        Assert.Contains("another name", await Fault(new($"https://[::ffff:127.0.0.1]:{node.Port}"), credentials), StringComparison.Ordinal);
+        Assert.Contains("try https://", await Fault(new($"http://{node.Authority}"), credentials), StringComparison.Ordinal);
+        Assert.Contains("try http://", await Fault(new($"https://{plain.Authority}"), credentials), StringComparison.Ordinal);
+        Assert.Contains("--key-file", await Fault(node, credentials with { Key = "wrong" }), StringComparison.Ordinal);
 
-        static async Task<string> Fault(Uri node, ClusterConnection connection) =>
-            (await Assert.ThrowsAsync<UserErrorException>(() => connection.Open(node, Cancelled))).Message;
+        static async Task<string> Fault(Uri node, ClusterCredentials credentials) =>
+            (await Assert.ThrowsAsync<UserErrorException>(() => credentials.Open(node, Cancelled))).Message;
     }
 
     private async Task AssertCsvDialectsRoundTrip(TestAuthority authority, string leader, string follower)
@@ -64,20 +64,20 @@ public sealed class SecureImportTests : ClusterTest
             ImportReader.Documents("x.csv", await File.ReadAllBytesAsync(exported, Cancelled)).Order(StringComparer.Ordinal));
     }
 
-    private async Task AssertIsoCodeFilesRoundTrip(ClusterConnection connection, Uri leader, Uri follower)
+    private async Task AssertIsoCodeFilesRoundTrip(ClusterCredentials credentials, Uri leader, Uri follower)
     {
         var files = Directory.GetFiles(Needs.Installed("/usr/share/iso-codes/json", "iso-codes"), "iso_*.json");
         Assert.Equal(8, files.Length);
         foreach (var file in files)
         {
             var collection = Path.GetFileNameWithoutExtension(file);
-            Assert.Equal(0, await ImportRun.Run(new([file], leader, collection, new(), Replace: false, Strict: false, DryRun: false, connection)));
+            Assert.Equal(0, await ImportRun.Run(new([file], leader, collection, new(), Replace: false, Strict: false, DryRun: false, credentials)));
             using var source = JsonDocument.Parse(await File.ReadAllBytesAsync(file, Cancelled));
             var expected = source.RootElement.EnumerateObject().Single().Value.EnumerateArray().Select(Sorted).Order(StringComparer.Ordinal);
             foreach (var format in Enum.GetValues<ExportFormat>().Except([ExportFormat.PostgreSql]))
             {
                 var exported = Path.Combine(Folder, $"{collection}.{format}");
-                Assert.Equal(0, await new ExportRun(follower, collection, format, exported, connection).Run());
+                Assert.Equal(0, await new ExportRun(follower, collection, format, exported, credentials).Run());
                 var entries = ImportReader.Entries($"x.{format}", await File.ReadAllBytesAsync(exported, Cancelled));
                 Assert.Equal(expected, entries.Select(e => Sorted(JsonElement.Parse(Assert.IsType<InputEntry.Document>(e).Body.Span))).Order(StringComparer.Ordinal));
             }

@@ -10,7 +10,7 @@ namespace RestReplicas.Operations.Connections;
 /// <summary>The credentials with which commands connect to a cluster, and the certificate authorities that they trust.</summary>
 /// <param name="Key">The API key; null if there is none.</param>
 /// <param name="Authorities">The trusted certificate authorities; null for those of the system.</param>
-internal sealed record ClusterConnection(string? Key, X509Certificate2Collection? Authorities)
+internal sealed record ClusterCredentials(string? Key, X509Certificate2Collection? Authorities)
 {
     private const string KeyVariable = "RESTREPLICAS_API_KEY";
     private const string AuthorityVariable = "RESTREPLICAS_AUTHORITY";
@@ -48,28 +48,28 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     /// <summary>Takes the key and the authority from the options, or else from the environment, or else from the folder.</summary>
     /// <param name="defaultAuthority">The authority's file if nothing else names one.</param>
     /// <exception cref="UserErrorException">A file cannot be read.</exception>
-    public static ClusterConnection Of(ParseResult parsed, ClusterFolder? folder = null, string? defaultAuthority = null)
+    public static ClusterCredentials Of(ParseResult parsed, ClusterFolder? folder = null, string? defaultAuthority = null)
     {
         defaultAuthority = folder?.PathOf(FileNames.Authority) ?? defaultAuthority;
         var authorityFile = parsed.GetValue(AuthorityFile) ?? Variable(AuthorityVariable);
-        var connection = Trusting(string.IsNullOrEmpty(authorityFile) ? defaultAuthority : authorityFile);
+        var credentials = Trusting(string.IsNullOrEmpty(authorityFile) ? defaultAuthority : authorityFile);
         if (parsed.GetValue(KeyFile) is { } file)
         {
-            return connection.WithKeyFile(file);
+            return credentials.WithKeyFile(file);
         }
 
         if (Variable(KeyVariable) is { Length: > 0 } key)
         {
-            return connection.WithKey(key, KeyVariable);
+            return credentials.WithKey(key, KeyVariable);
         }
 
-        return folder is null ? connection : connection.WithKeyFile(folder.PathOf(FileNames.AdminKey));
+        return folder is null ? credentials : credentials.WithKeyFile(folder.PathOf(FileNames.AdminKey));
     }
 
-    public static ClusterConnection Of(NodeFolder node) =>
+    public static ClusterCredentials Of(NodeFolder node) =>
         Trusting(node.PathOf(FileNames.Authority)).WithKeyFile(node.PathOf(FileNames.MonitorKey));
 
-    public ClusterConnection WithKeyFile(string file) => WithKey(Read(file, File.ReadAllText).Trim(), file);
+    public ClusterCredentials WithKeyFile(string file) => WithKey(Read(file, File.ReadAllText).Trim(), file);
 
     /// <summary>Creates a client that sends the credentials and does not follow redirects.</summary>
     public HttpClient CreateClient(TimeSpan timeout, Uri? node = null)
@@ -186,10 +186,10 @@ internal sealed record ClusterConnection(string? Key, X509Certificate2Collection
     /// <summary>Returns an environment variable, without the line end that a file from Windows leaves in it.</summary>
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name)?.Trim();
 
-    private static ClusterConnection Trusting(string? authorityFile) =>
+    private static ClusterCredentials Trusting(string? authorityFile) =>
         new(Key: null, authorityFile is null ? null : Read(authorityFile, ReadCertificates));
 
-    private ClusterConnection WithKey(string key, string source)
+    private ClusterCredentials WithKey(string key, string source)
     {
         if (key.Length == 0 || key.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
