@@ -59,7 +59,7 @@ public sealed partial class Replica
         OutOfSpace: _local.Machine.IsOutOfSpace,
         HeldWork: _leader?.HeldWork ?? IoWork.None,
         IsDiskLimit: _local.Machine.IsDiskLimit,
-        SnapshotTrouble: _leader is null ? _fetchTrouble : _snapshot.Trouble,
+        SnapshotObstacle: _leader is null ? _fetchObstacle : _snapshot.Obstacle,
         AbsentLearners: _leader?.Retention.AbsentLearners,
         Confirmation: confirmation,
         IsConfigurationCommitted: _local.Configurations.LastIndex <= _local.Commit);

@@ -290,13 +290,13 @@ public sealed partial class Replica
             _staleness.Improve(bound);
         }
 
-        var machineTrouble = leader.Transfer?.MachineTrouble;
-        if (machineTrouble is not null)
+        var machineFault = leader.Transfer?.MachineFault;
+        if (machineFault is not null)
         {
             _local.Machine.StandBack();
         }
 
-        _candidacy.OnSteppedDown(machineTrouble ?? why);
+        _candidacy.OnSteppedDown(machineFault ?? why);
     }
 
     private bool IsOfAnotherCluster(Header sender) => sender.Cluster is { } theirs && _local.Cluster is { } ours && theirs != ours;

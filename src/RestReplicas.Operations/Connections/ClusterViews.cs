@@ -50,10 +50,10 @@ internal sealed class ClusterViews(IReadOnlyList<ClusterBody> views, ClusterDesc
 
         foreach (var node in Nodes.Where(node => node.Reachable && Best.Nodes.Any(seen => seen.Name == node.Name && !seen.Reachable)))
         {
-            var trouble = Best.Nodes.Any(seen => seen.Name == node.Name && seen.RefusesSecret == true)
-                ? NodeTroubles.OfSecret(Best.Node)
-                : new Trouble($"The node runs, but {Best.Node} does not reach its peer port.", node.LastError);
-            yield return ClusterChecks.Result(Topics.Node, trouble, node.Name);
+            var diagnostic = Best.Nodes.Any(seen => seen.Name == node.Name && seen.RefusesSecret == true)
+                ? NodeDiagnostics.OfSecret(Best.Node)
+                : new Diagnostic($"The node runs, but {Best.Node} does not reach its peer port.", node.LastError);
+            yield return ClusterChecks.Result(Topics.Node, diagnostic, node.Name);
         }
     }
 }

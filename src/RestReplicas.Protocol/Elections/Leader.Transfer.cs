@@ -40,7 +40,7 @@ internal sealed partial class Leader
             return to is null ? "No voter answers." : $"{to} is not a voter, or does not answer.";
         }
 
-        StartTransfer(successor, machineTrouble: null);
+        StartTransfer(successor, machineFault: null);
         return null;
     }
 
@@ -66,9 +66,9 @@ internal sealed partial class Leader
     private Progress? BestSuccessor(IEnumerable<Progress> candidates) =>
         candidates.Where(Followers.IsHealthy).MaxBy(f => (Slowness.IsWell(f), Slowness.IsQuick(f), f.Match));
 
-    private void StartTransfer(Progress successor, string? machineTrouble)
+    private void StartTransfer(Progress successor, string? machineFault)
     {
-        Transfer = new(successor.Name, _local.Clock + Options.ElectionSilence, machineTrouble);
+        Transfer = new(successor.Name, _local.Clock + Options.ElectionSilence, machineFault);
         successor.RequiredIndex = Log.LastIndex;
     }
 
@@ -79,7 +79,7 @@ internal sealed partial class Leader
     private void OrderTransfer()
     {
         if (Transfer is { Order: null } transfer
-            && (_local.Applied == Log.LastIndex || transfer.MachineTrouble is not null)
+            && (_local.Applied == Log.LastIndex || transfer.MachineFault is not null)
             && Followers.Find(transfer.To) is { Stamp: { } stamp } successor
             && successor.Match == Log.LastIndex)
         {
@@ -119,8 +119,8 @@ internal sealed partial class Leader
     }
 }
 
-/// <param name="MachineTrouble">The fault of the leader's machine; null if that is not the reason for the transfer.</param>
-internal sealed record Handover(NodeName To, TimeSpan Until, string? MachineTrouble)
+/// <param name="MachineFault">The fault of the leader's machine; null if that is not the reason for the transfer.</param>
+internal sealed record Handover(NodeName To, TimeSpan Until, string? MachineFault)
 {
     /// <summary>The sequence number of the order to campaign; null if it was not sent yet.</summary>
     public long? Order { get; set; }

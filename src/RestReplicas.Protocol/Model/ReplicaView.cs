@@ -84,7 +84,7 @@ public sealed record ReplicaView(
     IReadOnlyList<NodeName>? AbsentLearners = null,
     IoWork HeldWork = IoWork.None,
     bool IsDiskLimit = false,
-    SnapshotTrouble SnapshotTrouble = SnapshotTrouble.None,
+    SnapshotObstacle SnapshotObstacle = SnapshotObstacle.None,
     StalenessBound? Confirmation = null,
     bool IsConfigurationCommitted = false);
 

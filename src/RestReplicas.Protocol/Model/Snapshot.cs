@@ -34,7 +34,7 @@ public sealed record SnapshotOffer(Snapshot Snapshot, bool Repairs, bool Majorit
 public readonly record struct SnapshotReceipt(long Index, long Progress);
 
 /// <summary>Why a node that needs a snapshot does not get one.</summary>
-public enum SnapshotTrouble
+public enum SnapshotObstacle
 {
     None = 0,
 

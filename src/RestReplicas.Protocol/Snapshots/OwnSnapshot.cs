@@ -9,7 +9,7 @@ internal sealed class OwnSnapshot(LocalState local)
     private TimeSpan _nextRequestAt;
     private TimeSpan _neededAt;
 
-    public SnapshotTrouble Trouble { get; private set; }
+    public SnapshotObstacle Obstacle { get; private set; }
 
     /// <summary>This node's latest snapshot; null if there is none.</summary>
     public Snapshot? Last { get; private set; }
@@ -21,7 +21,7 @@ internal sealed class OwnSnapshot(LocalState local)
     {
         if (!local.Integrity.IsDamaged && RequestedIndex is null && local.Clock >= _nextRequestAt)
         {
-            Trouble = Last?.At.Index < local.Log.Base ? SnapshotTrouble.Outrun : Trouble;
+            Obstacle = Last?.At.Index < local.Log.Base ? SnapshotObstacle.Outrun : Obstacle;
             Last = null;
             RequestedIndex = local.Applied;
             local.Emit(new TakeSnapshot());
@@ -46,7 +46,7 @@ internal sealed class OwnSnapshot(LocalState local)
             return;
         }
 
-        Trouble = SnapshotTrouble.None;
+        Obstacle = SnapshotObstacle.None;
         if (Last is not null)
         {
             Last = null;
@@ -56,7 +56,7 @@ internal sealed class OwnSnapshot(LocalState local)
 
     public void OnNotTaken()
     {
-        Trouble = SnapshotTrouble.NotTaken;
+        Obstacle = SnapshotObstacle.NotTaken;
         RequestedIndex = null;
         _nextRequestAt = local.Clock + RetryDelay;
     }
@@ -71,7 +71,7 @@ internal sealed class OwnSnapshot(LocalState local)
             return false;
         }
 
-        Trouble = Trouble == SnapshotTrouble.Outrun ? Trouble : SnapshotTrouble.None;
+        Obstacle = Obstacle == SnapshotObstacle.Outrun ? Obstacle : SnapshotObstacle.None;
         Last = snapshot;
         return true;
     }

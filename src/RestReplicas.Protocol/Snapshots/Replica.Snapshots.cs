@@ -6,7 +6,7 @@ public sealed partial class Replica
     private Fetch? _fetch;
     private TimeSpan _nextFetchAt;
     private long _fetchProgress;
-    private SnapshotTrouble _fetchTrouble;
+    private SnapshotObstacle _fetchObstacle;
 
     private SnapshotReceipt? Receipt => _fetch is null ? null : new(_fetch.Snapshot.At.Index, _fetchProgress);
 
@@ -50,7 +50,7 @@ public sealed partial class Replica
         {
             OnOffer(append.Header, offer);
         }
-        else if (_fetch is null && _fetchTrouble != SnapshotTrouble.None && CatchesUpWith(append))
+        else if (_fetch is null && _fetchObstacle != SnapshotObstacle.None && CatchesUpWith(append))
         {
             DropFetch();
         }
@@ -62,7 +62,7 @@ public sealed partial class Replica
     private void DropFetch()
     {
         _fetch = null;
-        _fetchTrouble = SnapshotTrouble.None;
+        _fetchObstacle = SnapshotObstacle.None;
         Emit(new DropFetch());
     }
 
@@ -70,7 +70,7 @@ public sealed partial class Replica
     {
         if (progress != _fetchProgress && _fetch is not null)
         {
-            _fetchTrouble = SnapshotTrouble.None;
+            _fetchObstacle = SnapshotObstacle.None;
         }
 
         _fetchProgress = progress;
@@ -109,7 +109,7 @@ public sealed partial class Replica
         }
 
         _fetch = done ? _fetch with { Done = true } : null;
-        _fetchTrouble = done ? SnapshotTrouble.None : SnapshotTrouble.NotFetched;
+        _fetchObstacle = done ? SnapshotObstacle.None : SnapshotObstacle.NotFetched;
         _nextFetchAt = Clock + (done ? TimeSpan.Zero : OwnSnapshot.RetryDelay);
     }
 

@@ -111,21 +111,21 @@ public static class AccessRegistration
     {
         if (!access.NeedsKey && !options.PublicListener.Addresses.All(address => address.IsLoopback))
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 "No key is required, so anyone who reaches a node can read and change everything.",
                 "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from the public port, "
                 + "or listen on loopback only (Node:PublicListen).");
-            node.Warnings.Set(Topics.Access, trouble);
+            node.Warnings.Set(Topics.Access, diagnostic);
         }
 
         if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address)
             && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: "
                 + "it only means to listen on all addresses.",
                 "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
-            node.Warnings.Set(Topics.PublicUrl, trouble);
+            node.Warnings.Set(Topics.PublicUrl, diagnostic);
         }
     }
 }

@@ -176,7 +176,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public void KeepLogAfter(long index) => node.KeepLogAfter(index);
 
-    public void Warn(Topic topic, Trouble? trouble) => node.Warnings.Set(topic, trouble);
+    public void Warn(Topic topic, Diagnostic? diagnostic) => node.Warnings.Set(topic, diagnostic);
 
     public void ReportNewest(KnownBackup? backup) => node.Backup = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
 

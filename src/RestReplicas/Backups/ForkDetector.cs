@@ -35,7 +35,7 @@ internal sealed class ForkDetector(BackupOptions options, IBackupNode node, Loca
     }
 
     /// <summary>All nodes name the leader, because a follower may lack acknowledged writes.</summary>
-    private Trouble Describe(NodeCommand? recovery)
+    private Diagnostic Describe(NodeCommand? recovery)
     {
         var problem = $"{options.To} has writes under this cluster's id that this node never had: the disks were put back to an earlier "
             + "state, or a copy of them has run.";

@@ -61,8 +61,8 @@ internal interface IBackupNode
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     void KeepLogAfter(long index);
 
-    /// <param name="trouble">Null ends the warning of that topic.</param>
-    void Warn(Topic topic, Trouble? trouble);
+    /// <param name="diagnostic">Null ends the warning of that topic.</param>
+    void Warn(Topic topic, Diagnostic? diagnostic);
 
     void ReportNewest(KnownBackup? backup);
 

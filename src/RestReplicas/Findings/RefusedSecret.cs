@@ -11,5 +11,6 @@ internal static class RefusedSecret
     public static string Cause(IEnumerable<string> refusing) =>
         $"its Cluster:Secret is refused by {string.Join(", ", refusing.Order(StringComparer.Ordinal))}.";
 
-    public static Trouble WithoutLeader(IEnumerable<string> refusing) => new($"This node has no leader, because {Cause(refusing)}", Advice);
+    public static Diagnostic WithoutLeader(IEnumerable<string> refusing) =>
+        new($"This node has no leader, because {Cause(refusing)}", Advice);
 }

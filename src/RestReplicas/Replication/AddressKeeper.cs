@@ -73,11 +73,11 @@ internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundSer
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"This node cannot save the other nodes' addresses, and keeps trying: {e.Message.TrimEnd('.')}.",
                 "After a restart, it may know only those in Cluster:Voters. "
                 + "Check the disk's free space and the data directory's permissions.");
-            node.Warnings.Set(Topics.Addresses, trouble);
+            node.Warnings.Set(Topics.Addresses, diagnostic);
         }
     }
 }

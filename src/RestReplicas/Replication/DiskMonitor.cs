@@ -14,7 +14,7 @@ internal sealed class DiskMonitor(Node node, DataDirectory directory) : PollingS
         await Task.Run(Look, CancellationToken.None).WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <param name="format">The name of the file system. .NET may call tmpfs "udev", which has the same magic number.</param>
-    internal static Trouble? Judge(string format) => format is "tmpfs" or "ramfs" or "udev"
+    internal static Diagnostic? Judge(string format) => format is "tmpfs" or "ramfs" or "udev"
         ? new(
             "The data directory is in memory, so a restart of the machine or its container loses this node's data.",
             "If that happens to most voters, acknowledged writes are lost. Put Node:DataDirectory on a disk or a volume.",

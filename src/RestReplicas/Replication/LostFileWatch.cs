@@ -23,11 +23,11 @@ internal sealed class LostFileWatch(Node node, DataDirectory directory) : Pollin
         }
 
         var status = node.Status;
-        var trouble = new Trouble(
+        var diagnostic = new Diagnostic(
             $"'{file}' was deleted, moved or replaced, so this node saves no more writes.",
             $"{Advise(status)} See 'Deleted files' in docs/operate/troubleshooting.md.",
             Severity.Critical);
-        node.Warnings.Set(Topics.Files, trouble);
+        node.Warnings.Set(Topics.Files, diagnostic);
         if (!status.IsSoleVoter)
         {
             await node.Transfer(to: null, CancellationToken.None);

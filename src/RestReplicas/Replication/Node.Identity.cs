@@ -98,7 +98,7 @@ public sealed partial class Node
         var hasRedisWarning = findings.Exists(finding => finding.Check == Check.Redis.Name && finding.State == CheckStates.Warning);
         if (_lease is { IsConnected: false } && !hasRedisWarning)
         {
-            findings.Add(new Trouble("The node is connecting to Redis.", Severity: Severity.Pending).Under(Topics.LeaseConnection));
+            findings.Add(new Diagnostic("The node is connecting to Redis.", Severity: Severity.Pending).Under(Topics.LeaseConnection));
         }
 
         return findings;

@@ -15,7 +15,7 @@ internal sealed class OtherClusterMonitor(Node node, PeerClient peers, ClusterOp
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly Trouble MayHaveData = new(
+    private static readonly Diagnostic MayHaveData = new(
         "The node belongs to another cluster, and may have data that this cluster lacks.",
         "That happens if all voters have lost their data directories, and have started an empty cluster. Keep the node's data directory. "
         + "docs/operate/troubleshooting.md says how to get the data back (Nodes belong to another cluster).");

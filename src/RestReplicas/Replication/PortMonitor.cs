@@ -99,7 +99,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
         node.Warnings.Set(Topics.PublicPort.For(voter.Name), JudgePublicPort(voter, own));
     }
 
-    private static Trouble? JudgePeerPort(Voter voter, NodeName own)
+    private static Diagnostic? JudgePeerPort(Voter voter, NodeName own)
     {
         // This is a mistake even if the voter is down. And if all nodes have it, none learns that another one runs.
         if (voter.Result is { IsOtherPort: true })
@@ -116,7 +116,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
             + "or correct the address or credentials.");
     }
 
-    private Trouble? JudgePublicPort(Voter voter, NodeName own)
+    private Diagnostic? JudgePublicPort(Voter voter, NodeName own)
     {
         if (voter is not { PublicClosedSince: { } since, Status: { PublicUrl: { } url, PeerUrl: { } peerUrl } })
         {

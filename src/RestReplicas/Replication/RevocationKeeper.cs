@@ -54,8 +54,9 @@ internal sealed class RevocationKeeper(Node node, RevokedKeys revoked, PeerClien
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            var trouble = new Trouble($"The revoked keys cannot be saved in the data directory, but stay revoked for now: {e.Message}");
-            node.Warnings.Set(Topics.RevokedKeys, trouble);
+            var diagnostic = new Diagnostic(
+                $"The revoked keys cannot be saved in the data directory, but stay revoked for now: {e.Message}");
+            node.Warnings.Set(Topics.RevokedKeys, diagnostic);
         }
     }
 }

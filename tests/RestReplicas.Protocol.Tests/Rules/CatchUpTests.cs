@@ -118,10 +118,10 @@ public sealed class CatchUpTests : ReplicaTestBase
         Driver.Ack(2, Driver.LastHeartbeat(2));
         Assert.Single(Driver.RunFor(300).OfType<TakeSnapshot>());
         Driver.Step(new SnapshotNotTaken());
-        Assert.Equal(SnapshotTrouble.NotTaken, Driver.View.SnapshotTrouble);
+        Assert.Equal(SnapshotObstacle.NotTaken, Driver.View.SnapshotObstacle);
 
         Driver.Step(new SnapshotTaken(Offered with { At = Driver.View.Last }));
-        Assert.Equal(SnapshotTrouble.None, Driver.View.SnapshotTrouble);
+        Assert.Equal(SnapshotObstacle.None, Driver.View.SnapshotObstacle);
         Assert.Empty(Driver.RunFor(PinMilliseconds).OfType<DropSnapshot>());
         Assert.Single(Driver.RunFor(2 * DiscoveryMilliseconds).OfType<DropSnapshot>());
     }

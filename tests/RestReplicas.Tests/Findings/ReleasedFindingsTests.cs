@@ -19,7 +19,7 @@ public sealed class ReleasedFindingsTests
     [Fact]
     public void The_words_of_a_typed_finding_have_no_effect()
     {
-        var finding = new Trouble(ReleasedFindings.ChecksLocation).Under(Topics.Disk);
+        var finding = new Diagnostic(ReleasedFindings.ChecksLocation).Under(Topics.Disk);
 
         Assert.Null(Assert.Single(ReleasedFindings.Complete([finding], [finding.Detail])).Effect);
     }

@@ -30,7 +30,7 @@ public sealed class KeysFile(AccessOptions access, KeyRing ring, AccessLog log)
     /// Reloads a changed file. A key with an empty list of collections can use none. After other errors, the old keys stay valid.
     /// </summary>
     /// <returns>The error in the file; null if there is none.</returns>
-    public Trouble? Refresh()
+    public Diagnostic? Refresh()
     {
         if (_file is null)
         {

@@ -26,7 +26,7 @@ internal static class ClusterChecks
         .GroupBy(result => (result.Name, result.State, result.Detail))
         .Select(same => same.First() with { Nodes = [.. same.SelectMany(each => each.Nodes).Distinct().Order(StringComparer.Ordinal)] });
 
-    public static CheckResult Result(Topic topic, Trouble trouble, params string[] nodes) => trouble.Under(topic).ToResult(nodes);
+    public static CheckResult Result(Topic topic, Diagnostic diagnostic, params string[] nodes) => diagnostic.Under(topic).ToResult(nodes);
 
     private static IEnumerable<Finding> FindingsOf(ClusterNode node) => ReleasedFindings.Complete(node.Findings, node.Warnings);
 
@@ -73,14 +73,14 @@ internal static class ClusterChecks
         }
 
         var isHeld = cluster.Nodes.Any(node => HasEffect(node, Effects.HoldsBootstrap));
-        var trouble = cluster.Cluster switch
+        var diagnostic = cluster.Cluster switch
         {
-            not null => new Trouble("The cluster has no leader with a majority, so it takes no writes."),
-            _ when isHeld => new Trouble("The cluster has not started, because of its backup location."),
-            _ => new Trouble(
+            not null => new Diagnostic("The cluster has no leader with a majority, so it takes no writes."),
+            _ when isHeld => new Diagnostic("The cluster has not started, because of its backup location."),
+            _ => new Diagnostic(
                 "The cluster has not started.", "For its first start, all voters must run, and reach each other's peer ports."),
         };
-        yield return Result(Topics.Leader, trouble with { Severity = Severity.Critical });
+        yield return Result(Topics.Leader, diagnostic with { Severity = Severity.Critical });
 
         var candidates = cluster.Nodes.Where(node => node.Reachable && (node.Voter || cluster.Cluster is null)).ToList();
         if (candidates.Count > 0 && candidates.TrueForAll(node => HasEffect(node, Effects.PreventsLeading)))
@@ -127,26 +127,26 @@ internal static class ClusterChecks
 
     private static IEnumerable<CheckResult> OfNode(ClusterBody cluster, ClusterNode node)
     {
-        var ofVote = NodeTroubles.OfVote(cluster, node);
+        var ofVote = NodeDiagnostics.OfVote(cluster, node);
         if (ofVote is not null)
         {
             yield return Result(Topics.Voters, ofVote, node.Name);
         }
 
         var mayBeRemoved = ofVote is not null && node is { Reachable: false, RefusesSecret: not true, AwaitsVote: not true };
-        if (!mayBeRemoved && NodeTroubles.OfHealth(cluster, node) is { } illness)
+        if (!mayBeRemoved && NodeDiagnostics.OfHealth(cluster, node) is { } illness)
         {
             yield return Result(Topics.Node, illness, node.Name);
         }
 
-        if (NodeTroubles.OfDigest(cluster, node) is { } difference)
+        if (NodeDiagnostics.OfDigest(cluster, node) is { } difference)
         {
             yield return Result(Topics.Digest, difference, node.Name);
         }
 
         if (node.Lease == LeaseState.Failsafe.Word())
         {
-            yield return Result(Topics.Failsafe, NodeTroubles.WithoutLease, node.Name);
+            yield return Result(Topics.Failsafe, NodeDiagnostics.WithoutLease, node.Name);
         }
 
         var others = cluster.Nodes.Where(other => other is { Reachable: true, Voter: true } && other.Name != node.Name);

@@ -14,7 +14,7 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
 
     private const string Deploy = "restreplicas cluster deploy";
 
-    public IEnumerable<(Topic Topic, Trouble? Trouble)> Run() =>
+    public IEnumerable<(Topic Topic, Diagnostic? Diagnostic)> Run() =>
     [
         (Topics.LeaseSetting, OfSwitch(each => each.HasRedis, "Lease:Redis", "A node without it campaigns without the lease.")),
         (Topics.BackupSetting, OfSwitch(each => each.HasBackups, "Backups:To", "Backups stop while the nodes that have it are down.")),
@@ -22,7 +22,7 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
         (Topics.KeysDiffer, OfKeys()),
     ];
 
-    private Trouble? OfSwitch(Func<SharedSettings, bool> isSet, string setting, string consequence)
+    private Diagnostic? OfSwitch(Func<SharedSettings, bool> isSet, string setting, string consequence)
     {
         if (FindDiffering(isSet) is not { } names)
         {
@@ -33,7 +33,7 @@ internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary
         return new(problem, $"{consequence} Unless you intend that, give all nodes the same setting.", Severity.Note);
     }
 
-    private Trouble? OfKeys()
+    private Diagnostic? OfKeys()
     {
         if (FindDiffering(each => each.Keys) is not { } names)
         {

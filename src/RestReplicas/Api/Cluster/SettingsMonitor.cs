@@ -26,7 +26,7 @@ internal sealed class SettingsMonitor(
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        node.Warnings.Set(Topics.IgnoredSettings, Trouble.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
+        node.Warnings.Set(Topics.IgnoredSettings, Diagnostic.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
         return base.StartAsync(cancellationToken);
     }
 
@@ -42,15 +42,15 @@ internal sealed class SettingsMonitor(
         var own = new SharedSettings(lease.Redis.Count > 0, backups.To is not null, reads.Current, fingerprint, now - _keysChangedAt);
         node.SharedSettings = own;
         var others = ports.Replies.Where(reply => reply.Settings is not null).ToDictionary(reply => reply.Name, reply => reply.Settings!);
-        foreach (var (topic, trouble) in new SettingsComparison(own, others).Run())
+        foreach (var (topic, diagnostic) in new SettingsComparison(own, others).Run())
         {
-            node.Warnings.Set(topic, HasLasted(topic, differs: trouble is not null, now) ? trouble : null);
+            node.Warnings.Set(topic, HasLasted(topic, differs: diagnostic is not null, now) ? diagnostic : null);
         }
 
         return Task.CompletedTask;
     }
 
-    private static Trouble Describe(string variable) => new(
+    private static Diagnostic Describe(string variable) => new(
         $"The variable {variable} is no setting, so the node ignores it.",
         $"Did you mean {SettingsReader.WithDoubleUnderscores(variable)}?",
         Severity.Note);

@@ -33,15 +33,15 @@ internal sealed class CredentialMonitor(
     private void Poll()
     {
         credentials.Refresh();
-        node.Warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Trouble(ofList) : null);
+        node.Warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Diagnostic(ofList) : null);
         node.Warnings.Set(Topics.Keys, keys.Refresh());
         _folder?.Refresh();
 
-        var ofFiles = Trouble.Join([.. credentials.Problems.Select(problem => new Trouble(problem))]);
+        var ofFiles = Diagnostic.Join([.. credentials.Problems.Select(problem => new Diagnostic(problem))]);
         var stillInUse = $"{ofFiles?.Advice} The previous content stays in use.".TrimStart();
         node.Warnings.Set(Topics.CredentialFiles, ofFiles is null ? null : ofFiles with { Advice = stillInUse });
-        node.Warnings.Set(Topics.Credentials, Trouble.Join([.. credentials.FindAdvice()]));
-        node.Warnings.Set(Topics.Forwarding, credentials.ForwardingProblem is { } ofForwarding ? new Trouble(ofForwarding) : null);
+        node.Warnings.Set(Topics.Credentials, Diagnostic.Join([.. credentials.FindAdvice()]));
+        node.Warnings.Set(Topics.Forwarding, credentials.ForwardingProblem is { } ofForwarding ? new Diagnostic(ofForwarding) : null);
         foreach (var (name, expires, lifetime) in credentials.Certificates)
         {
             node.Warnings.Set(Topics.Certificate.For(name), WarningOf(name, expires, lifetime));
@@ -66,7 +66,7 @@ internal sealed class CredentialMonitor(
         return left < WarnBefore && left < lifetime * WarnBeforePart;
     }
 
-    internal static Trouble? WarningOf(string name, DateTime expires, TimeSpan lifetime)
+    internal static Diagnostic? WarningOf(string name, DateTime expires, TimeSpan lifetime)
     {
         var (whose, setting) = name switch
         {

@@ -17,13 +17,13 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
     private volatile ClosedPort? _closed;
     private bool _isWatching;
 
-    public static Trouble Describe(string leader, string url) => new(
+    public static Diagnostic Describe(string leader, string url) => new(
         $"{leader} leads, but cannot be reached at its address for clients, {url}.",
         "Open that port in the firewall, or correct its Node:PublicUrl or certificate. "
         + $"To let another node lead now, restart {leader}: it hands over as it stops.");
 
     /// <summary>Returns the cause and the way out; null unless this leader's port is known to be closed.</summary>
-    public string? ObstacleOf(NodeAddress leader) => _closed is { } closed && closed.Leader == leader ? closed.Trouble.Detail : null;
+    public string? ObstacleOf(NodeAddress leader) => _closed is { } closed && closed.Leader == leader ? closed.Diagnostic.Detail : null;
 
     /// <summary>Probes the leader after a failed request, until it answers or no longer leads.</summary>
     public void Suspect(NodeAddress leader)
@@ -63,8 +63,8 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
     private void Publish(ClosedPort? closed)
     {
         _closed = closed;
-        node.Warnings.Set(Topics.LeaderPort, closed?.Trouble);
+        node.Warnings.Set(Topics.LeaderPort, closed?.Diagnostic);
     }
 
-    private sealed record ClosedPort(NodeAddress Leader, Trouble Trouble);
+    private sealed record ClosedPort(NodeAddress Leader, Diagnostic Diagnostic);
 }

@@ -55,7 +55,7 @@ internal sealed class RestorableReporter(BackupOptions options, IBackupNode node
             || location.Logs.Any(file => file.Covers(location.GapAt) && own.HasOtherKey(file, key.Fingerprint));
     }
 
-    private Trouble? Warning()
+    private Diagnostic? Warning()
     {
         var isKeyChanging = _keysDifferSince is { } since && time.GetElapsedTime(since) < KeyChangeTime;
         if (location.GapAt > 0 && !isKeyChanging)

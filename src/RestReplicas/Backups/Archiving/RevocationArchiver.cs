@@ -59,7 +59,7 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
 
     private void Report(string? failure)
     {
-        var warning = new Trouble($"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}");
+        var warning = new Diagnostic($"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}");
         node.Warnings.Set(Topics.RevokedKeysBackup, failure is not null && revoked.All.Count > _archived ? warning : null);
     }
 

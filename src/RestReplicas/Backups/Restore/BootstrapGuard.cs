@@ -13,7 +13,7 @@ namespace RestReplicas.Backups.Restore;
 internal sealed class BootstrapGuard : BackgroundService
 {
     /// <summary>The warning until the first check has ended.</summary>
-    private static readonly Trouble Checking = new(ReleasedFindings.ChecksLocation) { Effect = Effects.ChecksLocation };
+    private static readonly Diagnostic Checking = new(ReleasedFindings.ChecksLocation) { Effect = Effects.ChecksLocation };
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
@@ -108,7 +108,7 @@ internal sealed class BootstrapGuard : BackgroundService
         return obstacle is null && replies.All(reply => reply is not null && !Holds(reply));
     }
 
-    private static Trouble DescribeRefusal(List<string> refusing) =>
+    private static Diagnostic DescribeRefusal(List<string> refusing) =>
         new($"{ReleasedFindings.HoldsBootstrap}, because {RefusedSecret.Cause(refusing)}", RefusedSecret.Advice)
         {
             Effect = Effects.HoldsBootstrap,
@@ -118,7 +118,7 @@ internal sealed class BootstrapGuard : BackgroundService
         .Any(finding => finding.Effect is Effects.ChecksLocation or Effects.HoldsBootstrap);
 
     /// <summary>Returns why an empty cluster might hide data; null if it cannot.</summary>
-    private async Task<Trouble?> FindObstacle(CancellationToken stop)
+    private async Task<Diagnostic?> FindObstacle(CancellationToken stop)
     {
         if (_listing is not { IsCompleted: false })
         {
@@ -160,7 +160,7 @@ internal sealed class BootstrapGuard : BackgroundService
     }
 
     /// <param name="obstacle">The words that follow the location's name.</param>
-    private Trouble Warning(string obstacle, string? firstAdvice)
+    private Diagnostic Warning(string obstacle, string? firstAdvice)
     {
         const string Recover = "restreplicas recover";
         var startEmpty = $"touch {ShellWord.Of(_permits.StartEmpty)}";

@@ -33,10 +33,10 @@ internal sealed class BackupCheck(
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
             var finding = e is BackupYieldedException ? "could not check" : "cannot restore";
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"This node {finding} {name} from {options.To}: {e.Message}",
                 "It tries again with the next backup, and removes no older one until then, unless Backups:CheckEvery is 0.");
-            node.Warn(Topics.Restore, trouble);
+            node.Warn(Topics.Restore, diagnostic);
             return false;
         }
 
@@ -52,10 +52,10 @@ internal sealed class BackupCheck(
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"This node can restore {name} from {options.To}, but not the log after {previous}: {e.Message}",
                 "Check that nothing else changes or removes files there. It checks again with the next backup.");
-            node.Warn(Topics.Restore, trouble);
+            node.Warn(Topics.Restore, diagnostic);
         }
 
         return true;

@@ -45,10 +45,10 @@ internal sealed class BackupCleaner(BackupOptions options, IBackupNode node, Loc
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"This node cannot remove old backups from {options.To}: {e.Message}",
                 "Or let the storage remove them, and set Backups:Keep to 10000.");
-            node.Warn(Topics.OldBackups, trouble);
+            node.Warn(Topics.OldBackups, diagnostic);
             return false;
         }
     }

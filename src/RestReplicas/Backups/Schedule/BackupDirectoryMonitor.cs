@@ -19,7 +19,7 @@ internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, S
             return;
         }
 
-        var hangs = new Trouble(
+        var hangs = new Diagnostic(
             $"'{directory}' does not respond, so this node makes no backups.", "Check its server, and mount its disk again.");
         var looking = Task.Run(() => DirectoryPlaces.Of(directory), CancellationToken.None);
         await using (new Timer(_ => node.Warnings.Set(Topics.BackupDirectory, hangs), null, ResponseLimit, Timeout.InfiniteTimeSpan))

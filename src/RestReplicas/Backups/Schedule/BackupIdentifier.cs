@@ -57,7 +57,7 @@ internal sealed class BackupIdentifier(BackupOptions options, IBackupNode node, 
 
     private void Warn(List<BackupName> names) => node.Warn(Topics.UnknownBackups, names.Count == 0 ? null : Describe(names));
 
-    private Trouble Describe(List<BackupName> names)
+    private Diagnostic Describe(List<BackupName> names)
     {
         var removal = RemovalCommand.For(options, [], names);
         return new(

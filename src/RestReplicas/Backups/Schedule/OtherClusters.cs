@@ -139,7 +139,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
     }
 
-    private Trouble? WarningOfLoss(EmptyStart start)
+    private Diagnostic? WarningOfLoss(EmptyStart start)
     {
         if (start.WorthRestoring.Take(MaxNamed).ToList() is not [var lost, .. var more])
         {
@@ -161,7 +161,7 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         };
     }
 
-    private Trouble? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
+    private Diagnostic? Warning(Catalog catalog, ArchivedCluster own, EmptyStart start)
     {
         var others = catalog.Clusters.Where(other => other != own).OrderByDescending(other => other.LastFile).ToList();
         if (others.Except(Succession.Predecessors(catalog, own)).FirstOrDefault(other => !start.IsGivenUp(other)) is { } rival)
@@ -204,8 +204,9 @@ internal sealed class OtherClusters(BackupOptions options, IBackupNode node, Loc
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            var trouble = new Trouble($"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
-            node.Warn(Topics.BackupRecords, trouble);
+            var diagnostic = new Diagnostic(
+                $"This node cannot write to {CatalogRecord.FolderOf(location.Name)} in {options.To}: {e.Message}");
+            node.Warn(Topics.BackupRecords, diagnostic);
         }
     }
 }

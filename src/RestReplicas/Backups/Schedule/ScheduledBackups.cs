@@ -117,8 +117,8 @@ public sealed class ScheduledBackups : BackgroundService
         }
         catch (Exception) when (limit.IsCancellationRequested)
         {
-            var trouble = new Trouble($"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
-            _node.Warnings.Set(Topics.Log, trouble);
+            var diagnostic = new Diagnostic($"{_options.To} does not answer in time, so the last writes may be only on the nodes' disks.");
+            _node.Warnings.Set(Topics.Log, diagnostic);
         }
     }
 
@@ -130,7 +130,7 @@ public sealed class ScheduledBackups : BackgroundService
     private async Task Repeat(Func<CancellationToken, Task> poll, TimeSpan interval, Topic topic, TimeSpan limit, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval);
-        var tooLong = new Trouble(
+        var tooLong = new Diagnostic(
             $"This node has been working on one {topic.Name} file in {_options.To} for longer than {limit}, and starts no other until "
             + "that one has ended.",
             "Check that this machine can reach the storage.");

@@ -156,7 +156,7 @@ public sealed class NodeCredentials
     }
 
     /// <summary>Problems of the credentials in use, one sentence each.</summary>
-    internal IEnumerable<Trouble> FindAdvice()
+    internal IEnumerable<Diagnostic> FindAdvice()
     {
         // Do not check files in containers, which get secrets with mode 444 and have no other users. .NET's images set this variable.
         var isInContainer = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true";

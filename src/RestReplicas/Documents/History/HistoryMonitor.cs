@@ -63,9 +63,9 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
         }
 
         var names = string.Join(", ", collections.Take(MaxNames)) + (collections.Count > MaxNames ? " and others" : "");
-        var trouble = new Trouble(
+        var diagnostic = new Diagnostic(
             $"The history of {names} was cut to less than a day on this node, so earlier mistakes cannot be undone here.",
             "Give it more disk space: set a larger History:Bytes, or free space on the nodes' disks.");
-        node.Warnings.Set(Topics.History, trouble);
+        node.Warnings.Set(Topics.History, diagnostic);
     }
 }

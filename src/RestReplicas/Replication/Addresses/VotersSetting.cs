@@ -16,7 +16,7 @@ internal static class VotersSetting
     }
 
     /// <summary>Returns the warning, with the setting to use; null if the setting names another voter, or there is only one.</summary>
-    private static Trouble? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
+    private static Diagnostic? FindProblem(NodeStatus status, IReadOnlyList<PeerAddress> known)
     {
         if (status.View.Configuration?.Voters is not { Count: > 1 } voters)
         {

@@ -27,7 +27,7 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
     }
 
     /// <summary>Returns the problem with this node's name, and how to fix it; null if the name is correct.</summary>
-    public async Task<Trouble?> FindProblem(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
+    public async Task<Diagnostic?> FindProblem(ClusterConfiguration? configuration, DiskId disk, CancellationToken cancellationToken)
     {
         if (VotesAs(configuration, disk) is { } name)
         {
@@ -86,7 +86,7 @@ internal sealed class DiskNameChecker(PeerClient peers, ClusterOptions options, 
 
     private string CaseHint(string name) => DiffersOnlyInCase(name) ? " (only upper and lower case differ)" : "";
 
-    private Trouble CopyOf(PeerStatus original) => new(
+    private Diagnostic CopyOf(PeerStatus original) => new(
         $"'{node.DataDirectory}' is a copy of the data directory of {original.Name}, which runs at {original.PeerUrl}: a disk votes once.",
         "Start this node with an empty directory; it then gets the data from the leader.");
 }

@@ -22,7 +22,7 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         $"restreplicas recover --data {data ?? "ITS_DATA_DIRECTORY"} --name {name}";
 
     /// <summary>Returns the warning; null if there is a leader, or if a majority of the voters can elect one.</summary>
-    public async Task<Trouble?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
+    public async Task<Diagnostic?> FindProblem(NodeStatus status, PeerStatus own, CancellationToken stopping)
     {
         var withoutLeader = NodeClock.Elapsed - (status.LeaderKnownAt ?? _startedAt);
         if (status.View.LeaderHeard || status.Yields is not null || withoutLeader < AskAfter)
@@ -35,14 +35,14 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
         var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, Timeout, stopping)));
         var refusing = others.Where(peers.RefusesSecret).Select(name => name.Value).ToList();
         var countsAbsent = withoutLeader >= AbsentAfter || refusing.Count > 0;
-        var trouble = Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
-        return trouble is not null && refusing.Count > 0 ? RefusedSecret.WithoutLeader(refusing) : trouble;
+        var diagnostic = Describe(own, [.. replies.OfType<PeerStatus>()], peers.UrlsOf, ShellWord.Of(root), countsAbsent);
+        return diagnostic is not null && refusing.Count > 0 ? RefusedSecret.WithoutLeader(refusing) : diagnostic;
     }
 
     /// <param name="others">The replies of the other nodes.</param>
     /// <param name="urlsOf">Returns the addresses at which a node was asked.</param>
     /// <param name="countsAbsent">Whether voters that do not answer count as lost.</param>
-    internal static Trouble? Describe(
+    internal static Diagnostic? Describe(
         PeerStatus own, IReadOnlyList<PeerStatus> others, Func<NodeName, IReadOnlyList<Uri>> urlsOf, string data, bool countsAbsent)
     {
         var nodes = others.Prepend(own).ToList();

@@ -32,7 +32,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     public bool Enabled => options.Yield == YieldToRelated.Automatic;
 
     /// <summary>Why the last attempt to write the lineage failed; null if it did not.</summary>
-    public Trouble? WriteProblem { get; private set; }
+    public Diagnostic? WriteProblem { get; private set; }
 
     /// <summary>The recorded origin of a cluster; null if it is unknown.</summary>
     public ClusterLineage? LineageOf(ClusterId? cluster) => _lineage is { } known && known.Cluster == cluster ? known : null;
@@ -135,7 +135,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     /// <param name="first">
     /// The first check since the start. It asks all known nodes, not only those that belong to another cluster.
     /// </param>
-    public async Task<Trouble?> Check(NodeStatus status, bool first, CancellationToken stopping)
+    public async Task<Diagnostic?> Check(NodeStatus status, bool first, CancellationToken stopping)
     {
         if (!Enabled || status.View.Configuration is not { } configuration)
         {
@@ -169,7 +169,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     private IReadOnlyList<NodeName> Others(ClusterConfiguration configuration) =>
         [.. configuration.Voters.Select(v => v.Name).Union(options.VoterNames).Where(name => name != self)];
 
-    private Trouble? YieldsToRestored(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
+    private Diagnostic? YieldsToRestored(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
     {
         var lineage = LineageOf(configuration.Cluster);
         var restored = related.Where(s => s.Status.RestoredFrom.Contains(configuration.Cluster)).ToList();
@@ -201,7 +201,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
             Severity.Critical);
     }
 
-    private Trouble? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
+    private Diagnostic? YieldsToOriginal(NodeStatus status, ClusterConfiguration configuration, IReadOnlyList<RelatedNode> related)
     {
         var lineage = LineageOf(configuration.Cluster);
         var originals = related.Where(s => lineage?.RestoredFrom.Contains(s.Cluster) ?? false).ToList();

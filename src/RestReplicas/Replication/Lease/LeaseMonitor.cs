@@ -20,7 +20,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
     private readonly LeaseOptions _options;
     private readonly string _lease;
     private readonly Func<string?> _cluster;
-    private readonly Action<Topic, Trouble?> _warn;
+    private readonly Action<Topic, Diagnostic?> _warn;
     private readonly Func<TimeSpan> _clock;
     private readonly Action<RedisChecked> _report;
     private readonly RedisServer[] _servers;
@@ -39,7 +39,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         LeaseOptions options,
         string lease,
         Func<string?> cluster,
-        Action<Topic, Trouble?> warn,
+        Action<Topic, Diagnostic?> warn,
         Func<TimeSpan> clock,
         Action<RedisChecked> report)
     {
@@ -95,19 +95,21 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         }
     }
 
-    private Trouble? OtherClusterWarning() => _otherCluster is null ? null : new(
+    private Diagnostic? OtherClusterWarning() => _otherCluster is null ? null : new(
         $"{_otherCluster.Node} of another cluster ({_otherCluster.Cluster}) holds the lease '{_lease}', "
         + $"for which this cluster ({_cluster()}) contends too: they take it from each other.",
         "On all nodes of one of them, set another Cluster:Name; or, if that cluster already holds data, "
         + "another database of that Redis (Lease:Redis=…,defaultDatabase=1).");
 
-    private Trouble? CertificateWarning() => Trouble.Join(
-        [.. _servers.Where(s => s.CertificateProblem is not null).Select(s => new Trouble($"Redis {s.Address} {s.CertificateProblem}."))]);
+    private Diagnostic? CertificateWarning() => Diagnostic.Join(
+        [.. _servers
+            .Where(s => s.CertificateProblem is not null)
+            .Select(s => new Diagnostic($"Redis {s.Address} {s.CertificateProblem}."))]);
 
-    private static Trouble? DescribeOutage(RedisServer server) =>
+    private static Diagnostic? DescribeOutage(RedisServer server) =>
         server.Outage is { } outage ? outage with { Problem = $"Redis {server.Address} {outage.Problem}" } : null;
 
-    private Trouble? DescribeRefusal(RedisServer server) => server switch
+    private Diagnostic? DescribeRefusal(RedisServer server) => server switch
     {
         { Refusal: null } => null,
         { IsSentinel: true } => new(
@@ -115,9 +117,9 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         _ => new($"Redis {server.Address} refuses the lease: {server.Refusal}.", RedisError.Remedy(server.Refusal, _lease)),
     };
 
-    private Trouble? Warning(Func<RedisServer, Trouble?> troubleOf)
+    private Diagnostic? Warning(Func<RedisServer, Diagnostic?> diagnosticOf)
     {
-        if (Trouble.Join([.. _servers.Select(troubleOf).OfType<Trouble>()]) is not { } trouble)
+        if (Diagnostic.Join([.. _servers.Select(diagnosticOf).OfType<Diagnostic>()]) is not { } diagnostic)
         {
             return null;
         }
@@ -131,6 +133,6 @@ internal sealed class LeaseMonitor : IAsyncDisposable
             ? With(ReleasedFindings.PreventsLeading) with { Effect = Effects.PreventsLeading }
             : With("Until then leaders are elected without a lease, which takes longer.");
 
-        Trouble With(string consequence) => trouble with { Advice = $"{trouble.Advice} {consequence}".TrimStart() };
+        Diagnostic With(string consequence) => diagnostic with { Advice = $"{diagnostic.Advice} {consequence}".TrimStart() };
     }
 }

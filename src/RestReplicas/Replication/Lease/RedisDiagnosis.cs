@@ -11,16 +11,16 @@ internal static class RedisDiagnosis
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns a trouble whose problem continues a sentence that begins with the server's address. Sends no password.</summary>
+    /// <summary>The problem of the result continues a sentence that begins with the server's address. Sends no password.</summary>
     /// <param name="isConnected">Whether the library has a connection, so that the address and TLS are right.</param>
-    public static async Task<Trouble> Explain(ConfigurationOptions options, bool isConnected)
+    public static async Task<Diagnostic> Explain(ConfigurationOptions options, bool isConnected)
     {
         // The library's connection also seems to stand if the server lacks the database.
         var responds = options.DefaultDatabase > 0
-            ? new Trouble(
+            ? new Diagnostic(
                 $"responds, but not for database {options.DefaultDatabase}.",
                 "Name a database that it has in Lease:Redis, or none. If it has that one, check its load, or raise Lease:CallLimit.")
-            : new Trouble("responds, but not within Lease:CallLimit.", "Check its load, or raise that limit.");
+            : new Diagnostic("responds, but not within Lease:CallLimit.", "Check its load, or raise that limit.");
         if (isConnected)
         {
             return responds;

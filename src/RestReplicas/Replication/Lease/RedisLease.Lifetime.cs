@@ -36,7 +36,7 @@ public sealed partial class RedisLease : IAsyncDisposable
         Func<TimeSpan> clock,
         Func<ClusterId?> cluster,
         Action<Input> report,
-        Action<Topic, Trouble?> warn,
+        Action<Topic, Diagnostic?> warn,
         ILogger logger)
     {
         _options = options;

@@ -15,7 +15,7 @@ internal sealed partial class RedisServer
     private readonly Stopwatch _sinceRepair = new();
 
     /// <summary>Why the server has given no answer for some seconds, as <see cref="RedisDiagnosis"/> says; otherwise null.</summary>
-    public Trouble? Outage { get; private set; }
+    public Diagnostic? Outage { get; private set; }
 
     /// <summary>Whether a Sentinel is used as if it were a server.</summary>
     public bool IsSentinel => Connection?.GetServers() is [{ ServerType: ServerType.Sentinel }];
@@ -62,7 +62,7 @@ internal sealed partial class RedisServer
         {
             Outage = CertificateProblem is null
                 ? await RedisDiagnosis.Explain(_options, Connection is { IsConnected: true })
-                : new Trouble("has a certificate that this node refuses.");
+                : new Diagnostic("has a certificate that this node refuses.");
             Refusal = null;
         }
 

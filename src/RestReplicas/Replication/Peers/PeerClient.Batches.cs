@@ -106,11 +106,11 @@ public sealed partial class PeerClient
     {
         if (error is HttpRequestException { StatusCode: HttpStatusCode.RequestEntityTooLarge })
         {
-            var trouble = new Trouble(
+            var diagnostic = new Diagnostic(
                 $"{link.Name} receives no writes, because {link.Url?.OriginalString} refuses a batch as too large (413).",
                 $"That node, and any proxy in front of it, must accept requests of {_options.MessageBytes} bytes "
                 + "(Replication:MessageBytes).");
-            WarningChanged?.Invoke(link.BatchesTopic, trouble);
+            WarningChanged?.Invoke(link.BatchesTopic, diagnostic);
         }
     }
 }

@@ -62,7 +62,7 @@ public sealed partial class PeerClient
         if (state == PeerState.Untrusted)
         {
             // Warn even if the peer was untrusted before, because the reason may have changed.
-            WarningChanged?.Invoke(link.TlsTopic, new Trouble($"{link.Name} at {link.Url?.OriginalString} {detail}."));
+            WarningChanged?.Invoke(link.TlsTopic, new Diagnostic($"{link.Name} at {link.Url?.OriginalString} {detail}."));
             return;
         }
 

@@ -75,7 +75,7 @@ public sealed partial class PeerClient : IDisposable
     public Action<string>? ErrorReported { get; set; }
 
     /// <summary>Called with a topic and a sentence for operators, or with null when the problem has ended.</summary>
-    public Action<Topic, Trouble?>? WarningChanged { get; set; }
+    public Action<Topic, Diagnostic?>? WarningChanged { get; set; }
 
     /// <summary>Called whenever a peer replies that it belongs to another cluster.</summary>
     public Action<NodeName>? OtherClusterReported { get; set; }

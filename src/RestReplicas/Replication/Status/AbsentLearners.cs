@@ -42,7 +42,7 @@ internal sealed class AbsentLearners(NodeWarnings warnings)
         _learners = leads ? [.. followers.Except(voters)] : [];
     }
 
-    private static Trouble Describe(NodeName name) => new(
+    private static Diagnostic Describe(NodeName name) => new(
         $"The learner {name} no longer answers the leader.",
         "If it still runs, it serves data that gets older: check its network and its Cluster:Secret. If you have removed it, ignore this "
         + "note, which ends after a day, or when another node leads.",

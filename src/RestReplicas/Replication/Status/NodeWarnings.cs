@@ -24,11 +24,11 @@ public sealed class NodeWarnings(ILogger log)
     /// <summary>The warnings, and then the other findings.</summary>
     public IEnumerable<Finding> Findings => _current.Values.OrderByDescending(IsWarning);
 
-    /// <param name="trouble">Replaces the topic's finding. Null ends it.</param>
-    public void Set(Topic topic, Trouble? trouble)
+    /// <param name="diagnostic">Replaces the topic's finding. Null ends it.</param>
+    public void Set(Topic topic, Diagnostic? diagnostic)
     {
         var before = _current.GetValueOrDefault(topic.Name);
-        var finding = trouble?.Under(topic);
+        var finding = diagnostic?.Under(topic);
         if ((before?.State, before?.Detail) == (finding?.State, finding?.Detail))
         {
             return;

@@ -8,20 +8,20 @@ internal sealed class ViewWarnings(
     private const string Compact = "restreplicas cluster compact";
     private const string Transfer = "restreplicas cluster transfer";
 
-    public static readonly Trouble ScarceSpace = new(
+    public static readonly Diagnostic ScarceSpace = new(
         "This node's disk is filling up: there is little or no room left for the copy that a backup or a new node needs.",
         $"Enlarge the disk, or delete documents and then run '{Compact}'.")
     {
         Commands = [Compact],
     };
 
-    private static readonly Trouble SlowMachine = new(
+    private static readonly Diagnostic SlowMachine = new(
         "This machine is slow: writes wait for its disk, or for a processor.",
         "The metric restreplicas_delay_seconds shows which. "
         + "Cloud volumes are slow when their burst credits are used up, and containers when they are over their limit. "
         + "Leadership goes to another voter if one is much quicker, unless Replication:KeepSlowLeader is true.");
 
-    private static readonly Trouble DiskLimit = new(
+    private static readonly Diagnostic DiskLimit = new(
         "This node's disk is the limit: it takes changed pages more slowly than writes change them.",
         "So writes are slowed down, large ones first. That is normal during an import. If it lasts, give every voter a disk with more "
         + "operations a second, or delete indexes that are not needed. "
@@ -36,27 +36,27 @@ internal sealed class ViewWarnings(
         warnings.Set(Topics.Network, view.IsNetworkSlow ? WarnOfNetwork() : null);
         warnings.Set(Topics.Machine, view.IsSlow ? SlowMachine : null);
         warnings.Set(Topics.Disk, view.IsDiskLimit ? DiskLimit : null);
-        warnings.Set(Topics.Snapshot, WarnOfSnapshot(view.SnapshotTrouble));
+        warnings.Set(Topics.Snapshot, WarnOfSnapshot(view.SnapshotObstacle));
     }
 
-    private static Trouble? WarnOfSnapshot(SnapshotTrouble trouble) => trouble switch
+    private static Diagnostic? WarnOfSnapshot(SnapshotObstacle obstacle) => obstacle switch
     {
-        SnapshotTrouble.NotTaken => new(
+        SnapshotObstacle.NotTaken => new(
             "Another node needs a snapshot, and this leader cannot create one.",
             $"Its lastError and its log say why. If it lacks disk space, enlarge its disk, or let a node with more space lead: {Transfer}.")
         {
             Commands = [Transfer],
         },
-        SnapshotTrouble.Outrun => new(
+        SnapshotObstacle.Outrun => new(
             "Another node needs a snapshot, and has to begin again, because this leader could not keep the log until the last one was "
             + "installed.",
             "If that node has no warning of its own, enlarge this node's disk, or write less until it has caught up."),
-        SnapshotTrouble.NotFetched => new(
+        SnapshotObstacle.NotFetched => new(
             "This node needs a snapshot, and could not fetch it.", "Its lastError and its log say why. It tries again every two seconds."),
         _ => null,
     };
 
-    private Trouble? WarnOfLevels(ReplicaView view)
+    private Diagnostic? WarnOfLevels(ReplicaView view)
     {
         if (view.Unreadable is { } level)
         {
@@ -74,7 +74,7 @@ internal sealed class ViewWarnings(
     }
 
     /// <summary>Warns of nodes that have lost their votes, as in a restore, and will not get them back without the operator.</summary>
-    private Trouble? WarnOfMissingVoters(ReplicaView view)
+    private Diagnostic? WarnOfMissingVoters(ReplicaView view)
     {
         if (view is not { Serving: true, Configuration.Replacing: [_, ..] replacing })
         {
@@ -95,20 +95,20 @@ internal sealed class ViewWarnings(
     /// Returns the warning about a slow network. The leader cannot tell whether its own network is slow or everybody's: followers do not
     /// talk to each other.
     /// </summary>
-    private Trouble WarnOfNetwork() => new(
+    private Diagnostic WarnOfNetwork() => new(
         "The network is slow: messages from this leader to a majority of the voters and back take "
         + $"{slowRoundTrip.TotalMilliseconds:0} ms or more, and every write waits for that.",
         "Leadership does not move for this reason. If only this machine's network is slow, choose another leader: "
         + "POST /cluster/transfer. If the voters are far apart on purpose, set Replication:ElectionSilence to more than ten round trips.");
 
-    private Trouble? WarnOfStorage(ReplicaView view) => view switch
+    private Diagnostic? WarnOfStorage(ReplicaView view) => view switch
     {
         { OutOfSpace: true } => WarnOfFullDisk(),
         { Low: true } => WarnOfLowDisk(),
         _ => null,
     };
 
-    private Trouble WarnOfFullDisk()
+    private Diagnostic WarnOfFullDisk()
     {
         var limit = FormatSize(storage.MaxDatabaseBytes);
         var orLimit = storage.MaxDatabaseBytes > 0 ? $", or the database has reached Storage:MaxDatabaseBytes, {limit}" : "";
@@ -117,7 +117,7 @@ internal sealed class ViewWarnings(
             "This node falls behind, and cannot lead. It continues by itself when it has more space.");
     }
 
-    private Trouble WarnOfLowDisk()
+    private Diagnostic WarnOfLowDisk()
     {
         var orLimit = storage.MaxDatabaseBytes > 0
             ? $", or the database is closer than that to Storage:MaxDatabaseBytes, {FormatSize(storage.MaxDatabaseBytes)}"
@@ -137,7 +137,7 @@ internal sealed class ViewWarnings(
     };
 
     /// <summary>Warns if the cluster's time is ahead. The difference is rounded, because every change of the text is logged.</summary>
-    private static Trouble? WarnOfClocks(TimeSpan ahead)
+    private static Diagnostic? WarnOfClocks(TimeSpan ahead)
     {
         if (ahead < NodeStatus.MaxAhead)
         {

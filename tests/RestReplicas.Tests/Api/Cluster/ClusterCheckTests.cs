@@ -41,7 +41,7 @@ public sealed class ClusterCheckTests
     [Fact]
     public void Redis_is_named_if_it_keeps_all_voters_from_leading()
     {
-        var finding = new Trouble("Any words.") { Effect = Effects.PreventsLeading }.Under(Topics.Lease);
+        var finding = new Diagnostic("Any words.") { Effect = Effects.PreventsLeading }.Under(Topics.Lease);
         var cluster = ClusterOf(node => node with { Findings = [finding] });
 
         Assert.Contains("- Nobody can lead because of Redis.", Print(ClusterChecks.Run(cluster with { Leader = null })));

@@ -12,7 +12,7 @@ public sealed class SettingsComparisonTests
     {
         var odd = Usual with { HasRedis = false, HasBackups = false, HasCurrentReads = true };
 
-        var troubles = Compare(odd, Usual, Usual);
+        var diagnostics = Compare(odd, Usual, Usual);
 
         string[] expected =
         [
@@ -20,8 +20,8 @@ public sealed class SettingsComparisonTests
             "This node lacks Backups:To, unlike n2, n3.",
             "This node has Reads:Current, unlike n2, n3.",
         ];
-        Assert.Equal(expected, troubles.Select(trouble => trouble.Problem));
-        Assert.All(troubles, trouble => Assert.Equal(Severity.Note, trouble.Severity));
+        Assert.Equal(expected, diagnostics.Select(diagnostic => diagnostic.Problem));
+        Assert.All(diagnostics, diagnostic => Assert.Equal(Severity.Note, diagnostic.Severity));
         Assert.Empty(Compare(Usual, odd, Usual));
     }
 
@@ -43,14 +43,14 @@ public sealed class SettingsComparisonTests
     {
         var other = Usual with { KeysAge = TimeSpan.FromMinutes(others) };
 
-        var trouble = Assert.Single(Compare(Usual with { Keys = "old", KeysAge = TimeSpan.FromMinutes(own) }, other, other));
+        var diagnostic = Assert.Single(Compare(Usual with { Keys = "old", KeysAge = TimeSpan.FromMinutes(own) }, other, other));
 
-        Assert.Equal(expected, trouble.Severity);
+        Assert.Equal(expected, diagnostic.Severity);
     }
 
-    private static List<Trouble> Compare(SharedSettings own, params SharedSettings[] others)
+    private static List<Diagnostic> Compare(SharedSettings own, params SharedSettings[] others)
     {
         var byName = others.Index().ToDictionary(other => $"n{other.Index + 2}", other => other.Item);
-        return [.. new SettingsComparison(own, byName).Run().Select(result => result.Trouble).OfType<Trouble>()];
+        return [.. new SettingsComparison(own, byName).Run().Select(result => result.Diagnostic).OfType<Diagnostic>()];
     }
 }

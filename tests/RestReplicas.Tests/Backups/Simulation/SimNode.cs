@@ -147,12 +147,12 @@ internal sealed class SimNode : TimeProvider, IBackupNode
 
     public void KeepLogAfter(long index) => KeepsLogAfter = index;
 
-    public void Warn(Topic topic, Trouble? trouble)
+    public void Warn(Topic topic, Diagnostic? diagnostic)
     {
         Warnings.Remove(topic);
-        if (trouble is not null)
+        if (diagnostic is not null)
         {
-            Warnings[topic] = trouble.Detail;
+            Warnings[topic] = diagnostic.Detail;
         }
     }
 

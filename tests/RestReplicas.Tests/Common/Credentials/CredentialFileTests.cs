@@ -140,7 +140,7 @@ public sealed class CredentialFileTests : FolderTest
         Array.ForEach(files, file => File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead));
         var credentials = new NodeCredentials(new() { Certificate = _authority.Certificate("n1"), Key = _authority.Key("n1") }, new() { SecretFile = secret });
 
-        Assert.Equal(files.Select(file => $"chmod o= '{file}'"), credentials.FindAdvice().SelectMany(trouble => trouble.Commands!));
+        Assert.Equal(files.Select(file => $"chmod o= '{file}'"), credentials.FindAdvice().SelectMany(diagnostic => diagnostic.Commands!));
         Array.ForEach(files, file => File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.GroupRead));
         Assert.Empty(credentials.FindAdvice());
     }

@@ -242,7 +242,7 @@ public sealed class InterruptedLeaseTests
             var options = new LeaseOptions { Redis = [$"{server.Address},password={password}"], CallLimit = TimeSpan.FromSeconds(works ? 20 : 1) };
             string? warning = null;
             await using var lease = new RedisLease(
-                options, "c:lease", new("a"), LeaseWorld.Clock, () => null, _ => { }, (topic, trouble) => warning = topic == Topics.Lease ? trouble?.Detail : warning, log);
+                options, "c:lease", new("a"), LeaseWorld.Clock, () => null, _ => { }, (topic, diagnostic) => warning = topic == Topics.Lease ? diagnostic?.Detail : warning, log);
             await Eventually.Holds(() => works ? lease.Connected == 1 : warning is not null);
             Assert.Equal(works, await lease.Acquire() is Granted);
             Assert.DoesNotContain(Secret, warning ?? "");

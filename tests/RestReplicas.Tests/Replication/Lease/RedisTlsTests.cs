@@ -26,7 +26,7 @@ public sealed class RedisTlsTests : FolderTest
         string? told = null;
         await using var lease = new RedisLease(
             new() { Redis = [$"127.0.0.1:{port},ssl=true,user=replica,password=secret"], Authority = trusted ? _authority.File : null },
-            LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, _ => { }, (topic, trouble) => told = topic == Topics.LeaseCertificate ? trouble?.Detail : told, new RecordingLogger());
+            LeaseWorld.Key, new("a"), LeaseWorld.Clock, () => null, _ => { }, (topic, diagnostic) => told = topic == Topics.LeaseCertificate ? diagnostic?.Detail : told, new RecordingLogger());
 
         await Eventually.Holds(
             async () => reason.Length == 0 ? await lease.Acquire() is LeaseResponse.Granted : told.ContainsAll(reason),

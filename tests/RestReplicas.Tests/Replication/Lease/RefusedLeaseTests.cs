@@ -253,9 +253,9 @@ public sealed class RefusedLeaseTests
 
         public ValueTask DisposeAsync() => Lease.DisposeAsync();
 
-        private void Take(Topic topic, Trouble? trouble)
+        private void Take(Topic topic, Diagnostic? diagnostic)
         {
-            var sentence = trouble?.Detail ?? "";
+            var sentence = diagnostic?.Detail ?? "";
             if (topic.Name == Topic && CurrentWarning != sentence)
             {
                 Warnings.Enqueue(CurrentWarning = sentence);

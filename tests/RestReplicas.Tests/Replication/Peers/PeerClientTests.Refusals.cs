@@ -14,7 +14,7 @@ public sealed partial class PeerClientTests
         Assert.IsType<RequestFailed>(Send(Heartbeat));
         Assert.IsType<RequestFailed>(SendBatch());
 
-        Assert.Equal("The address of n2, http://n2:2, is not a peer port.", Assert.Single(_trouble));
+        Assert.Equal("The address of n2, http://n2:2, is not a peer port.", Assert.Single(_diagnostic));
         Assert.Equal(2, _wire.Sent.Count);
         Assert.Null(await _client.GetStatus(Peer, Eventually.Limit, Cancelled));
         Assert.False(_client.RefusesSecret(Peer));

@@ -11,7 +11,7 @@ public sealed partial class PeerClientTests : IDisposable
 
     private readonly Wire _wire = new();
     private readonly BlockingCollection<Input> _inputs = [];
-    private readonly ConcurrentQueue<string> _trouble = new();
+    private readonly ConcurrentQueue<string> _diagnostic = new();
     private readonly RecordingLogger _log = new();
     private PeerClient _client;
     private long _sequence;
@@ -155,7 +155,7 @@ public sealed partial class PeerClientTests : IDisposable
         Assert.IsType<RequestFailed>(Send(Heartbeat));
         Assert.IsType<RequestFailed>(Send(Heartbeat));
 
-        Assert.Matches("n2.*response", Assert.Single(_trouble));
+        Assert.Matches("n2.*response", Assert.Single(_diagnostic));
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed partial class PeerClientTests : IDisposable
         Assert.IsType<RequestFailed>(Send(Heartbeat));
         Assert.IsType<RequestFailed>(SendBatch());
 
-        Assert.Matches("n2.*Cluster:Secret", Assert.Single(_trouble));
+        Assert.Matches("n2.*Cluster:Secret", Assert.Single(_diagnostic));
         Assert.Equal(2, _wire.Sent.Count);
     }
 
@@ -178,7 +178,7 @@ public sealed partial class PeerClientTests : IDisposable
         Assert.IsType<ResponseReceived>(Send(Heartbeat));
         Assert.IsType<ResponseReceived>(Send(Heartbeat));
 
-        Assert.Matches("n2.*another cluster", Assert.Single(_trouble));
+        Assert.Matches("n2.*another cluster", Assert.Single(_diagnostic));
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed partial class PeerClientTests : IDisposable
         new LoggerFactory([_log]).CreateLogger<PeerClient>(),
         () => _wire)
     {
-        ErrorReported = _trouble.Enqueue,
+        ErrorReported = _diagnostic.Enqueue,
     };
 
     private Input Send(Request request)

@@ -1,17 +1,17 @@
 namespace RestReplicas.Api.Cluster;
 
-/// <summary>The troubles that a node's row in the cluster's status shows.</summary>
-internal static class NodeTroubles
+/// <summary>The diagnostics that a node's row in the cluster's status shows.</summary>
+internal static class NodeDiagnostics
 {
     private const string Journal = "journalctl -u restreplicas";
     private const string NoAnswer = "The node does not answer.";
 
-    public static readonly Trouble WithoutLease = new(
+    public static readonly Diagnostic WithoutLease = new(
         "The node leads without the lease.",
         "That is safe, because a majority of the voters follows it. It takes the lease again as soon as Redis grants it.",
         Severity.Note);
 
-    public static Trouble? OfHealth(ClusterBody cluster, ClusterNode node) => node switch
+    public static Diagnostic? OfHealth(ClusterBody cluster, ClusterNode node) => node switch
     {
         { RefusesSecret: true } => OfSecret(cluster.Node),
         { Reachable: false } => OfSilence(hasSystemd: cluster.Invocation is not null),
@@ -24,7 +24,7 @@ internal static class NodeTroubles
     };
 
     /// <summary>Nodes with different digests for the same entry have different states, so one of them is damaged.</summary>
-    public static Trouble? OfDigest(ClusterBody cluster, ClusterNode node)
+    public static Diagnostic? OfDigest(ClusterBody cluster, ClusterNode node)
     {
         var differs = node.Digest is { } own && cluster.Nodes.Where(other => other.Cluster == node.Cluster).Any(
             other => other.Digest is { } theirs && theirs.Index == own.Index && theirs.Version == own.Version && theirs.Sum != own.Sum);
@@ -34,7 +34,7 @@ internal static class NodeTroubles
     }
 
     /// <param name="caller">The node whose secret is refused.</param>
-    public static Trouble OfSecret(string caller) => new(
+    public static Diagnostic OfSecret(string caller) => new(
         $"The node runs, but refuses the Cluster:Secret of {caller}.",
         "Give all nodes the same Cluster:Secret or Cluster:SecretFile. With a cluster's folder, 'restreplicas cluster deploy' does that.")
     {
@@ -42,7 +42,7 @@ internal static class NodeTroubles
     };
 
     /// <summary>A node cannot know whether it was removed on purpose, so the advice has both cases.</summary>
-    public static Trouble? OfVote(ClusterBody cluster, ClusterNode node)
+    public static Diagnostic? OfVote(ClusterBody cluster, ClusterNode node)
     {
         if (cluster.Leader is null || node.Voter || IsOfOtherCluster(cluster, node))
         {
@@ -74,7 +74,7 @@ internal static class NodeTroubles
         node.Cluster is not null && cluster.Cluster is not null && node.Cluster != cluster.Cluster;
 
     /// <param name="hasSystemd">Whether the node that responds runs under systemd, so that the silent one probably does.</param>
-    private static Trouble OfSilence(bool hasSystemd) => hasSystemd
+    private static Diagnostic OfSilence(bool hasSystemd) => hasSystemd
         ? new(NoAnswer, $"Its log may say why. On its machine, run: {Journal}") { Commands = [Journal] }
         : new(NoAnswer, "Its log or console output may say why.");
 }

@@ -22,7 +22,7 @@ public enum Severity
 /// The fault, in one sentence, which may quote an error. It has no measured values, because each change is logged.
 /// </param>
 /// <param name="Advice">The consequences, and what to do.</param>
-public sealed record Trouble(string Problem, string? Advice = null, Severity Severity = Severity.Warning)
+public sealed record Diagnostic(string Problem, string? Advice = null, Severity Severity = Severity.Warning)
 {
     /// <summary>The commands that the advice names, for copying.</summary>
     public IReadOnlyList<string>? Commands { get; init; }
@@ -35,15 +35,15 @@ public sealed record Trouble(string Problem, string? Advice = null, Severity Sev
 
     public string Detail => Advice is null ? Problem : $"{Problem} {Advice}";
 
-    /// <summary>Joins troubles of one topic; null if there are none. The first is the problem, and the others follow its advice.</summary>
-    public static Trouble? Join(IReadOnlyList<Trouble> troubles) => troubles switch
+    /// <summary>Joins those of one topic; null if there are none. The first is the problem, and the others follow its advice.</summary>
+    public static Diagnostic? Join(IReadOnlyList<Diagnostic> diagnostics) => diagnostics switch
     {
         [] => null,
         [var only] => only,
         [var first, ..] => first with
         {
-            Advice = string.Join(' ', troubles.Skip(1).Select(other => other.Detail).Prepend(first.Advice).OfType<string>()),
-            Commands = [.. troubles.SelectMany(each => each.Commands ?? [])],
+            Advice = string.Join(' ', diagnostics.Skip(1).Select(other => other.Detail).Prepend(first.Advice).OfType<string>()),
+            Commands = [.. diagnostics.SelectMany(each => each.Commands ?? [])],
         },
     };
 
