@@ -1,5 +1,4 @@
 using RestReplicas.Api.Cluster;
-using RestReplicas.CommandLine;
 using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Administration;

@@ -1,6 +1,5 @@
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
 using RestReplicas.Common;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;

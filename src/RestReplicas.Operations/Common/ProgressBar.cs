@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

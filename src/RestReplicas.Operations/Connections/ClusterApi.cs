@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using RestReplicas.Api.Cluster;
-using RestReplicas.CommandLine;
 using RestReplicas.Common;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;

@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
 
 namespace RestReplicas.Operations.Connections;
 

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.ClusterFolders;
 
 namespace RestReplicas.Operations.Deployment;

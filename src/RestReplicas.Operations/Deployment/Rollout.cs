@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Model.Values;
 
 namespace RestReplicas.Operations.Export;

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Documents;
 using RestReplicas.Operations.Import.Input;
 

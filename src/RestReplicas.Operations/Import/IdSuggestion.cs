@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;

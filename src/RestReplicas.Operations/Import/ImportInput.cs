@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.Operations.Import;

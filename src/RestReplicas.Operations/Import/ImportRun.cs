@@ -1,5 +1,4 @@
 using RestReplicas.Client;
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Definitions;

@@ -1,5 +1,4 @@
 using RestReplicas.Client;
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 using Request = RestReplicas.Client.Sending.Request;

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.Common;
 using UtfUnknown;
 

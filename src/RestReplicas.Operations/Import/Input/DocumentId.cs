@@ -1,5 +1,4 @@
 using RestReplicas.Api.Http;
-using RestReplicas.CommandLine;
 
 namespace RestReplicas.Operations.Import.Input;
 

@@ -1,5 +1,3 @@
-using RestReplicas.CommandLine;
-
 namespace RestReplicas.Operations.Import.Input;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Model.Values;
 using RestReplicas.Operations.Common;
 

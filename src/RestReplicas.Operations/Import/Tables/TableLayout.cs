@@ -1,4 +1,3 @@
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Cells;
 using RestReplicas.Operations.Import.Input;

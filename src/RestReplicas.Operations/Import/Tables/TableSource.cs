@@ -1,5 +1,4 @@
 using System.Text.Unicode;
-using RestReplicas.CommandLine;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Cells;
 using RestReplicas.Operations.Import.Input;

@@ -1,5 +1,4 @@
 using System.Xml;
-using RestReplicas.CommandLine;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;

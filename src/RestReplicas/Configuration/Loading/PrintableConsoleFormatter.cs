@@ -7,16 +7,8 @@ namespace RestReplicas.Configuration.Loading;
 /// Wraps a plain-text formatter of .NET, and escapes control characters and those that change the direction of text. Log entries contain
 /// untrusted text: paths, names in certificates, messages of servers.
 /// </summary>
-internal sealed class PrintableConsoleFormatter(ConsoleFormatter real) : ConsoleFormatter(real.Name)
+internal sealed partial class PrintableConsoleFormatter(ConsoleFormatter real) : ConsoleFormatter(real.Name)
 {
-    private static readonly SearchValues<char> Escaped = SearchValues.Create(
-    [
-        .. Enumerable.Range(0, 0xA0)
-            .Select(c => (char)c)
-            .Where(c => char.IsControl(c) && c != '\t' && !Environment.NewLine.Contains(c, StringComparison.Ordinal)),
-        '\u061C', '\u200E', '\u200F', '\u202A', '\u202B', '\u202C', '\u202D', '\u202E', '\u2066', '\u2067', '\u2068', '\u2069',
-    ]);
-
     /// <summary>
     /// Wraps the formatters that are registered, and puts them first, because the console uses the first one with a given name. They are
     /// created with the console, since a node may log its first line while its services are being disposed.
@@ -53,7 +45,12 @@ internal sealed class PrintableConsoleFormatter(ConsoleFormatter real) : Console
         return formatter.Name == ConsoleFormatterNames.Json ? formatter : new PrintableConsoleFormatter(formatter);
     }
 
-    private static string Escape(string text) => text.AsSpan().ContainsAny(Escaped) ? string.Concat(text.Select(EscapeOne)) : text;
+    private static string Escape(string text) => AlsoEscaped().Replace(Printable.Lines(text), EscapeUnlessLineEnd);
 
-    private static string EscapeOne(char c) => Escaped.Contains(c) ? $"\\u{(int)c:x4}" : c.ToString();
+    private static string EscapeUnlessLineEnd(Match match) =>
+        Environment.NewLine.Contains(match.Value, StringComparison.Ordinal) ? match.Value : Printable.Escape(match);
+
+    /// <summary>Marks of direction, which exports keep, and a carriage return, after which a line would overwrite itself.</summary>
+    [GeneratedRegex(@"[\r\u061c\u200e\u200f]")]
+    private static partial Regex AlsoEscaped();
 }

@@ -20,6 +20,19 @@ public sealed class PrintableConsoleFormatterTests
         Assert.DoesNotContain(text, c => char.IsControl(c) && c is not ('\t' or '\n' or '\r'));
     }
 
+    [Fact]
+    public void Marks_of_direction_are_escaped_in_the_log_but_not_in_other_output()
+    {
+        const string Marks = "\u061c\u200e\u200f";
+
+        Assert.Contains(@"\u061c\u200e\u200f", Write(ConsoleFormatterNames.Simple, Marks, exception: null), StringComparison.Ordinal);
+        Assert.Equal(Marks, Printable.Lines(Marks));
+    }
+
+    [Fact]
+    public void A_line_end_of_Windows_leaves_no_carriage_return_within_a_single_line() =>
+        Assert.DoesNotContain('\r', Write(ConsoleFormatterNames.Simple, "one\r\ntwo", exception: null).TrimEnd());
+
     [Theory]
     [InlineData(ConsoleFormatterNames.Simple, true)]
     [InlineData(ConsoleFormatterNames.Simple, false)]

@@ -1,4 +1,4 @@
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.Platform;
 
 /// <summary>
 /// Makes text that others wrote safe to print. Terminals execute control characters, and some characters reverse the order of the text
