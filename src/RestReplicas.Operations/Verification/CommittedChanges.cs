@@ -1,3 +1,5 @@
+using RestReplicas.Protocol;
+
 namespace RestReplicas.Operations.Verification;
 
 /// <summary>

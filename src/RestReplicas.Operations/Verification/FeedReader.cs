@@ -1,4 +1,5 @@
 using RestReplicas.Client.Json;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.Operations.Verification;
 

@@ -1,5 +1,6 @@
 using RestReplicas.Client;
 using RestReplicas.Client.Json;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.Operations.Verification;
 

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.Operations.Verification;
 

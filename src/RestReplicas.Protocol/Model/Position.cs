@@ -58,6 +58,10 @@ public readonly record struct Position(Term Term, long Index) : IComparable<Posi
         return true;
     }
 
+    /// <exception cref="FormatException"><see cref="TryParse"/> refuses the text.</exception>
+    public static Position Parse(string text) =>
+        TryParse(text, out var position) ? position : throw new FormatException($"'{text}' is not a position.");
+
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Term.Value}.{Index}");
 
     private static bool TryNumber(ReadOnlySpan<char> text, out long value) =>

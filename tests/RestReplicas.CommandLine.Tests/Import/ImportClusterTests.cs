@@ -6,7 +6,7 @@ using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 using RestReplicas.Operations.Export;
 using RestReplicas.Operations.Import;
-using RestReplicas.Operations.Verification;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.CommandLine.Tests.Import;
 

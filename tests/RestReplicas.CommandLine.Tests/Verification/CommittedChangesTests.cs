@@ -27,9 +27,9 @@ public sealed class CommittedChangesTests
     [Fact]
     public void A_committed_delete_reported_as_not_applied_is_a_violation()
     {
-        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
+        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(new(1), 1) };
         var delete = put with { Kind = OperationKind.Delete, Value = null, At = null, Outcome = OperationOutcome.Unknown };
-        Change[] changes = [new(new(1, 1), "k", true, "a"), new(new(1, 2), "k", false, null)];
+        Change[] changes = [new(new(new(1), 1), "k", true, "a"), new(new(new(1), 2), "k", false, null)];
         Assert.Empty(Violations(changes, [put, delete]));
         Assert.Contains(
             "certainly did not",
@@ -43,11 +43,11 @@ public sealed class CommittedChangesTests
 
     [Fact]
     public void A_write_committed_twice_is_a_violation() => AssertViolationForEachPut(
-        (history, changes, write) => (history, [.. changes, changes.Find(c => c.At == write.At)! with { At = new(1, 9_999) }]), "happened twice");
+        (history, changes, write) => (history, [.. changes, changes.Find(c => c.At == write.At)! with { At = new(new(1), 9_999) }]), "happened twice");
 
     [Fact]
     public void A_write_committed_at_another_position_than_reported_is_a_violation() => AssertViolationForEachPut(
-        (history, changes, write) => (Replace(history, write, write with { At = new(1, 9_999) }), changes), "another position");
+        (history, changes, write) => (Replace(history, write, write with { At = new(new(1), 9_999) }), changes), "another position");
 
     [Fact]
     public void A_write_committed_despite_a_false_precondition_is_a_violation() => AssertViolationForEachPut(
@@ -70,11 +70,11 @@ public sealed class CommittedChangesTests
     [Fact]
     public void A_write_response_that_misreports_a_failed_precondition_or_the_documents_state_is_a_violation()
     {
-        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(1, 1) };
-        var declined = put with { Value = "b", IfValue = "x", At = new(1, 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(1, 1) };
-        Change[] changes = [new(new(1, 1), "k", true, "a")];
+        var put = new Operation { Client = "c", Key = "k", Kind = OperationKind.Put, Value = "a", Sent = TimeSpan.Zero, Ended = TimeSpan.Zero, At = new(new(1), 1) };
+        var declined = put with { Value = "b", IfValue = "x", At = new(new(1), 2), Outcome = OperationOutcome.Declined, Existed = true, Current = new(new(1), 1) };
+        Change[] changes = [new(new(new(1), 1), "k", true, "a")];
         Assert.Empty(Violations(changes, [put, declined]));
-        foreach (var lie in (Operation[])[declined with { IfValue = "a" }, declined with { Existed = false }, declined with { Current = new(1, 9) }])
+        foreach (var lie in (Operation[])[declined with { IfValue = "a" }, declined with { Existed = false }, declined with { Current = new(new(1), 9) }])
         {
             Assert.Contains("declined", Assert.Single(Violations(changes, [put, lie])), StringComparison.Ordinal);
         }
@@ -88,8 +88,8 @@ public sealed class CommittedChangesTests
         using var feed = new HttpClient(new Feed("1.5", "1.7", "1.6"));
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", feed);
         await reader.Begin();
-        await reader.ReadThrough(new(1, 9));
-        Assert.Equal([new(1, 5), new(1, 7), new(1, 6)], reader.Changes.Select(c => c.At));
+        await reader.ReadThrough(new(new(1), 9));
+        Assert.Equal([new(new(1), 5), new(new(1), 7), new(new(1), 6)], reader.Changes.Select(c => c.At));
         Assert.Matches("^n2 .*1.6.*1.7", Assert.Single(reader.Faults));
         Assert.True(reader.IsWhole);
     }
@@ -100,7 +100,7 @@ public sealed class CommittedChangesTests
         using var trimmed = new HttpClient(new Feed());
         var reader = new FeedReader([new("http://n1"), new("http://n2")], "c", trimmed);
         await reader.Begin();
-        await reader.ReadThrough(new(1, 9));
+        await reader.ReadThrough(new(new(1), 9));
         Assert.False(reader.IsWhole);
         Assert.Empty(reader.Faults);
     }

@@ -1,4 +1,5 @@
 using RestReplicas.Operations.Verification;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.CommandLine.Tests.Verification;
 
@@ -40,13 +41,13 @@ public sealed class ReadGuaranteeTests
     [Fact]
     public void A_read_that_is_older_than_its_minPosition_or_misreports_whether_that_write_was_lost_is_a_violation()
     {
-        var read = Read(at: 4, sent: 30, ended: 31) with { MinPosition = new(1, 4) };
+        var read = Read(at: 4, sent: 30, ended: 31) with { MinPosition = new(new(1), 4) };
         Assert.Empty(Violations(read));
-        Assert.Single(Violations(read with { MinPosition = new(1, 5) }));
-        Assert.Single(new ReadGuaranteeChecker([read], new HashSet<Position> { new(1, 4) }).FindViolations());
+        Assert.Single(Violations(read with { MinPosition = new(new(1), 5) }));
+        Assert.Single(new ReadGuaranteeChecker([read], new HashSet<Position> { new(new(1), 4) }).FindViolations());
         var told = read with { Outcome = OperationOutcome.Never, ToldLost = true };
         Assert.Single(Violations(told));
-        Assert.Empty(new ReadGuaranteeChecker([told], new HashSet<Position> { new(1, 4) }).FindViolations());
+        Assert.Empty(new ReadGuaranteeChecker([told], new HashSet<Position> { new(new(1), 4) }).FindViolations());
     }
 
     [Fact]
@@ -71,7 +72,7 @@ public sealed class ReadGuaranteeTests
 
     [Fact]
     public void Two_reads_at_the_same_index_with_different_terms_are_a_violation() =>
-        Assert.Single(Violations(Read(at: 5, sent: 0, ended: 1), Read(at: 5, sent: 0, ended: 1) with { At = new(2, 5) }));
+        Assert.Single(Violations(Read(at: 5, sent: 0, ended: 1), Read(at: 5, sent: 0, ended: 1) with { At = new(new(2), 5) }));
 
     [Fact]
     public void One_stale_linearizable_read_injected_into_a_valid_history_is_detected()
@@ -87,7 +88,7 @@ public sealed class ReadGuaranteeTests
                 continue;
             }
 
-            history[read] = history[read] with { At = new(1, before.At!.Value.Index - 1), MinPosition = null };
+            history[read] = history[read] with { At = new(new(1), before.At!.Value.Index - 1), MinPosition = null };
             Assert.NotEmpty(new ReadGuaranteeChecker(history, NoneLost).FindViolations());
             found++;
         }
@@ -103,5 +104,5 @@ public sealed class ReadGuaranteeTests
         Read(index, sent, ended) with { Kind = OperationKind.Put, Value = value, Acknowledged = true };
 
     private static Operation Read(long at, double sent, double ended) =>
-        new() { Client = "c", Key = "k", Kind = OperationKind.Read, At = new(1, at), Sent = Moment(sent), Ended = Moment(ended) };
+        new() { Client = "c", Key = "k", Kind = OperationKind.Read, At = new(new(1), at), Sent = Moment(sent), Ended = Moment(ended) };
 }

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using RestReplicas.Operations.Verification;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.CommandLine.Tests.Verification;
 
@@ -13,10 +14,10 @@ public sealed class ResponseParserTests
     [Fact]
     public async Task The_log_position_and_whether_the_document_existed_are_parsed_from_a_successful_write_response()
     {
-        Assert.Equal((OperationOutcome.Done, true, false, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(201, tag: "7.9"))));
-        Assert.Equal((OperationOutcome.Done, true, true, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(200, tag: "7.9"))));
-        Assert.Equal((OperationOutcome.Done, true, true, new Position(7, 9)), Told(await ResponseParser.OfWrite(Delete, Answer(204, position: "7.9"))));
-        Assert.Equal((OperationOutcome.Done, true, null, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(504, """{"outcome":"committed","position":"7.9"}"""))));
+        Assert.Equal((OperationOutcome.Done, true, false, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Put, Answer(201, tag: "7.9"))));
+        Assert.Equal((OperationOutcome.Done, true, true, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Put, Answer(200, tag: "7.9"))));
+        Assert.Equal((OperationOutcome.Done, true, true, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Delete, Answer(204, position: "7.9"))));
+        Assert.Equal((OperationOutcome.Done, true, null, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Put, Answer(504, """{"outcome":"committed","position":"7.9"}"""))));
     }
 
     [Fact]
@@ -30,8 +31,8 @@ public sealed class ResponseParserTests
             Assert.Equal((OperationOutcome.Never, false, null, null), Told(await ResponseParser.OfWrite(Put, Answer(status, """{"outcome":"none"}"""))));
         }
 
-        Assert.Equal((OperationOutcome.Unknown, false, null, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(504, """{"outcome":"unknown","position":"7.9"}"""))));
-        Assert.Equal((OperationOutcome.Unknown, false, null, new Position(7, 9)), Told(await ResponseParser.OfWrite(Put, Answer(202, position: "7.9"))));
+        Assert.Equal((OperationOutcome.Unknown, false, null, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Put, Answer(504, """{"outcome":"unknown","position":"7.9"}"""))));
+        Assert.Equal((OperationOutcome.Unknown, false, null, new Position(new(7), 9)), Told(await ResponseParser.OfWrite(Put, Answer(202, position: "7.9"))));
     }
 
     [Fact]
@@ -47,7 +48,7 @@ public sealed class ResponseParserTests
     public async Task A_read_response_is_parsed_into_value_position_version_and_staleness()
     {
         var read = await ResponseParser.OfRead(Read, Answer(200, """{"value":"a"}""", "7.9", "7.8", "0.042"));
-        Assert.Equal(("a", new Position(7, 9), new Position(7, 8), TimeSpan.FromMilliseconds(42), null), (read.Value, read.At, read.Version, read.Staleness, read.Wrong));
+        Assert.Equal(("a", new Position(new(7), 9), new Position(new(7), 8), TimeSpan.FromMilliseconds(42), null), (read.Value, read.At, read.Version, read.Staleness, read.Wrong));
         Assert.Null((await ResponseParser.OfRead(Read, Answer(200, """{"value":"a"}""", "7.9", "7.8", "unknown"))).Staleness);
     }
 

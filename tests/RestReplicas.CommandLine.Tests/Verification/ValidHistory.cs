@@ -1,4 +1,5 @@
 using RestReplicas.Operations.Verification;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.CommandLine.Tests.Verification;
 
@@ -51,10 +52,10 @@ internal static class ValidHistory
                 {
                     Value = found ? document.Value : null,
                     Version = found ? document.Version : null,
-                    At = new Position(1, last),
+                    At = new Position(new(1), last),
                     Level = linearizable ? ReadConsistency.Linearizable : ReadConsistency.Local,
                     Staleness = TimeSpan.FromMilliseconds(Math.Max(0, sent - moment)),
-                    MinPosition = new Position(1, random.Next(last + 1)),
+                    MinPosition = new Position(new(1), random.Next(last + 1)),
                 });
                 continue;
             }
@@ -68,7 +69,7 @@ internal static class ValidHistory
                 IfValue = random.Next(3) == 0 ? (random.Next(2) == 0 && existed ? before.Value : "v0") : null,
                 Existed = existed,
             };
-            var at = new Position(1, states.Count);
+            var at = new Position(new(1), states.Count);
             var holds = (operation.IfValue is null || (existed && operation.IfValue == before.Value)) && (existed || operation.Kind == OperationKind.Put);
             var known = random.Next(8) > 0;
             if (holds)

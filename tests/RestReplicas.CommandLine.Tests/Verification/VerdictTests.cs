@@ -34,7 +34,7 @@ public sealed class VerdictTests
         Assert.Contains("only 9 linearizable reads", Last(Judge([], [.. Many(Write), .. Many(Read).Skip(1)])), StringComparison.Ordinal);
         Assert.Matches("n1 .*read", Last(Judge([], [.. Many(Write), .. Many(Read with { Node = "n2" })])));
         Assert.Contains("feed", Last(Judge([], [.. Many(Write), .. Many(Read)], seesChanges: false)), StringComparison.Ordinal);
-        var unanswered = Many(Read with { Level = ReadConsistency.Local, MinPosition = new(1, 1), Outcome = OperationOutcome.Never });
+        var unanswered = Many(Read with { Level = ReadConsistency.Local, MinPosition = new(new(1), 1), Outcome = OperationOutcome.Never });
         Assert.Contains("10 operations 'read, minPosition'", Last(Judge([], [.. Many(Write), .. Many(Read), .. unanswered])), StringComparison.Ordinal);
     }
 
