@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using RestReplicas.Scheduling;
 
 namespace RestReplicas.Tests.Scheduling;
@@ -6,7 +7,7 @@ public sealed class FairLimiterTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly SteppedClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly List<(ClientId Client, Task<IDisposable> Turn)> _waiting = [];
 
     [Fact]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
@@ -80,7 +81,7 @@ public sealed class SnapshotTransferTests : FolderTest, IAsyncLifetime
     [Fact]
     public async Task A_slow_download_does_not_time_out_while_bytes_keep_arriving()
     {
-        var clock = new SteppedClock();
+        var clock = new FakeTimeProvider();
         Stop();
         Start(Limit, clock);
         _line.Pause = () => clock.Advance(Limit * 0.9);

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Microsoft.Extensions.Time.Testing;
 using RestReplicas.Storage.Checkpoints;
 using RestReplicas.Storage.Pacing;
 
@@ -31,7 +32,7 @@ internal sealed class SimulatedDisk(int seed) : IWalCopier
     /// <summary>The number of frames that a reader sees; null without a reader. No later frame can be copied.</summary>
     private int? _readerMark;
 
-    public SteppedClock Clock { get; } = new();
+    public FakeTimeProvider Clock { get; } = new();
 
     public WalFrames Wal { get; } = new(PageSize);
 

@@ -58,7 +58,7 @@ internal sealed class SimulatedStore : IPacedStore, IDisposable
 
     public int UnappliedPages => _unapplied.Sum(write => write.Weight.Pages);
 
-    private TimeSpan Now => Disk.Clock.GetElapsedTime(0);
+    private TimeSpan Now => Disk.Clock.GetUtcNow() - Disk.Clock.Start;
 
     public CopyOutlook? MeasureCopies() => Copy;
 
