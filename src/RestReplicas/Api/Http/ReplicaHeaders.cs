@@ -14,43 +14,6 @@ public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, Ht
     private (TimeSpan? Staleness, bool InSession)? _read;
     private bool _isForwarded;
 
-    /// <summary>Tells the client who has answered, who leads, and how stale the data may be.</summary>
-    private void SetOwn()
-    {
-        var status = node.Status;
-        var headers = context.Response.Headers;
-        headers[NodeName] = status.Name.Value;
-        headers[Role] = status.RoleName();
-        headers[Leader] = status.LeaderUrl();
-
-        // A refused write has no position, so the header is omitted. A refused read reports the position of this node's state.
-        headers[Position] = (_position ?? (context.Request.IsRead() ? status.Applied : null))?.ToString();
-        var staleness = _read is { } known ? known.Staleness : status.View.Freshness?.Staleness(node.Now);
-        headers[Staleness] = staleness is { } bound ? Seconds(bound) : "unknown";
-        if (_acks is not null)
-        {
-            headers[Acks] = _acks;
-            session?.Wrote(context, _position!.Value);
-        }
-
-        if (_read is not { } read)
-        {
-            return;
-        }
-
-        // A cache must revalidate the response before it uses it, because it does not know of writes.
-        var cacheable = read.InSession && session?.Read(context, _position!.Value) == true ? "no-cache, private" : "no-cache";
-        if (headers.CacheControl.Count == 0)
-        {
-            headers.CacheControl = cacheable;
-        }
-
-        if (staleness is { } age)
-        {
-            headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
-        }
-    }
-
     public static ReplicaHeaders? Of(HttpContext context) => context.Features.Get<ReplicaHeaders>();
 
     /// <summary>Registers the headers for the response to this request.</summary>
@@ -107,6 +70,43 @@ public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, Ht
         if (context.Request.PathBase is { HasValue: true } prefix)
         {
             AddPrefix(context.Response.Headers, prefix.ToUriComponent());
+        }
+    }
+
+    /// <summary>Tells the client who has answered, who leads, and how stale the data may be.</summary>
+    private void SetOwn()
+    {
+        var status = node.Status;
+        var headers = context.Response.Headers;
+        headers[NodeName] = status.Name.Value;
+        headers[Role] = status.RoleName();
+        headers[Leader] = status.LeaderUrl();
+
+        // A refused write has no position, so the header is omitted. A refused read reports the position of this node's state.
+        headers[Position] = (_position ?? (context.Request.IsRead() ? status.Applied : null))?.ToString();
+        var staleness = _read is { } known ? known.Staleness : status.View.Freshness?.Staleness(node.Now);
+        headers[Staleness] = staleness is { } bound ? Seconds(bound) : "unknown";
+        if (_acks is not null)
+        {
+            headers[Acks] = _acks;
+            session?.Wrote(context, _position!.Value);
+        }
+
+        if (_read is not { } read)
+        {
+            return;
+        }
+
+        // A cache must revalidate the response before it uses it, because it does not know of writes.
+        var cacheable = read.InSession && session?.Read(context, _position!.Value) == true ? "no-cache, private" : "no-cache";
+        if (headers.CacheControl.Count == 0)
+        {
+            headers.CacheControl = cacheable;
+        }
+
+        if (staleness is { } age)
+        {
+            headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
         }
     }
 

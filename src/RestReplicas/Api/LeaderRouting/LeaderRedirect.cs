@@ -9,24 +9,6 @@ namespace RestReplicas.Api.LeaderRouting;
 /// </summary>
 public sealed class LeaderRedirect(WriteOptions options, AccessOptions access, ForwardedPorts ports)
 {
-    /// <summary>Redirects with 307, which preserves method and body. It is not cached, because leaders change.</summary>
-    public static Task Send(HttpResponse response, string url)
-    {
-        response.StatusCode = StatusCodes.Status307TemporaryRedirect;
-        response.Headers.Location = url;
-        response.Headers.CacheControl = "no-store";
-        response.ContentType = "text/plain; charset=utf-8";
-        var explanation = Encoding.UTF8.GetBytes(Explain(url));
-        response.ContentLength = explanation.Length;
-        return response.Body.WriteAsync(explanation, CancellationToken.None).AsTask();
-    }
-
-    /// <summary>A text for people whose client does not follow the redirect: without it, they would take it for success.</summary>
-    public static string Explain(string url) =>
-        $"Nothing happened yet: this node does not lead. Repeat the request at {url}\n"
-        + "Clients that follow redirects do this automatically: curl -L. "
-        + "For other clients, set Writes:OnFollower to Forward on all nodes.\n";
-
     /// <summary>
     /// Whether to redirect the client to the leader, instead of forwarding the request. After a redirect, clients send all credentials
     /// again except Authorization. So they are not redirected to a node that is not a member, or from https to http.
@@ -48,6 +30,24 @@ public sealed class LeaderRedirect(WriteOptions options, AccessOptions access, F
         var view = status.FoundLeader is { } found ? status.View with { Leader = found.Name } : status.View;
         return IsMember(view, status.ConfiguredVoters) && !(request.IsHttps && isLeaderPlain);
     }
+
+    /// <summary>Redirects with 307, which preserves method and body. It is not cached, because leaders change.</summary>
+    public static Task Send(HttpResponse response, string url)
+    {
+        response.StatusCode = StatusCodes.Status307TemporaryRedirect;
+        response.Headers.Location = url;
+        response.Headers.CacheControl = "no-store";
+        response.ContentType = "text/plain; charset=utf-8";
+        var explanation = Encoding.UTF8.GetBytes(Explain(url));
+        response.ContentLength = explanation.Length;
+        return response.Body.WriteAsync(explanation, CancellationToken.None).AsTask();
+    }
+
+    /// <summary>A text for people whose client does not follow the redirect: without it, they would take it for success.</summary>
+    public static string Explain(string url) =>
+        $"Nothing happened yet: this node does not lead. Repeat the request at {url}\n"
+        + "Clients that follow redirects do this automatically: curl -L. "
+        + "For other clients, set Writes:OnFollower to Forward on all nodes.\n";
 
     /// <summary>Whether the leader is a voter in this node's current configuration, or in its settings.</summary>
     internal static bool IsMember(ReplicaView view, IReadOnlyList<NodeName> configuredVoters) =>

@@ -6,6 +6,27 @@ namespace RestReplicas.Replication.Peers;
 /// <summary>Pushes batches of entries, on a stream or as a <c>POST</c>, through <see cref="PeerLink.Batches"/>.</summary>
 public sealed partial class PeerClient
 {
+    /// <summary>Pushes a batch, and returns the response; null if this node did not send the batch, or canceled it.</summary>
+    private async Task<Response?> SendBatch(
+        PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
+    {
+        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        using var spans = BatchSpans.Send(Traces, filled, link.Name);
+        var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
+        var through = filled.Previous.Index + filled.Entries.Count;
+        var stream = link.Stream.Current;
+        var streamed = stream?.TrySend(
+            batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes, stream.TakesEmptyBatch)));
+
+        // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
+        var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();
+        return isOldest ? await CompleteOldest(link, batch, streamed, replaced) : null;
+    }
+
     /// <summary>Delivers a follower's oldest unanswered batch, with Polly's timeout, retries and circuit breaker.</summary>
     /// <param name="streamed">The first attempt, if the batch went on a stream. All other attempts are <c>POST</c>s.</param>
     private async Task<Response?> CompleteOldest(PeerLink link, BatchFrame batch, StreamedBatch? streamed, CancellationToken replaced)
@@ -64,27 +85,6 @@ public sealed partial class PeerClient
 
         using var answer = await _batches.SendAsync(message, cancellation);
         return await ReadResponse(link, batch.Request, answer, cancellation);
-    }
-
-    /// <summary>Pushes a batch, and returns the response; null if this node did not send the batch, or canceled it.</summary>
-    private async Task<Response?> SendBatch(
-        PeerLink link, Send send, Func<AppendRequest, AppendRequest?> fill, Action<Input> report, CancellationToken replaced)
-    {
-        if (fill((AppendRequest)send.Request) is not { } filled || replaced.IsCancellationRequested)
-        {
-            return null;
-        }
-
-        using var spans = BatchSpans.Send(Traces, filled, link.Name);
-        var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
-        var through = filled.Previous.Index + filled.Entries.Count;
-        var stream = link.Stream.Current;
-        var streamed = stream?.TrySend(
-            batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes, stream.TakesEmptyBatch)));
-
-        // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
-        var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();
-        return isOldest ? await CompleteOldest(link, batch, streamed, replaced) : null;
     }
 
     /// <summary>Returns null for an unknown peer.</summary>
