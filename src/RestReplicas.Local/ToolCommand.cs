@@ -104,15 +104,15 @@ internal static class ToolCommand
         }
         catch (OperationCanceledException)
         {
-            return CommandTree.Fail("The command was interrupted. Run it again to complete it.");
+            return CommandErrors.Fail("The command was interrupted. Run it again to complete it.");
         }
         catch (IOException failure)
         {
-            return CommandTree.Fail($"An I/O error occurred in a file or on standard output: {failure.Message}");
+            return CommandErrors.Fail($"An I/O error occurred in a file or on standard output: {failure.Message}");
         }
         catch (Exception e) when (e is UserErrorException or ReplicaStoreException or TimeoutException or UnauthorizedAccessException)
         {
-            return CommandTree.Fail(e.Message);
+            return CommandErrors.Fail(e.Message);
         }
     }
 

@@ -26,7 +26,7 @@ internal static class BackupsCommand
             ServerOption.Text(RestoreOptions.From, "DIR", "The directory or s3://bucket/prefix; by default, Backups:To"),
             ServerOption.Text(RestoreOptions.Of, "NAME", "The Cluster:Name of the backups; by default, this node's"),
         };
-        command.SetAction(parsed => CommandTree.RunWithNodeErrors(() => Run(parsed, host.FindBackupSettings(parsed))));
+        command.SetAction(parsed => CommandErrors.Explain(() => Run(parsed, host.FindBackupSettings(parsed))));
         return command;
     }
 

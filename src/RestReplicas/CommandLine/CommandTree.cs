@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.CommandLine;
 
@@ -50,35 +49,8 @@ internal static class CommandTree
         }
         catch (StartupException e)
         {
-            return Fail(e.Message);
+            return CommandErrors.Fail(e.Message);
         }
-    }
-
-    /// <summary>
-    /// Waits for a command that uses a node's settings, files or ports, and explains their errors. Returns the exit code.
-    /// </summary>
-    /// <param name="fail">Prints an error, and returns the exit code; by default, <see cref="Fail"/>.</param>
-    public static int RunWithNodeErrors(Func<Task<int>> command, Func<string, int>? fail = null)
-    {
-        try
-        {
-            return command().GetAwaiter().GetResult();
-        }
-        catch (OperationCanceledException)
-        {
-            return 0; // a node was asked to stop while it was still starting
-        }
-        catch (Exception e) when (StartupErrors.Explain(e) is { } sentences)
-        {
-            return (fail ?? Fail)(sentences);
-        }
-    }
-
-    /// <summary>Prints an error, and returns its exit code.</summary>
-    public static int Fail(string message)
-    {
-        Console.Error.WriteLine(Printable.Lines(message));
-        return 1;
     }
 
     private sealed class PrintVersion : SynchronousCommandLineAction

@@ -39,7 +39,7 @@ internal static class OpenCommand
             command.Add(ignored);
         }
 
-        command.SetAction(parsed => CommandTree.RunWithNodeErrors(() => Run(parsed, host)));
+        command.SetAction(parsed => CommandErrors.Explain(() => Run(parsed, host)));
         return command;
     }
 

@@ -42,7 +42,7 @@ internal static class RecoverCommand
             "recover", "Creates a new cluster from a backup, or from one disk when no majority of the disks is left.", Examples);
         RestoreOptions.ForNode().ForEach(command.Add);
         RestoreOptions.ForSource().ForEach(command.Add);
-        command.SetAction(parsed => host.Recover(parsed, invocation => CommandTree.RunWithNodeErrors(() => Run(parsed, invocation))));
+        command.SetAction(parsed => host.Recover(parsed, invocation => CommandErrors.Explain(() => Run(parsed, invocation))));
         return command;
     }
 

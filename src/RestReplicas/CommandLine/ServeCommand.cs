@@ -38,7 +38,7 @@ internal static class ServeCommand
     /// <param name="stop">Stops the node, as SIGTERM does.</param>
     /// <returns>The exit code.</returns>
     public static int Run(CommandHost host, string[] settings, CancellationToken stop) =>
-        CommandTree.RunWithNodeErrors(() => Serve(host, settings, stop), reason => StartFailure.Report(reason, host.Invocation, settings));
+        CommandErrors.Explain(() => Serve(host, settings, stop), reason => StartFailure.Report(reason, host.Invocation, settings));
 
     public static WebApplication Build(CommandHost host, string[] settings)
     {

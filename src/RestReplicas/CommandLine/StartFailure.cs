@@ -12,7 +12,7 @@ internal static class StartFailure
     {
         if (!LogsJson(invocation, arguments))
         {
-            return CommandTree.Fail(reason);
+            return CommandErrors.Fail(reason);
         }
 
         var line = new JsonObject
@@ -23,7 +23,7 @@ internal static class StartFailure
             ["Category"] = "RestReplicas.Start",
             ["Message"] = reason,
         };
-        return CommandTree.Fail(line.ToJsonString());
+        return CommandErrors.Fail(line.ToJsonString());
     }
 
     private static bool LogsJson(Invocation invocation, string[] arguments)

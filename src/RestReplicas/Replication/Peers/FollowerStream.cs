@@ -124,7 +124,7 @@ internal sealed class FollowerStream : IDisposable
 
     private string ReadResponseHead()
     {
-        var head = new byte[PeerClient.MaxResponseBytes];
+        var head = new byte[WireFormat.MaxResponseBytes];
         for (var length = 1; length <= head.Length; length++)
         {
             _input.Read(head.AsSpan(length - 1, 1));

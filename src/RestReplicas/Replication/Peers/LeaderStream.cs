@@ -28,7 +28,7 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
             await connection.WriteAsync(StreamProtocol.Frame([]));
             await StreamProtocol.ReadAsync(connection, maxBytes: 0);
             opened(this);
-            while (TryDeliver(await StreamProtocol.ReadAsync(connection, PeerClient.MaxResponseBytes)))
+            while (TryDeliver(await StreamProtocol.ReadAsync(connection, WireFormat.MaxResponseBytes)))
             {
                 idle.Change(StreamProtocol.IdleLimit, Timeout.InfiniteTimeSpan);
             }

@@ -12,8 +12,6 @@ namespace RestReplicas.Replication.Peers;
 [LogCategory("RestReplicas.Peers.PeerClient")]
 public sealed partial class PeerClient : IDisposable
 {
-    internal const int MaxResponseBytes = 64 * 1024;
-
     private readonly ConcurrentDictionary<NodeName, PeerLink> _peers = new();
     private readonly NodeName _self;
     private readonly PeerSecret _secret;
@@ -130,7 +128,7 @@ public sealed partial class PeerClient : IDisposable
     {
         // Every exchange has a timeout of its own.
         Timeout = Timeout.InfiniteTimeSpan,
-        MaxResponseContentBufferSize = MaxResponseBytes,
+        MaxResponseContentBufferSize = WireFormat.MaxResponseBytes,
     };
 
     private async Task<Response?> SendOnce(PeerLink link, Request request)

@@ -1,12 +1,5 @@
 namespace RestReplicas.Replication.Peers;
 
-/// <summary>The retries of a leader's pushes to one follower. The counts begin when the leader's process starts.</summary>
-/// <param name="Follower">The follower's name.</param>
-/// <param name="Retries">The attempts to push entries after a failed one.</param>
-/// <param name="CircuitBreaks">How often the circuit breaker has paused the pushes.</param>
-/// <param name="Failing">Whether the last push has failed. A follower that needs a snapshot gets no push until it has that.</param>
-public sealed record PushStatus(string Follower, long Retries, long CircuitBreaks, bool Failing);
-
 /// <summary>
 /// Counts the retries of batches to one follower, and logs the beginning and the end of each series. A series lasts from a failure to the
 /// next success. It spans several batches, because the leader sends the entries again when Polly has given up.

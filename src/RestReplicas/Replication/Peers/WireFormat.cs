@@ -8,6 +8,8 @@ namespace RestReplicas.Replication.Peers;
 /// </summary>
 internal static partial class WireFormat
 {
+    public const int MaxResponseBytes = 64 * 1024;
+
     public const byte Magic = (byte)'R';
 
     /// <summary>
