@@ -1,7 +1,6 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Operations.ClusterFolders;
-using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Administration;
 

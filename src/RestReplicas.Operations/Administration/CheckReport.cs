@@ -1,5 +1,4 @@
 using RestReplicas.Api.Cluster;
-using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Administration;
 

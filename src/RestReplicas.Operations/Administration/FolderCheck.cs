@@ -1,7 +1,6 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Connections;
-using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Administration;
 

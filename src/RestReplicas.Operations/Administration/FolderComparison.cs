@@ -7,7 +7,7 @@ using RestReplicas.Configuration.Loading;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Operations.Administration;
 

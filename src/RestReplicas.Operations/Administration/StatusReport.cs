@@ -1,6 +1,5 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
-using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Administration;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Client;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Operations.Connections;
 

@@ -2,7 +2,6 @@ using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
-using RestReplicas.Replication.Peers;
 
 namespace RestReplicas.Operations.Deployment;
 

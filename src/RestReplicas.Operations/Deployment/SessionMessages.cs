@@ -26,7 +26,7 @@ internal sealed record SessionReply
 
     public bool IsReady { get; init; }
 
-    /// <inheritdoc cref="Peers.NodeReport.AwaitsVote"/>
+    /// <inheritdoc cref="Replication.Peers.Reports.NodeReport.AwaitsVote"/>
     public bool AwaitsVote { get; init; }
 
     /// <summary>The node's view of the cluster; null if it gave none, or if the program on the machine has an earlier release.</summary>

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using RestReplicas.Replication.Addresses;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Replication;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Replication;

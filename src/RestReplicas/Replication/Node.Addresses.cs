@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Addresses;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Replication;
 

@@ -1,4 +1,4 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 using RestReplicas.Storage;
 using RestReplicas.Storage.State;
 using RestReplicas.Storage.Writer;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Reader;

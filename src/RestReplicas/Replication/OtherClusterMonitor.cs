@@ -1,5 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Replication;
 

@@ -1,5 +1,7 @@
 using RestReplicas.Common;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Replication;

@@ -3,7 +3,7 @@ using RestReplicas.Backups.Schedule;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Documents.History;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 

@@ -2,7 +2,7 @@ using System.Net.Http.Headers;
 using Polly;
 using Polly.Retry;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Warmup;
 

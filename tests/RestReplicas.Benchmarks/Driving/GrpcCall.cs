@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net.Http.Headers;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Benchmarks.Driving;
 

@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using RestReplicas.Client;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Benchmarks.Lists;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Operations.Verification;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Harness.Networks;
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Options;
 using RestReplicas.CommandLine;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Replication.Status;

@@ -1,5 +1,6 @@
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Cluster;

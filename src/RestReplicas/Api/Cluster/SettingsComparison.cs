@@ -1,4 +1,4 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Api.Cluster;
 

@@ -2,7 +2,7 @@ using RestReplicas.Api.Access;
 using RestReplicas.Common;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Api.Cluster;
 

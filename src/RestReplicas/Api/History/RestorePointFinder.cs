@@ -1,6 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 
 namespace RestReplicas.Api.History;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Configuration.Loading;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Api.Hosting;
 

@@ -5,7 +5,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Api.LeaderRouting;
 

@@ -2,6 +2,8 @@ using RestReplicas.Common.Credentials;
 using RestReplicas.Common.Tracing;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Api.Peers;
 

@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Limits;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Api.Peers;
 

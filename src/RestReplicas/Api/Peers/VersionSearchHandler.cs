@@ -3,7 +3,7 @@ using RestReplicas.Api.Http;
 using RestReplicas.Common;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Reader;
 

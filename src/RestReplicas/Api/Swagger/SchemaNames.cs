@@ -16,7 +16,7 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Api.Retries;
 using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Api.Swagger;

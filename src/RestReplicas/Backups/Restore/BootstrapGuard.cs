@@ -2,6 +2,7 @@ using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Backups.Restore;

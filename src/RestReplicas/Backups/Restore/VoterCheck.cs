@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
 
 namespace RestReplicas.Backups.Restore;
 

@@ -2,6 +2,7 @@ using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;

@@ -1,4 +1,4 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Replication.Addresses;

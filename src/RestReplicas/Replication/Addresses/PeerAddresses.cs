@@ -1,4 +1,5 @@
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Replication.Addresses;
 

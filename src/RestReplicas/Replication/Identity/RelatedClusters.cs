@@ -1,4 +1,5 @@
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;

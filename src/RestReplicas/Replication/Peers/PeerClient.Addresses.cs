@@ -1,3 +1,5 @@
+using RestReplicas.Replication.Peers.Transport;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>Keeps the URLs of the peers. <c>PeerAddresses</c> decides which ones to believe.</summary>

@@ -1,5 +1,8 @@
 using Polly.CircuitBreaker;
 using RestReplicas.Common.Tracing;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

@@ -1,5 +1,8 @@
 using System.Security.Authentication;
 using RestReplicas.Common;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

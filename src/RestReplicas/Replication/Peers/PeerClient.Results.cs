@@ -1,4 +1,6 @@
 using System.Security.Authentication;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

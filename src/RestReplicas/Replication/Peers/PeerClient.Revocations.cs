@@ -1,3 +1,5 @@
+using RestReplicas.Replication.Peers.Wire;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>Tells the leader of revoked API keys, from <see cref="ClusterLevel.Revocations"/> on.</summary>

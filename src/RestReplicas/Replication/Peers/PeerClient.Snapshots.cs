@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

@@ -1,3 +1,8 @@
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>Asks peers for their status.</summary>

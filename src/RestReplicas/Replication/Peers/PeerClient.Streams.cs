@@ -1,3 +1,6 @@
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>Both sides of an invitation to a stream (<see cref="StreamProtocol"/>).</summary>

@@ -1,3 +1,6 @@
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>Has peers search their versions, from <see cref="ClusterLevel.ErasureByFilter"/> on.</summary>

@@ -1,6 +1,10 @@
 using System.Net.Http.Headers;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Common.Tracing;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

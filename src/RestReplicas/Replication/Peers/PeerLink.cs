@@ -2,6 +2,9 @@ using Polly;
 using Polly.CircuitBreaker;
 using Polly.Retry;
 using Polly.Timeout;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 

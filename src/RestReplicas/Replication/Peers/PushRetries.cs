@@ -1,3 +1,5 @@
+using RestReplicas.Replication.Peers.Reports;
+
 namespace RestReplicas.Replication.Peers;
 
 /// <summary>

@@ -3,7 +3,7 @@ using RestReplicas.Backups.Locations;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Connections;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Tests.Api.Cluster;

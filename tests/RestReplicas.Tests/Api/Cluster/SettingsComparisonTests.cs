@@ -1,5 +1,5 @@
 using RestReplicas.Api.Cluster;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Tests.Api.Cluster;
 

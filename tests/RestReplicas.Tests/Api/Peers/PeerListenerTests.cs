@@ -1,5 +1,8 @@
 using System.Net.Http.Json;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Api.Peers;

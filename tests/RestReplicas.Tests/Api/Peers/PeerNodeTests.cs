@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Primitives;
 using RestReplicas.Replication;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Tests.Replication.Peers;
 
 namespace RestReplicas.Tests.Api.Peers;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Replication.Addresses;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Tests.Replication.Addresses;
 

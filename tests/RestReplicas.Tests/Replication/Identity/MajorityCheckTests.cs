@@ -1,5 +1,5 @@
 using RestReplicas.Replication.Identity;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication.Identity;

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Transport;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

@@ -1,4 +1,5 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

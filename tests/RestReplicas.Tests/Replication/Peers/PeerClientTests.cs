@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Tests.Replication.Peers;

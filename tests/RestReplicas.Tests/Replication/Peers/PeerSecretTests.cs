@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

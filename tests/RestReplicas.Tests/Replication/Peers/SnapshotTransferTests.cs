@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Snapshots;
 using RestReplicas.Storage.DataDirectories;

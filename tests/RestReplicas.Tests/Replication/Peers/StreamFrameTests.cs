@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

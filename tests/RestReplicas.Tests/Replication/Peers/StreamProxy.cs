@@ -1,4 +1,5 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

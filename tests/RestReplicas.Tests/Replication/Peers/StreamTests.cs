@@ -1,4 +1,6 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
+using RestReplicas.Replication.Peers.Streams;
+using RestReplicas.Replication.Peers.Wire;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication.Peers;

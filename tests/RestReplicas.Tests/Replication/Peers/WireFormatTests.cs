@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Tests.Replication.Peers;
 

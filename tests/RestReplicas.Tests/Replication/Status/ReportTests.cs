@@ -1,4 +1,4 @@
-using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Replication.Status;
