@@ -2,7 +2,7 @@ using RestReplicas.Api;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Health;
 using RestReplicas.Api.Hosting;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Swagger;
 using RestReplicas.Backups;
 using RestReplicas.CommandLine;

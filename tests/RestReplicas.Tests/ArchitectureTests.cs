@@ -49,10 +49,10 @@ public sealed partial class ArchitectureTests
     }
 
     [Theory]
-    [InlineData("RestReplicas.Api.Http.EntityTags", "RestReplicas.Api.Errors.Problem", false)]
-    [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Api.Http.EntityTags", true)]
+    [InlineData("RestReplicas.Api.Http.Headers.EntityTags", "RestReplicas.Api.Errors.Problem", false)]
+    [InlineData("RestReplicas.Api.Errors.Problem", "RestReplicas.Api.Http.Headers.EntityTags", true)]
     [InlineData("RestReplicas.Api.Documents.DocumentDocs", "RestReplicas.Api.Batches.*", true)]
-    [InlineData("RestReplicas.Storage.Writer.DatabaseWriter", "RestReplicas.Api.Http.RawJson", true)]
+    [InlineData("RestReplicas.Storage.Writer.DatabaseWriter", "RestReplicas.Api.Http.Bodies.RawJson", true)]
     [InlineData("RestReplicas.Storage.Files.DurableFile", "RestReplicas.Storage.DatabaseFormat", true)]
     [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.Files.DurableFile", false)]
     [InlineData("RestReplicas.Storage.DatabaseFormat", "RestReplicas.Storage.Writer.DatabaseWriter", true)]

@@ -35,7 +35,7 @@ internal abstract record Definition(string Name)
         try
         {
             var name = json.GetProperty("name").GetString() ?? "";
-            var isIndex = Api.Http.NameRules.CheckIndex(name) is null;
+            var isIndex = Api.Http.Parameters.NameRules.CheckIndex(name) is null;
             return others switch
             {
                 ["deleted"] when (isIndex || name == SchemaName) && json.GetProperty("deleted").GetBoolean() => new Removal(name),

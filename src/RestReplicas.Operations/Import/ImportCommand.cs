@@ -1,5 +1,5 @@
 using System.CommandLine;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.CommandLine;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Cors.Infrastructure;
 using Microsoft.AspNetCore.HttpOverrides;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Hosting;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Api;

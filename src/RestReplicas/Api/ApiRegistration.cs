@@ -10,6 +10,8 @@ using RestReplicas.Api.FirstMatches;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Indexes;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Neighbours;
 using RestReplicas.Telemetry;
 

@@ -2,6 +2,8 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;

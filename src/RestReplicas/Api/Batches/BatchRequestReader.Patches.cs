@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;

@@ -1,4 +1,5 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Json;

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;

@@ -1,5 +1,6 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Queries.Requests;
 
 namespace RestReplicas.Api.BulkChanges;

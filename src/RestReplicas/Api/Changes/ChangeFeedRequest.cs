@@ -1,7 +1,8 @@
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Api.Changes;

@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Api.Changes;

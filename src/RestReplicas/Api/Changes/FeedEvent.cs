@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Storage.Log;
 
 namespace RestReplicas.Api.Changes;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Limits;
 using RestReplicas.Backups.Files;
 using RestReplicas.Replication;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Changes;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Limits;
 using RestReplicas.Replication;
 using RestReplicas.Telemetry;

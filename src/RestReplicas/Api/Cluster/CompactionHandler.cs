@@ -1,5 +1,5 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Storage.DataDirectories;

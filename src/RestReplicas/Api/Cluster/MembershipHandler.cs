@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
 using RestReplicas.Replication;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication.Peers.Transport;

@@ -1,5 +1,6 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Configuration;

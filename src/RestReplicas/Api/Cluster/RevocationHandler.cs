@@ -1,7 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;

@@ -1,4 +1,5 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Api.Cluster;

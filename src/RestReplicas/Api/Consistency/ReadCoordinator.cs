@@ -1,6 +1,8 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
 using RestReplicas.Replication;

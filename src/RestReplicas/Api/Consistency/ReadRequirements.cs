@@ -1,5 +1,6 @@
 using Microsoft.Net.Http.Headers;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 
 namespace RestReplicas.Api.Consistency;
 

@@ -1,5 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Api.Consistency;

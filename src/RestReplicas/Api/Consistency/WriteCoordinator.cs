@@ -1,6 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Limits;
 using RestReplicas.Documents;

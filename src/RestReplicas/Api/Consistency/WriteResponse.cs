@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Indexes;

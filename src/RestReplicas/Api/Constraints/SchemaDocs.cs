@@ -1,7 +1,8 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;

@@ -1,5 +1,6 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Patches;

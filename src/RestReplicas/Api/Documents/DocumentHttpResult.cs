@@ -1,4 +1,6 @@
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Documents;

@@ -3,6 +3,8 @@ using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;

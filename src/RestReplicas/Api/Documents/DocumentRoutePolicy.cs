@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Routing.Matching;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 
 namespace RestReplicas.Api.Documents;
 

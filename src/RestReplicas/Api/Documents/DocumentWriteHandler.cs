@@ -2,6 +2,8 @@ using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Patches;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.OpenApi;
 
 namespace RestReplicas.Api.Erasures;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.BulkChanges;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Storage.Reader;

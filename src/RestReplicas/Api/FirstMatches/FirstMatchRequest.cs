@@ -1,6 +1,6 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using RestReplicas.Api.Access;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Telemetry;
 

@@ -3,6 +3,8 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Requests;

@@ -1,5 +1,5 @@
 using System.Threading.RateLimiting;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Common.Tracing;
 using RestReplicas.Telemetry;
 

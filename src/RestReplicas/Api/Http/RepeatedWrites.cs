@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Replication;
 
 namespace RestReplicas.Api.Http;

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Limits;
 using RestReplicas.Common;
 using RestReplicas.Model.Json;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.OpenApi;
 
 namespace RestReplicas.Api.Indexes;

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Common;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;

@@ -1,5 +1,6 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Common;
 using RestReplicas.Common.Tracing;
 using RestReplicas.Replication;

@@ -1,6 +1,8 @@
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Patches.Updates;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Erasures;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Common;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Replication;

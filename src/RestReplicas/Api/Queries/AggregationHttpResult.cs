@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Queries.Requests;
 
 namespace RestReplicas.Api.Queries;

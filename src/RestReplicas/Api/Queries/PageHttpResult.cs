@@ -2,6 +2,8 @@ using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Rows;

@@ -1,6 +1,8 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;

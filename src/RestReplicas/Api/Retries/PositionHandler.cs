@@ -1,6 +1,6 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Log;

@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using Microsoft.OpenApi;
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Common;

@@ -3,6 +3,7 @@ using Microsoft.OpenApi;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.OpenApi;
 using Swashbuckle.AspNetCore.SwaggerGen;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Tests.Api.Http;
 
 namespace RestReplicas.Tests.Api.Documents;

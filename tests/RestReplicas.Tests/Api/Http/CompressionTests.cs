@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 
 namespace RestReplicas.Tests.Api.Http;
 

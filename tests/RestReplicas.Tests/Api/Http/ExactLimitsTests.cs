@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Api.Http;

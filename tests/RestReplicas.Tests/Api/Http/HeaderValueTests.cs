@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 
 namespace RestReplicas.Tests.Api.Http;
 

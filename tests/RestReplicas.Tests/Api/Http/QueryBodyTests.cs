@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Http;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Tests.Api.Consistency;
 
 namespace RestReplicas.Tests.Api.Http;

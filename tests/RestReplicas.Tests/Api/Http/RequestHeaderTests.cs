@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 
 namespace RestReplicas.Tests.Api.Http;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Tests.Api.Http;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Model.Json;
 using RestReplicas.Scheduling;

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using RestReplicas.Api.Batches;
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Http;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Api.Limits;

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Routing;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.OpenApi;
 
 namespace RestReplicas.Tests.Api.Swagger;

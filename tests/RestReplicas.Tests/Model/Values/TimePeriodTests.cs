@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Model.Filters;
 using RestReplicas.Model.History;
 using RestReplicas.Model.Values;

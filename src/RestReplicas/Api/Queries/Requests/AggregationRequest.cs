@@ -1,4 +1,4 @@
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Storage.Queries;
 
 namespace RestReplicas.Api.Queries.Requests;

@@ -1,5 +1,5 @@
 using System.Buffers.Text;
-using RestReplicas.Api.Http;
+using RestReplicas.Api.Http.Parameters;
 
 namespace RestReplicas.Api.Queries.Requests;
 

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>The content encoding of a body (RFC 9110 §8.4.1). Documents are always stored uncompressed.</summary>
 public enum ContentEncoding

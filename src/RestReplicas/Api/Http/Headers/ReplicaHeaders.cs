@@ -2,7 +2,7 @@ using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>
 /// Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.

@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 // The names of the headers. Handlers set those that concern one route.
 public sealed partial class ReplicaHeaders

@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>A route that takes its query as a JSON object in the body of a POST.</summary>
 /// <param name="Name">The last segment of the route's path.</param>

@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>Parses when a document expires: after a duration (<c>12h</c>), or at a time (<c>2099-12-31T12:00:00Z</c>).</summary>
 public static class ExpiryText

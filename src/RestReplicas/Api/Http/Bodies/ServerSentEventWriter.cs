@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Limits;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>Server-sent events (HTML Living Standard §9.2), created only as fast as the client reads them.</summary>
 public sealed class ServerSentEventWriter(PipeWriter body, TimeSpan limit)

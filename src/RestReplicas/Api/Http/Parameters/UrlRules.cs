@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>Refuses names that no collection, document or index can have, and parameters of routes that take none.</summary>
 public static class UrlRules

@@ -1,7 +1,7 @@
 using System.Text.Unicode;
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>The user for whom a program writes. The program asserts it; nothing proves it.</summary>
 public static partial class ActorHeader

@@ -1,7 +1,7 @@
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>Preconditions of RFC 9110 §13.1. A document's entity tag is its version in quotes; any other tag matches nothing.</summary>
 /// <remarks>

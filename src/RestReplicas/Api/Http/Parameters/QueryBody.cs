@@ -2,7 +2,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Documents.Json;
 using RestReplicas.Model.Json;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>
 /// A query in JSON, converted to the parameters that the same query has in a URL. Unknown fields are errors, because a misspelt

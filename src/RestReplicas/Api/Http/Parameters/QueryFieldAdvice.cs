@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>Says what to write in place of a field that the body of a query does not take.</summary>
 internal static class QueryFieldAdvice

@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>A valid JSON text that is written into a response unchanged.</summary>
 [JsonConverter(typeof(Converter))]

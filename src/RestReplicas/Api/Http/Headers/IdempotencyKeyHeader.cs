@@ -2,7 +2,7 @@ using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>The IETF draft requires a quoted string, <c>"8e03…"</c>, but most clients send no quotes: both mean the same key.</summary>
 public static class IdempotencyKeyHeader

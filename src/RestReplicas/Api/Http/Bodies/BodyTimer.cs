@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using BadHttpRequestException = Microsoft.AspNetCore.Http.BadHttpRequestException;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>Refuses a slow body over HTTP/2; Kestrel would end the whole connection. Only the wait for the client counts.</summary>
 internal sealed class BodyTimer(MinDataRate slowest) : IDisposable

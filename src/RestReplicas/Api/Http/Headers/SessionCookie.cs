@@ -1,6 +1,6 @@
 using RestReplicas.Replication;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>
 /// A cookie with the newest position that a browser has seen (<c>Sessions:Cookie</c>). It consists of the position and the

@@ -1,7 +1,8 @@
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http.Parameters;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>Reads a query from the body of a request, for the handlers that also read it from the URL.</summary>
 public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, DocumentOptions limits)

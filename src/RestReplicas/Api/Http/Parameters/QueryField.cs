@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>A field of a query in JSON.</summary>
 /// <param name="Example">A valid value in JSON, for error messages.</param>

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Access;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Headers;
 
 /// <summary>The requested content of a write's response (RFC 7240 §4.2). Preference-Applied is sent only if the response has it.</summary>
 public enum ReturnPreference : byte

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Errors;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>
 /// Explains how to import a file of many records when a client sends one as a document: a body that is an array, too

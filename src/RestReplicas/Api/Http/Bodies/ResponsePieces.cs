@@ -1,4 +1,4 @@
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>
 /// Writes large responses in pieces, as the client reads them: Kestrel buffers a copy of all that is written in one call.

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Documents;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>
 /// Rules for the names of collections, documents and indexes. Ids are reserved if nothing but lower-case letters follows an initial

@@ -3,11 +3,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Documents.Json;
 using BadHttpRequestException = Microsoft.AspNetCore.Http.BadHttpRequestException;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Bodies;
 
 /// <summary>
 /// Reads a request body and checks its media type, encoding, size and content. If the body is shorter than its
@@ -184,15 +185,4 @@ public sealed class RequestBodyReader(Admission admission, RepeatedWrites repeat
         Reserve(request, total);
         return new(bytes);
     }
-}
-
-/// <summary>The body of a request.</summary>
-/// <param name="Bytes">The content, decompressed. Empty if there is a problem.</param>
-/// <param name="Problem">Why the request is refused; null if it is not.</param>
-public sealed record RequestBody(byte[] Bytes, Problem? Problem = null)
-{
-    /// <summary>Returns the body of a request as it was read; empty if it has none.</summary>
-    public static ReadOnlyMemory<byte> Of(HttpContext context) => context.Features.Get<RequestBody>()?.Bytes ?? [];
-
-    public static implicit operator RequestBody(Problem problem) => new([], problem);
 }

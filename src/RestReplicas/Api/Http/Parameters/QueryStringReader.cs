@@ -5,7 +5,7 @@ using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Reader;
 
-namespace RestReplicas.Api.Http;
+namespace RestReplicas.Api.Http.Parameters;
 
 /// <summary>
 /// Reads the query parameters that a route supports. Unknown or invalid parameters are errors, and are never ignored or replaced by
