@@ -1,5 +1,9 @@
 using System.CommandLine;
 using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
+using RestReplicas.CommandLine.Parsing;
+using RestReplicas.CommandLine.Restore;
+using RestReplicas.CommandLine.Serve;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Operations.Administration;

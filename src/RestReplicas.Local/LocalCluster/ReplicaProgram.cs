@@ -1,4 +1,4 @@
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Serve;
 
 namespace RestReplicas.Local.LocalCluster;
 

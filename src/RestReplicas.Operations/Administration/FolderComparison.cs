@@ -1,7 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Hosting;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Operations.ClusterFolders;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Operations.ClusterFolders;

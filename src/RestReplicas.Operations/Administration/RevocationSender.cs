@@ -1,6 +1,6 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 using RestReplicas.Protocol;

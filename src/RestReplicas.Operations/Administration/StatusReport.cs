@@ -1,5 +1,6 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 
 namespace RestReplicas.Operations.Administration;
 

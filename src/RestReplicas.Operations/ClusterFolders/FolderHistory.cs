@@ -1,4 +1,4 @@
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 
 namespace RestReplicas.Operations.ClusterFolders;
 

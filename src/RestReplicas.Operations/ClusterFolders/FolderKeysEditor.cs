@@ -1,4 +1,4 @@
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 

@@ -1,4 +1,4 @@
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Operations.ClusterFolders;

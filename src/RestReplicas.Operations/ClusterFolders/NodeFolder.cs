@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 using RestReplicas.Api.Access;
 using RestReplicas.Backups;
 using RestReplicas.Backups.Encryption;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Operations.Administration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using RestReplicas.Api.Http.Parameters;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;

@@ -1,5 +1,5 @@
 using RestReplicas.Api.Access;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;

@@ -1,6 +1,6 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Backups;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;

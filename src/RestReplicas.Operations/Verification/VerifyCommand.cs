@@ -1,5 +1,5 @@
 using System.CommandLine;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 

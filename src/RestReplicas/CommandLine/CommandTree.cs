@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using RestReplicas.CommandLine.Parsing;
+using RestReplicas.CommandLine.Restore;
+using RestReplicas.CommandLine.Serve;
 
 namespace RestReplicas.CommandLine;
 

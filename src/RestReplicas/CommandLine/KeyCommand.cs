@@ -1,4 +1,6 @@
 using System.CommandLine;
+using RestReplicas.CommandLine.Keys;
+using RestReplicas.CommandLine.Parsing;
 
 namespace RestReplicas.CommandLine;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RestReplicas.CommandLine.Serve;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Deployment;
 

@@ -1,4 +1,4 @@
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Local;
 using RestReplicas.Tests.Manual.Reference;
 

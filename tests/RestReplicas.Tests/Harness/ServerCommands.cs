@@ -1,6 +1,8 @@
 using System.CommandLine;
 using RestReplicas.Backups.Restore;
 using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
+using RestReplicas.CommandLine.Restore;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Harness;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Serve;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Peers.Transport;

@@ -1,6 +1,6 @@
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Restore;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.Files;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Backups.Restore;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Restore;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.Tests.Backups.Restore;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
-using RestReplicas.CommandLine;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Local;
 using Command = System.CommandLine.Command;
 

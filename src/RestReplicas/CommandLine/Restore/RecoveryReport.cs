@@ -2,7 +2,7 @@ using RestReplicas.Backups.Restore;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.Restore;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>Describes what <c>recover</c> has created, and the operator's next step.</summary>
 internal static class RecoveryReport

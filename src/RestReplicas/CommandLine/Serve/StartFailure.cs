@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Console;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Serve;
 
 /// <summary>Prints why a node did not start, in the format of its log. The node's own logger may not exist yet.</summary>
 internal static class StartFailure

@@ -2,9 +2,10 @@ using System.CommandLine;
 using RestReplicas.Backups.Locations;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary><c>RestReplicas backups</c>: describes a backup location by the names of its files, so it needs no key.</summary>
 internal static class BackupsCommand

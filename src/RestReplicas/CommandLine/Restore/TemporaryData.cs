@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Files;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>
 /// The data directory of one <c>open</c> or dry run, in the folder for temporary files. It holds documents that are not encrypted, so it

@@ -1,7 +1,7 @@
 using RestReplicas.Common.Credentials;
 using RestReplicas.Storage.Files;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Keys;
 
 /// <summary>The <see cref="RevocationList"/> beside a keys file, as the commands write it: with each key's name as a comment.</summary>
 internal sealed class KeyRevocationRecord

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>The settings of a node, for a command that reads only some sections.</summary>
 internal sealed class CommandSettings

@@ -2,12 +2,13 @@ using System.CommandLine;
 using RestReplicas.Backups.Files;
 using RestReplicas.Backups.Planning;
 using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Restore;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>
 /// <c>RestReplicas recover</c> (PROTOCOL.md, Restored clusters): creates a new cluster from one disk or from a backup. It never

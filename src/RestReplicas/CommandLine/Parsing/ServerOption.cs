@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>Creates and reads the options of the server's commands.</summary>
 internal static class ServerOption

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Text.Encodings.Web;
 using RestReplicas.Api.Access;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Keys;
 
 /// <summary>Creates and reads the entries of a keys file as JSON, so that all other entries stay as they are.</summary>
 internal static class KeyEntries

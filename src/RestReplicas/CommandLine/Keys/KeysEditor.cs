@@ -1,6 +1,6 @@
 using RestReplicas.Storage.Files;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Keys;
 
 /// <summary>Changes one keys file. A file that does not exist has no entries.</summary>
 internal class KeysEditor(string file) : IDisposable

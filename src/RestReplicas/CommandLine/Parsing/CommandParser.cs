@@ -3,7 +3,7 @@ using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>Parses the command lines of the server and of the tool, and explains what is wrong with one.</summary>
 internal static partial class CommandParser

@@ -1,4 +1,4 @@
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>A command whose help ends with examples.</summary>
 /// <param name="examples">The examples call the program <c>restreplicas</c>. The help replaces that with the user's command.</param>

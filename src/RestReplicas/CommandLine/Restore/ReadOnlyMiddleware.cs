@@ -2,7 +2,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.History;
 using RestReplicas.Api.Http;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>
 /// Refuses every request that could change the replica of <c>open</c>, because the change would be lost when the command ends.

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>Prints a command's help and its examples, with the command by which the user runs the program.</summary>
 /// <param name="generalExamples">The examples of the root command.</param>

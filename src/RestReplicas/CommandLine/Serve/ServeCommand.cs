@@ -1,9 +1,10 @@
 using RestReplicas.Api.Hosting;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
 using RestReplicas.Warmup;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Serve;
 
 /// <summary>The command <c>serve</c>, which runs a node.</summary>
 internal static class ServeCommand

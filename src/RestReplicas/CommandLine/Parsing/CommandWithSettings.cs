@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Parsing;
 
 /// <summary>
 /// A command that also takes a node's settings, as <c>--Section:Key=value</c>. It handles signals itself, so its action must be

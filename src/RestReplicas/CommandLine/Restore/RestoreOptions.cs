@@ -1,8 +1,9 @@
 using System.CommandLine;
 using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>The options of <c>recover</c>. <c>open</c> and <c>backups</c> have some of them.</summary>
 internal static class RestoreOptions

@@ -1,4 +1,4 @@
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Serve;
 
 /// <summary>Adapts .NET to a machine or a container with at most one processor. With more processors, it changes nothing.</summary>
 internal static class SmallMachine

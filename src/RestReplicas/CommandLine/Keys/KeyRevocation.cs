@@ -1,6 +1,6 @@
 using RestReplicas.Common.Credentials;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Keys;
 
 /// <summary>The keys that <c>key revoke</c> names.</summary>
 /// <param name="IsPrevious">Whether only the key that the name had before is meant.</param>

@@ -2,11 +2,12 @@ using System.CommandLine;
 using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
 using RestReplicas.Storage.DataDirectories;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Restore;
 
 /// <summary>
 /// <c>RestReplicas open</c>: shows an earlier state as a replica of its own, so that nobody has to restore a cluster to look at it. The

@@ -1,6 +1,6 @@
 using RestReplicas.Configuration.Loading;
 
-namespace RestReplicas.CommandLine;
+namespace RestReplicas.CommandLine.Serve;
 
 /// <summary>Tells somebody who starts a node without any of its settings which commands work.</summary>
 internal static class FirstStart
