@@ -36,7 +36,7 @@ internal static class Needs
     /// <summary>Returns the path of data that is not part of the repository, in the folder <c>shared</c> beside the clone.</summary>
     public static string Shared(string name)
     {
-        var path = Path.GetFullPath(Path.Combine(Harness.Programs.Repository, "..", "shared", name));
+        var path = Path.GetFullPath(Path.Combine(Processes.Programs.Repository, "..", "shared", name));
         Assert.SkipUnless(Path.Exists(path), $"../shared/{name} is not there. docs/contribute/testing.md says where to get it.");
         return path;
     }

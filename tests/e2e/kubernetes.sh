@@ -107,7 +107,7 @@ writer=$!
 step "Backups are turned on, and the pods restart one by one: no write fails"
 mkdir /tmp/ceph
 echo secret-of-the-tests >kubernetes/s3-secret
-sleep infinity | /usr/bin/python3 tests/RestReplicas.Harness/ceph-s3.py /tmp/ceph nodes "$(<kubernetes/s3-secret)" >/tmp/s3-url 3>&- &
+sleep infinity | /usr/bin/python3 tests/RestReplicas.Harness/Servers/ceph-s3.py /tmp/ceph nodes "$(<kubernetes/s3-secret)" >/tmp/s3-url 3>&- &
 until_true 60 test -s /tmp/s3-url
 daemon s3 socat TCP-LISTEN:9000,bind=$control,fork,reuseaddr "TCP:$(sed 's,http://,,' /tmp/s3-url)"
 follow 'Back up' 1

@@ -15,7 +15,7 @@ source tests/e2e/ssh.bash
 mkdir -p ~/operator ~/.ssh /tmp/ceph && touch ~/.ssh/known_hosts && cd ~/operator
 
 s3_secret=secret-of-the-tests
-sleep infinity | /usr/bin/python3 "$clone/tests/RestReplicas.Harness/ceph-s3.py" /tmp/ceph nodes $s3_secret >/tmp/s3-url &
+sleep infinity | /usr/bin/python3 "$clone/tests/RestReplicas.Harness/Servers/ceph-s3.py" /tmp/ceph nodes $s3_secret >/tmp/s3-url &
 until_true 60 test -s /tmp/s3-url
 socat TCP-LISTEN:9000,bind=10.0.0.9,fork,reuseaddr "TCP:$(sed 's,http://,,' /tmp/s3-url)" &
 
