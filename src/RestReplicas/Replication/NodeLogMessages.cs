@@ -14,6 +14,10 @@ internal static partial class NodeLogMessages
     [LoggerMessage(40, LogLevel.Information, "Derived from the host name and Cluster:Voters: {Settings}")]
     public static partial void Derived(this ILogger log, DerivedSettings settings);
 
+    [LoggerMessage(
+        43, LogLevel.Information, "With less than one processor, .NET runs with {Variables}. If one was not set, it has restarted")]
+    public static partial void AdaptedToQuota(this ILogger log, string variables);
+
     [LoggerMessage(42, LogLevel.Information, "{Node} has created the new, empty cluster {Cluster}, with the voters {Voters}")]
     public static partial void Created(this ILogger log, NodeName node, ClusterId cluster, string voters);
 

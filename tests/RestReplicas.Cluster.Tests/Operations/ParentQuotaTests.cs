@@ -20,7 +20,10 @@ public sealed class ParentQuotaTests : ClusterTest
         {
             await File.WriteAllTextAsync($"{parent}/cpu.cfs_quota_us", $"{microseconds}", Cancelled);
 
-            Assert.Equal(adapts, (await StartNodeIn(group)).Contains("DOTNET_PROCESSOR_COUNT=1"));
+            var (environment, log) = await StartNodeIn(group);
+
+            Assert.Equal(adapts, environment.Contains("DOTNET_PROCESSOR_COUNT=1"));
+            Assert.Equal(adapts, log.Contains("With less than one processor, .NET runs with", StringComparison.Ordinal));
         }
         finally
         {
@@ -29,8 +32,7 @@ public sealed class ParentQuotaTests : ClusterTest
         }
     }
 
-    /// <summary>Returns the environment with which the node runs.</summary>
-    private async Task<string[]> StartNodeIn(string group)
+    private async Task<(string[] Environment, string Log)> StartNodeIn(string group)
     {
         var settings = PrepareCluster(new() { Replicas = 1, RedisServers = 0 }).Nodes[0].Settings;
         string[] enter = ["-c", $"echo $$ >{group}/cgroup.procs && exec \"$@\"", "-"];
@@ -39,7 +41,7 @@ public sealed class ParentQuotaTests : ClusterTest
         await node.WaitForLine("listens");
         var environment = await File.ReadAllTextAsync($"/proc/{node.Id}/environ", Cancelled);
         await node.Stop();
-        return environment.Split('\0');
+        return (environment.Split('\0'), string.Join('\n', node.Output));
     }
 
     private async Task<string> WriteSettingsOfImage()

@@ -62,18 +62,23 @@ internal static class ServeCommand
         await using var app = Build(host, settings);
         FailoverWarmup.Start(app, builder => host.Compose(builder)); // in the background, once the node runs
         ShutdownTimeout.Start(app);
-        app.Lifetime.ApplicationStarted.Register(() => LogUrls(app.Services));
+        app.Lifetime.ApplicationStarted.Register(() => LogStart(app.Services));
         await app.RunAsync(stop);
         return Environment.ExitCode;
     }
 
-    private static void LogUrls(IServiceProvider services)
+    private static void LogStart(IServiceProvider services)
     {
         var node = services.GetRequiredService<NodeOptions>();
         var log = services.GetRequiredService<ILogger<Node>>();
         if (services.GetRequiredService<DerivedSettings>() is { Values.Count: > 0 } derived)
         {
             log.Derived(derived);
+        }
+
+        if (SmallMachine.QuotaVariables is { } variables)
+        {
+            log.AdaptedToQuota(variables);
         }
 
         log.Listens(node.Name, node.PublicUrl, node.PeerUrl);

@@ -21,6 +21,15 @@ internal static class SmallMachine
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
     };
 
+    /// <summary>The variables for which the program restarts itself, with their values; null if it needs none.</summary>
+    public static string? QuotaVariables => NeedsQuotaSettings
+        ? string.Join(' ', QuotaSettings.Keys.Select(name => $"{name}={Environment.GetEnvironmentVariable(name)}"))
+        : null;
+
+    /// <summary>Other builds begin with unoptimized code, which would stay slow.</summary>
+    private static bool NeedsQuotaSettings =>
+        AppContext.TryGetSwitch(CompositeSwitch, out var isComposite) && isComposite && ProcessorQuota.IsFractional;
+
     /// <summary>Must be called first, because it may restart the program.</summary>
     public static void Adapt()
     {
@@ -29,10 +38,8 @@ internal static class SmallMachine
             return;
         }
 
-        // Other builds begin with unoptimized code, which would stay slow. The restart keeps the variables that the user has set.
-        var isComposite = AppContext.TryGetSwitch(CompositeSwitch, out var isSet) && isSet;
-        var lacksSettings = QuotaSettings.Keys.Any(name => Environment.GetEnvironmentVariable(name) is null);
-        if (isComposite && lacksSettings && ProcessorQuota.IsFractional)
+        // The restart keeps the variables that the user has set.
+        if (NeedsQuotaSettings && QuotaSettings.Keys.Any(name => Environment.GetEnvironmentVariable(name) is null))
         {
             RuntimeRestart.TryWith(QuotaSettings);
         }
