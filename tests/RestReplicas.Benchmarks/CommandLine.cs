@@ -2,18 +2,12 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using RestReplicas.Benchmarks.Catching;
-using RestReplicas.Benchmarks.Client;
 using RestReplicas.Benchmarks.Comparing;
 using RestReplicas.Benchmarks.Disks;
-using RestReplicas.Benchmarks.Enduring;
 using RestReplicas.Benchmarks.Failover;
-using RestReplicas.Benchmarks.Features;
-using RestReplicas.Benchmarks.Growing;
-using RestReplicas.Benchmarks.Lists;
 using RestReplicas.Benchmarks.Mongo;
 using RestReplicas.Benchmarks.Neighbours;
 using RestReplicas.Benchmarks.Quotas;
-using RestReplicas.Benchmarks.Starting;
 using RestReplicas.Benchmarks.Ycsb;
 
 namespace RestReplicas.Benchmarks;
@@ -36,9 +30,8 @@ internal static class CommandLine
 
         var root = new RootCommand("Benchmarks of RestReplicas, beside its peers, on this machine.")
         {
-            CompareCommand.Make(), StartCommand.Make(), GrowthCommand.Make(), CatchUpCommand.Make(), YcsbCommand.Make(),
-            FailoverCommand.Make(), ListsCommand.Make(), EnduranceCommand.Make(), ClientCommand.Make(), ClustersCommand.Make(),
-            MongoCommand.Make(), FeaturesCommand.Make(), DiskCommand.Make(), QuotaCommand.Make(),
+            CompareCommand.Make(), YcsbCommand.Make(), FailoverCommand.Make(), CatchUpCommand.Make(), QuotaCommand.Make(),
+            MongoCommand.Make(), DiskCommand.Make(), ClustersCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {

@@ -5,7 +5,6 @@ internal static class ProcessTimes
 {
     /// <summary>USER_HZ: the kernel counts in hundredths of a second for everybody outside (proc(5)).</summary>
     private const double TicksPerSecond = 100;
-    private const double BytesPerMegabyte = 1e6;
 
     /// <summary>
     /// Seconds of processor time that they took since they began, in user mode and in the kernel; and what their children took that have ended.
@@ -18,13 +17,6 @@ internal static class ProcessTimes
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(child => int.Parse(child, CultureInfo.InvariantCulture))
             .Append(process);
-
-    /// <summary>Megabytes (10⁶ bytes) of memory that it has now.</summary>
-    public static double ResidentMegabytes(int process) =>
-        File.ReadLines(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/status"))
-            .Where(l => l.StartsWith("VmRSS:", StringComparison.Ordinal))
-            .Select(l => long.Parse(l["VmRSS:".Length..^"kB".Length], CultureInfo.InvariantCulture) * 1024 / BytesPerMegabyte)
-            .Single();
 
     private static double Cpu(int process)
     {

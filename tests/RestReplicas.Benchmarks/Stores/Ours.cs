@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Stores;
 
 /// <summary>Three replicas and one Redis.</summary>
 /// <param name="extra">Additional environment variables for the replicas.</param>
-internal class Ours(
+internal sealed class Ours(
     Testbed testbed, string logs, IReadOnlyDictionary<string, string?>? extra = null, int documentBytes = Samples.Bytes)
     : HttpStore(testbed, logs)
 {

@@ -1,10 +1,9 @@
 namespace RestReplicas.Benchmarks.Testbeds;
 
 /// <summary>All members on 127.0.0.1, for machines without namespaces; no cable can be cut.</summary>
-/// <param name="ports">For clients, then for peers; null: any.</param>
-internal class Loopback(int[]? ports = null) : Testbed
+internal class Loopback : Testbed
 {
-    private readonly int[] _ports = ports ?? Ports.Free(2 * Members);
+    private readonly int[] _ports = Ports.Free(2 * Members);
 
     public override string Cables => "all members on the loopback interface";
 
