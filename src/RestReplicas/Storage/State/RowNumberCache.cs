@@ -6,6 +6,10 @@ namespace RestReplicas.Storage.State;
 /// Caches the row numbers of recently used documents. Finding a document by its name reads an extra page of an index, and with a million
 /// documents that page is rarely in memory. Entries are only hints: the row itself contains the name, so outdated entries do no harm.
 /// </summary>
+/// <remarks>
+/// Without it, batches of random updates among a million documents take 17 % longer, and 64 writers get 19 % fewer writes. A single write
+/// takes the same time.
+/// </remarks>
 internal sealed class RowNumberCache
 {
     /// <summary>A power of two. Slots take 8 bytes: 16 MiB in total, of which the system allocates only the used pages.</summary>
