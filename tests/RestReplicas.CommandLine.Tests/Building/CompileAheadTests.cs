@@ -2,7 +2,7 @@ using System.Security;
 
 namespace RestReplicas.CommandLine.Tests.Building;
 
-/// <summary>Builds a tiny project with <c>src/Build/CompileAhead.targets</c>, and with a script in place of Crossgen.</summary>
+/// <summary>Builds a tiny project with the harness's <c>Crossgen.targets</c>, and with a script in place of Crossgen.</summary>
 [Tier(Tier.Full)]
 public sealed class CompileAheadTests : FolderTest
 {
@@ -13,7 +13,7 @@ public sealed class CompileAheadTests : FolderTest
 
     private string Script => Path.Combine(Project, "compiler.sh");
 
-    private string Result => Path.Combine(Project, "bin", "Debug", "net10.0", "Tiny.dll");
+    private string Result => Path.Combine(Project, "ahead.dll");
 
     [Fact, Tier(Tier.Extended)]
     public async Task A_build_uses_the_normal_assembly_until_the_compiler_works_again()
@@ -39,7 +39,7 @@ public sealed class CompileAheadTests : FolderTest
 
     private void CreateProject()
     {
-        var targets = Path.Combine(Programs.Repository, "src", "Build", "CompileAhead.targets");
+        var targets = Path.Combine(Programs.Repository, "tests", "RestReplicas.Harness", "Crossgen.targets");
         Directory.CreateDirectory(Project);
         File.WriteAllText(Path.Combine(Project, "Tiny.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
@@ -50,9 +50,12 @@ public sealed class CompileAheadTests : FolderTest
                 <AheadCommand>{Shell} "{SecurityElement.Escape(Script)}"</AheadCommand>
               </PropertyGroup>
               <Import Project="{SecurityElement.Escape(targets)}" />
-              <ItemGroup>
-                <PackageDownload Remove="@(PackageDownload)" />
-              </ItemGroup>
+              <Target Name="ListInput" AfterTargets="Build">
+                <ItemGroup>
+                  <AheadInput Include="@(IntermediateAssembly)" Destination="{SecurityElement.Escape(Result)}" />
+                </ItemGroup>
+              </Target>
+              <Target Name="CompileTiny" AfterTargets="ListInput" DependsOnTargets="RunAheadCompiler" />
             </Project>
             """);
     }
