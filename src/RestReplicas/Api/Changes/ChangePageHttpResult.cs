@@ -111,7 +111,7 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
 /// <param name="Kind"><c>created</c>, <c>replaced</c> or <c>deleted</c>.</param>
 /// <param name="Version">The document's new version; for a deleted one, the position of its deletion.</param>
 /// <param name="UpdatedAt">When the change was written, by the cluster's clock.</param>
-/// <param name="ExpiresAt">When the document expires; null if never.</param>
+/// <param name="ExpiresAt">When the document expires; left out if never.</param>
 /// <param name="Document">The document as it was stored; only with <c>include=document</c>, and not if it was deleted.</param>
 /// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
 /// <param name="DeletedBy">Who deleted the document, in the same form.</param>

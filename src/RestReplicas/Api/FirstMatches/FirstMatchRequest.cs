@@ -72,7 +72,7 @@ public sealed record UpdatedBody(string Id, string Version)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? UpdatedBy { get; init; }
 
-    /// <summary>When the document expires; null if never.</summary>
+    /// <summary>When the document expires; left out if never.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ExpiresAt { get; init; }
 

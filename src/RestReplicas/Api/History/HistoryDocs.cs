@@ -128,7 +128,7 @@ public sealed record VersionsBody(IReadOnlyList<VersionItem> Items, string? Next
 /// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
 /// <param name="Until">The time when the version was replaced or deleted; null for the present one.</param>
 /// <param name="Document">The document as it was stored, byte by byte.</param>
-/// <param name="ExpiresAt">The time when the version was to expire; null if never.</param>
+/// <param name="ExpiresAt">The time when the version was to expire; left out if never.</param>
 /// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
 /// <param name="DeletedBy">Who deleted the version, in the same form.</param>
 public sealed record VersionItem(

@@ -40,7 +40,7 @@ public sealed record IndexBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IgnoreCase { get; init; }
 
-    /// <summary>The filters that select the documents of a unique index; missing if it concerns all.</summary>
+    /// <summary>The filters that select the documents of a unique index; missing if it concerns all, or has a <c>filter</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Where { get; init; }
 

@@ -160,7 +160,9 @@ internal static class SharedDocs
     private static readonly HeaderDocs OutcomeLocation = new(
         "Location", "The path that reports the write's outcome.", "/v1/_positions/7.48213");
     public static readonly HeaderDocs Preference = new(
-        "Preference-Applied", "The preference that was applied. With representation, the body is the document.", "return=representation");
+        "Preference-Applied",
+        "The preference that was applied. With representation, the body is the document; in a batch, each result has its document.",
+        "return=representation");
 
     public static readonly ResponseDocs Redirect = RedirectTo("/v1/books/edda");
 

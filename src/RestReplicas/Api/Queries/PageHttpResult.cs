@@ -175,7 +175,7 @@ public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long?
 /// <param name="Version">The document's version, which is the position of its last write.</param>
 /// <param name="UpdatedAt">The time when the version was written, by the cluster's clock.</param>
 /// <param name="Document">The document, byte for byte.</param>
-/// <param name="ExpiresAt">When the document expires; null if never.</param>
+/// <param name="ExpiresAt">When the document expires; left out if never.</param>
 /// <param name="UpdatedBy">Who wrote the version: the name of the API key, then <c>/</c> and the user, if the program named one.</param>
 public sealed record PageItem(
     string Id, string Version, DateTimeOffset UpdatedAt, object Document, DateTimeOffset? ExpiresAt, string? UpdatedBy);
