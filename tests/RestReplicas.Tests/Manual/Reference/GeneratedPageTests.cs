@@ -14,7 +14,8 @@ public sealed class GeneratedPageTests(WebNodeFixture fixture) : IClassFixture<W
     public async Task The_pages_of_the_routes_are_up_to_date()
     {
         var api = await ReadApi();
-        var pages = new RoutePages(Route.ListAll(fixture.Node, api), api).Generate().ToList();
+        var routes = Route.ListAll(fixture.Node, api);
+        var pages = new RoutePages(routes, api, await RecordResponses(routes)).Generate().ToList();
 
         AssertUpToDate(pages);
         var files = Directory.EnumerateFiles(ManualPage.InRepository("docs/reference/routes")).Select(Path.GetFileName);
@@ -54,6 +55,31 @@ public sealed class GeneratedPageTests(WebNodeFixture fixture) : IClassFixture<W
             Assert.Contains($"**{rare.Title}**", description, StringComparison.Ordinal);
             Assert.DoesNotContain("](/", description, StringComparison.Ordinal);
         }));
+    }
+
+    [Theory]
+    [InlineData("""{"lag":7,"leader":null,"nodes":[{"up":false},{"late":1}]}""", true)]
+    [InlineData("""{"lag":"0","leader":"n1","nodes":[{"up":true}]}""", false)]
+    [InlineData("""{"lag":0,"leader":"n1","nodes":[{"alive":true}]}""", false)]
+    [InlineData("""{"lag":0,"leader":"n1"}""", false)]
+    public void A_printed_report_is_stale_if_a_name_or_a_type_differs(string recorded, bool isSame)
+    {
+        const string Head = "HTTP/1.1 200 OK\n\n";
+
+        Assert.Equal(isSame, PrintedReport.HaveSameForm(Head + """{"lag":0,"leader":"n1","nodes":[{"up":true}]}""", Head + recorded));
+    }
+
+    private static async Task<Dictionary<Route, string>> RecordResponses(List<Route> routes)
+    {
+        ConcurrentDictionary<Route, string> responses = [];
+        var slowestFirst = routes.OrderByDescending(route => RouteExamples.Of(route).Stage == Stage.Upgraded);
+        await Parallel.ForEachAsync(slowestFirst, new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (route, _) =>
+        {
+            var example = RouteExamples.Of(route);
+            var recorded = await new ResponseRecorder(route, example).Record();
+            responses[route] = example.IsReport ? PrintedReport.OrElse(route, recorded) : recorded;
+        });
+        return new(responses);
     }
 
     private static void AssertUpToDate(List<GeneratedPage> pages)

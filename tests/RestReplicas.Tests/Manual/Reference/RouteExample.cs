@@ -1,19 +1,23 @@
-using System.Text.Encodings.Web;
-using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.OpenApi;
 
 namespace RestReplicas.Tests.Manual.Reference;
 
-/// <summary>Writes a route's examples as a request and its response. The request is the one that Swagger UI sends at first.</summary>
-internal static class RouteExample
+/// <summary>The request with which the reference shows a route, and what must have happened before it.</summary>
+/// <param name="Target">The path and the query.</param>
+/// <param name="Body">The JSON to send; null for none.</param>
+internal sealed record RouteExample(string Target, string? Body)
 {
-    /// <summary>The length up to which JSON stands on one line.</summary>
-    private const int LineLength = 120;
+    /// <summary>The nodes that are started for this example alone.</summary>
+    public Stage Stage { get; init; }
 
-    private static readonly DateTimeOffset Now = new(2026, 12, 22, 18, 27, 0, TimeSpan.Zero);
-    private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    /// <summary>Whether the response has measured values, so that only its names and types are steady.</summary>
+    public bool IsReport { get; init; }
 
-    public static string RequestOf(Route route)
+    /// <summary>Prepares the node that gets the request.</summary>
+    public Func<WebNode, Task> Before { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Returns the request that Swagger UI sends at first.</summary>
+    public static RouteExample OfSwaggerUi(Route route)
     {
         var path = route.Template;
         foreach (var parameter in route.Docs.Parameters.Where(parameter => parameter.In == "path"))
@@ -22,47 +26,39 @@ internal static class RouteExample
         }
 
         var query = string.Join('&', route.Docs.Parameters.Where(parameter => parameter.In == "query").SelectMany(PrefilledOf));
-        var line = query == "" ? $"{route.Method} {path}" : $"{route.Method} {path}?{query}";
-        return route.Docs.Bodies is [var body, ..] ? WithBody(line, body.MediaType, Format(body.ExampleAt(Now))) : line;
+        return new(query == "" ? path : $"{path}?{query}", route.Docs.Bodies is [var body, ..] ? body.Example : null);
     }
 
-    public static string ResponseOf(Route route)
-    {
-        // Only acks=leader, which the request does not have, gets 202.
-        var response = route.Docs.Responses.First(candidate => candidate.Status != 202);
-        var line = $"HTTP/1.1 {response.Status} {ReasonPhrases.GetReasonPhrase(response.Status)}";
-        return response switch
-        {
-            { Example: { } json } => WithBody(line, "application/json", Format(json)),
-            { Text: var (mediaType, text) } => WithBody(line, mediaType, text ?? "…"),
-            _ => line,
-        };
-    }
-
-    private static string WithBody(string firstLine, string mediaType, string body) => $"{firstLine}\nContent-Type: {mediaType}\n\n{body}";
+    public string RequestOf(Route route) =>
+        Body is null ? $"{route.Method} {Target}" : $"{route.Method} {Target}\nContent-Type: application/json\n\n{JsonLayout.Format(Body)}";
 
     private static IEnumerable<string> PrefilledOf(ParameterDocs parameter) => JsonNode.Parse(parameter.Prefilled ?? "{}") switch
     {
         JsonObject pairs => pairs.Select(pair => $"{pair.Key}={pair.Value}"),
         var value => [$"{parameter.Name}={value}"],
     };
+}
 
-    private static string Format(string json) => Format(JsonNode.Parse(json), indent: "");
+internal enum Stage
+{
+    /// <summary>One node with <see cref="RouteExamples.Books"/>.</summary>
+    Books,
 
-    /// <summary>Breaks only those objects and arrays into lines that are too long for one.</summary>
-    private static string Format(JsonNode? node, string indent)
-    {
-        var compact = node?.ToJsonString(Compact) ?? "null";
-        var inner = $"{indent}  ";
-        return node switch
-        {
-            _ when indent.Length + compact.Length <= LineLength => compact,
-            JsonObject fields => Enclose('{', fields.Select(pair => $"\"{pair.Key}\": {Format(pair.Value, inner)}"), '}'),
-            JsonArray elements => Enclose('[', elements.Select(element => Format(element, inner)), ']'),
-            _ => compact,
-        };
+    /// <summary>One node without documents.</summary>
+    Empty,
 
-        string Enclose(char open, IEnumerable<string> items, char close) =>
-            $"{open}\n{inner}{string.Join($",\n{inner}", items)}\n{indent}{close}";
-    }
+    /// <summary>One node with the keys <c>admin</c> and <c>leaver</c>.</summary>
+    Keys,
+
+    /// <summary>One node whose upgrade is not finished.</summary>
+    Upgraded,
+
+    /// <summary>The leader n1 of three voters.</summary>
+    Leader,
+
+    /// <summary>The follower n2 of three voters.</summary>
+    Follower,
+
+    /// <summary>The leader n1 of three voters, with the learner n4.</summary>
+    LeaderWithLearner,
 }

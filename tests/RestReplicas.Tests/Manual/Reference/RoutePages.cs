@@ -4,7 +4,8 @@ namespace RestReplicas.Tests.Manual.Reference;
 
 /// <summary>Makes the reference of the routes: an index, and a page for each group of Swagger UI.</summary>
 /// <param name="api">The OpenAPI document of Swagger UI.</param>
-internal sealed partial class RoutePages(List<Route> routes, JsonNode api)
+/// <param name="responses">The response to each route's example.</param>
+internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dictionary<Route, string> responses)
 {
     private const string Index = "docs/reference/routes.md";
 
@@ -88,8 +89,8 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api)
         text.Add($"## {route.Name}");
         text.Add($"**{route.Docs.Summary}.** {route.Docs.Description}");
         text.Add(route.Scope is null ? "The route needs no API key." : $"Scope of the API key: {route.Scope}.");
-        text.AddCode("http", RouteExample.RequestOf(route));
-        text.AddCode("http", RouteExample.ResponseOf(route));
+        text.AddCode("http", RouteExamples.Of(route).RequestOf(route));
+        text.AddCode("http", responses[route]);
         AddParameters(text, route);
         AddBodies(text, route);
         AddResponses(text, route);
