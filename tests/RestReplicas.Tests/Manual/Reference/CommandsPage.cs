@@ -9,18 +9,21 @@ namespace RestReplicas.Tests.Manual.Reference;
 /// <summary>Makes the reference of the commands from the tool's command tree, which also gives their <c>--help</c>.</summary>
 internal static class CommandsPage
 {
+    private const string Page = "docs/reference/commands.md";
+
     public static GeneratedPage Generate()
     {
         var commands = Walk("restreplicas", ToolCommand.CreateRootCommand()).Where(found => found.Command.Action is not null).ToList();
         var text = new MarkdownText();
+        var mentions = new FirstMentions();
         text.AddTable(["command", "what it does"], commands.Select(found => ToRow(found.Name, found.Command)));
         foreach (var (name, command) in commands)
         {
-            AddCommand(text, name, command);
+            AddCommand(text, mentions, name, command);
             text.AddCode("text", ExamplesOf(command));
         }
 
-        return GeneratedPage.Within("docs/reference/commands.md", text);
+        return GeneratedPage.Within(Page, text);
     }
 
     public static IEnumerable<(string Name, Command Command)> Walk(string name, Command command) =>
@@ -32,7 +35,7 @@ internal static class CommandsPage
         return [$"[`{name}`](#{MarkdownText.AnchorOf(name)})", $"{MarkdownText.Escape(firstSentence)}."];
     }
 
-    private static void AddCommand(MarkdownText text, string name, Command command)
+    private static void AddCommand(MarkdownText text, FirstMentions mentions, string name, Command command)
     {
         var arguments = command.Arguments.Where(argument => !argument.Hidden).ToList();
         var options = command.Options.Where(option => option is not (HelpOption or VersionOption) && !option.Hidden).ToList();
@@ -43,7 +46,8 @@ internal static class CommandsPage
         text.Add($"## {name}");
         text.Add(MarkdownText.Escape(command.Description!));
         text.AddCode("text", string.Join(' ', usage));
-        text.AddTable(["argument or option", "default", "meaning"], [.. arguments.Select(ToRow), .. options.Select(ToRow)]);
+        var rows = arguments.Select(ToRow).Concat(options.Select(ToRow));
+        mentions.AddTable(text, "options", ["argument or option", "default", "meaning"], rows, Page, name);
     }
 
     private static string ExamplesOf(Command command) => (command is CommandWithExamples own ? own.Examples : ToolCommand.Examples)

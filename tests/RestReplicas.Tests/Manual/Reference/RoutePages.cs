@@ -13,6 +13,15 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
     private static readonly ParameterDocs[] Common =
         [SharedDocs.Collection, SharedDocs.Id, .. SharedDocs.ReadParameters, .. SharedDocs.WriteParameters, SharedDocs.Actor];
 
+    /// <summary>Deletions, patches and restores have one type of response, of which each uses a part.</summary>
+    private static readonly Dictionary<string, string[]> FieldsOfBulkChanges = new()
+    {
+        ["deleteDocuments"] = ["deleted"],
+        ["patchDocuments"] = ["patched", "unfit", "unfitDocuments"],
+        ["restoreDocuments"] = ["restored", "skipped", "changed", "conflicts", "conflicting", "invalid"],
+    };
+
+    private readonly FirstMentions _mentions = new();
     private readonly SchemaFields _fields = new(api["components"]!["schemas"]!);
 
     public IEnumerable<GeneratedPage> Generate() => routes.GroupBy(route => route.Page).Select(GenerateGroup).Prepend(GenerateIndex());
@@ -29,7 +38,7 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
         var values = string.Join(", ", docs.Values.Select(value => $"`{value}`"));
         var range = schema["maximum"] is { } most ? $" From {schema["minimum"]} to {most}." : "";
         var choices = values == "" ? "" : $" One of {values}.";
-        return [$"`{docs.Name}`", docs.In, $"{parameter["description"]}{range}{choices}"];
+        return [docs.IsOpen ? "any other name" : $"`{docs.Name}`", docs.In, $"{parameter["description"]}{range}{choices}"];
     }
 
     private static void AddErrors(MarkdownText text, Route route)
@@ -37,8 +46,29 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
         var errors = from response in route.Operation["responses"]!.AsObject()
                      where response.Key[0] is '4' or '5'
                      from line in ((string)response.Value!["description"]!).Split("\n\n")
-                     select line.Split(": ", 2).Prepend(response.Key).ToArray();
-        text.AddTable(["error", "type", "meaning"], errors);
+                     select $"{response.Key} {line.Split(": ", 2)[0]}";
+        text.Add(errors.Any() ? $"[Errors](../problem-types.md): {string.Join(", ", errors)}." : null);
+    }
+
+    private static bool IsOwnField(Route route, string[] row)
+    {
+        var own = FieldsOfBulkChanges.FirstOrDefault(kind => route.Docs.Id.StartsWith(kind.Key, StringComparison.Ordinal)).Value;
+        var name = row[0].Trim('`').Split('[')[0];
+        return own is null || own.Contains(name) || !FieldsOfBulkChanges.Values.Any(fields => fields.Contains(name));
+    }
+
+    /// <summary>Adds a table of fields, or a link if an earlier route has the same one.</summary>
+    private void AddFields(MarkdownText text, Route route, string owner, List<string[]> rows)
+    {
+        var table = $"{owner}|{string.Join('|', rows.SelectMany(row => row))}";
+        if (rows is not [] && _mentions.LinkToEarlier(table, route.Page, route.Name) is { } link)
+        {
+            var subject = owner == "response" ? "A response with a body" : "The body";
+            text.Add($"{subject} has the same fields as that of {link}.");
+            return;
+        }
+
+        text.AddTable([$"field of the {owner}", "type", "meaning"], rows);
     }
 
     private GeneratedPage GenerateIndex()
@@ -74,7 +104,7 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
         var text = new MarkdownText();
         text.Add(
             "[Routes](../routes.md) lists all routes, and explains the parameters, errors and headers that they have in common. "
-            + "In the examples, the node's address and the API key are left out.");
+            + "The examples leave out the node's address, the API key and most headers.");
         text.AddList(group.Select(route => $"[`{route.Name}`]({LinkTo(route, route.Name, group.Key)}): {route.Docs.Summary}"));
         foreach (var route in group)
         {
@@ -98,13 +128,13 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
         AddRareCases(text, route);
     }
 
-    private static void AddParameters(MarkdownText text, Route route)
+    private void AddParameters(MarkdownText text, Route route)
     {
         var rows = from docs in route.Docs.Parameters.Except(Common)
                    let parameter = FindParameter(route, docs)
                    where parameter is not null
                    select ToRow(docs, parameter);
-        text.AddTable(["parameter", "in", "meaning"], rows);
+        _mentions.AddTable(text, "parameters", ["parameter", "in", "meaning"], rows, route.Page, route.Name);
         var common = route.Docs.Parameters.Intersect(Common).Where(docs => docs.In != "path").ToList();
         if (common is not [])
         {
@@ -118,21 +148,23 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
     {
         foreach (var body in route.Docs.Bodies)
         {
-            text.Add($"**Body** (`{body.MediaType}`{(route.Docs.IsBodyOptional ? ", optional" : "")}). {body.Description}");
+            var link = _mentions.LinkToEarlier(body.Description, route.Page, route.Name);
+            var meaning = link is null ? body.Description : $"Its limits and its language are as in {link}.";
+            text.Add($"**Body** (`{body.MediaType}`{(route.Docs.IsBodyOptional ? ", optional" : "")}). {meaning}");
             var schema = route.Operation["requestBody"]!["content"]![body.MediaType]!["schema"];
-            text.AddTable(["field of the body", "type", "meaning"], _fields.ListRows(schema));
+            AddFields(text, route, "body", [.. _fields.ListRows(schema)]);
         }
     }
 
     private void AddResponses(MarkdownText text, Route route)
     {
-        var responses = route.Operation["responses"]!.AsObject().Where(response => response.Key[0] is '2' or '3').ToList();
-        text.AddTable(["status", "meaning"], responses.Select(response => new[] { response.Key, $"{response.Value!["description"]}" }));
-        var headers = responses.SelectMany(response => response.Value!["headers"]!.AsObject()).DistinctBy(header => header.Key);
+        var successes = route.Operation["responses"]!.AsObject().Where(response => response.Key[0] is '2' or '3').ToList();
+        text.AddTable(["status", "meaning"], successes.Select(response => new[] { response.Key, $"{response.Value!["description"]}" }));
+        var headers = successes.SelectMany(response => response.Value!["headers"]!.AsObject()).DistinctBy(header => header.Key);
         var rows = headers.Select(header => new[] { $"`{header.Key}`", $"{header.Value!["description"]}" });
-        text.AddTable(["header of the response", "meaning"], rows);
-        var fields = responses.SelectMany(response => _fields.ListRows(response.Value!["content"]?["application/json"]?["schema"]));
-        text.AddTable(["field of the response", "type", "meaning"], fields.DistinctBy(row => row[0]));
+        _mentions.AddTable(text, "headers of the response", ["header of the response", "meaning"], rows, route.Page, route.Name);
+        var fields = successes.SelectMany(response => _fields.ListRows(response.Value!["content"]?["application/json"]?["schema"]));
+        AddFields(text, route, "response", [.. fields.DistinctBy(row => row[0]).Where(row => IsOwnField(route, row))]);
     }
 
     /// <summary>A case stands under the first of its routes. The others link to it.</summary>
