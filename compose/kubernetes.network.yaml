@@ -1,4 +1,4 @@
-# A part of kustomization.yaml. It closes the peer port and Redis to other pods, and nothing else.
+# A part of kustomization.yaml. It closes the peer port and Redis to other pods. Of a node's pod, only the public port stays open.
 
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
