@@ -5,6 +5,8 @@ namespace RestReplicas.Clients.Tests;
 [Tier(Tier.Full)]
 public sealed partial class HttpFileTests(ServedCluster cluster)
 {
+    private const string Placeholder = "PASTE";
+
     private static readonly string Http = Path.Combine(Programs.Repository, "http");
 
     public static TheoryData<string> Files =>
@@ -12,27 +14,54 @@ public sealed partial class HttpFileTests(ServedCluster cluster)
 
     [Fact]
     public Task Every_request_in_the_http_files_gets_its_expected_status_code() =>
-        Succeed(cluster, "none", [.. Directory.EnumerateFiles(Http, "*.http").Select(f => Path.GetFileName(f)!)]);
+        Succeed(cluster, "none", [.. Directory.EnumerateFiles(Http, "*.http").Where(file => !NeedsPasting(file))]);
 
-    internal static async Task Succeed(ServedCluster cluster, string key, params string[] files)
+    [Theory]
+    [InlineData("past.http", @"""restored"": ?2")]
+    [InlineData("queries.http", @"""id"": ?""b""")]
+    public async Task A_restore_finds_the_deleted_documents_once_the_reader_has_pasted_the_point_in_time(string file, string restored)
     {
-        var (folder, requests) = (Directory.CreateDirectory(Path.Combine(cluster.Folder, "http")).FullName, 0);
+        var parts = Read(cluster, "none", file).Split("\n###");
+        var deletion = Array.FindLastIndex(parts, part => part.Contains("into @before", StringComparison.Ordinal));
+
+        var untilDeletion = await Send(cluster, string.Join("\n###", parts[..(deletion + 1)]));
+        var variables = parts[0].Replace(Placeholder, PointInTime().Matches(untilDeletion)[^1].Value, StringComparison.Ordinal);
+        var afterwards = await Send(cluster, string.Join("\n###", [variables, .. parts[(deletion + 1)..]]));
+
+        Assert.Matches(restored, afterwards);
+    }
+
+    internal static Task Succeed(ServedCluster cluster, string key, params string[] files) =>
+        Send(cluster, [.. files.Order(StringComparer.Ordinal).Select(file => Read(cluster, key, file))]);
+
+    private static bool NeedsPasting(string file) => File.ReadAllText(file).Contains(Placeholder, StringComparison.Ordinal);
+
+    /// <summary>Returns a file's text, with the cluster's addresses and key.</summary>
+    private static string Read(ServedCluster cluster, string key, string file)
+    {
+        var text = File.ReadAllText(Path.Combine(Http, file)).Replace("@key = none", $"@key = {key}", StringComparison.Ordinal);
+        return Address().Replace(text, match => cluster.Urls[match.Groups[1].Value[0] - '1'].OriginalString);
+    }
+
+    /// <summary>Checks that each request gets its expected status, and returns the responses.</summary>
+    private static async Task<string> Send(ServedCluster cluster, params string[] texts)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(cluster.Folder, $"http-{Guid.NewGuid():N}")).FullName;
         File.Copy(Path.Combine(Http, "httpyac.config.js"), Path.Combine(folder, "httpyac.config.js"));
-        foreach (var file in files)
+        foreach (var (number, text) in texts.Index())
         {
-            var text = (await File.ReadAllTextAsync(Path.Combine(Http, file), Cancelled)).Replace("@key = none", $"@key = {key}", StringComparison.Ordinal);
-            requests += RequestLine().Count(text);
-            await File.WriteAllTextAsync(Path.Combine(folder, file), Address().Replace(text, Here), Cancelled);
+            await File.WriteAllTextAsync(Path.Combine(folder, $"{number}.http"), text, Cancelled);
         }
 
+        var shown = texts is [_] ? "response" : "none";
         var (code, output) = await NodeTool.Run(
-            "httpyac", folder, "send", "*.http", "--all", "--filter", "only-failed", "--output", "none", "--output-failed", "exchange");
+            "httpyac", folder, "send", "*.http", "--all", "--output", shown, "--output-failed", "exchange");
 
         Assert.True(code == 0, output);
+        var requests = texts.Sum(text => RequestLine().Count(text));
         var summary = string.Create(CultureInfo.InvariantCulture, $"{requests} requests processed ({requests} succeeded)");
-        Assert.Contains(summary, output, StringComparison.Ordinal);
-
-        string Here(Match match) => cluster.Urls[match.Groups[1].Value[0] - '1'].OriginalString;
+        Assert.True(requests == 1 || output.Contains(summary, StringComparison.Ordinal), output);
+        return output;
     }
 
     /// <summary>
@@ -63,6 +92,9 @@ public sealed partial class HttpFileTests(ServedCluster cluster)
 
     [GeneratedRegex(@"http://127\.0\.0\.1:808([123])")]
     private static partial Regex Address();
+
+    [GeneratedRegex(@"(?<=^replica-at *: *)\S+", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
+    private static partial Regex PointInTime();
 
     [GeneratedRegex(@"^[A-Z]+ \{\{", RegexOptions.Multiline)]
     private static partial Regex RequestLine();
