@@ -31,6 +31,19 @@ public sealed class RedirectTests : ClusterTest
         Assert.All(await Task.WhenAll(results), result => Assert.EndsWith("exit 0, status 201", result, StringComparison.Ordinal));
     }
 
+    [Fact, Tier(Tier.Full)]
+    public async Task The_Python_program_of_the_README_reads_its_own_write_at_another_follower()
+    {
+        Needs.Installed("/usr/lib/python3/dist-packages/requests", "python3-requests");
+        var readme = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "README.md"), Cancelled);
+        var followers = await (await StartCluster()).Followers();
+        var program = readme.Split("```python")[1].Split("```")[0]
+            .Replace("http://127.0.0.1:8081/", $"{followers[0].Url}/", StringComparison.Ordinal)
+            .Replace("http://127.0.0.1:8082/", $"{followers[1].Url}/", StringComparison.Ordinal);
+
+        Assert.Equal("Edda", (await Cli.Output(["/usr/bin/python3", "-c", program])).Trim());
+    }
+
     [Fact, Tier(Tier.Extended)]
     public async Task The_Python_program_passes_a_frozen_and_a_broken_node_and_follows_the_feed_through_a_failover()
     {
