@@ -43,7 +43,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
           envFrom:
-            - configMapRef: { name: restreplicas-backups }
+            - configMapRef: { name: restreplicas-backups, optional: true } # a surviving volume needs no backups
           env:
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
