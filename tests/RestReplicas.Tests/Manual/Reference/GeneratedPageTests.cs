@@ -58,7 +58,9 @@ public sealed class GeneratedPageTests(WebNodeFixture fixture) : IClassFixture<W
     }
 
     [Theory]
-    [InlineData("""{"lag":7,"leader":null,"nodes":[{"up":false},{"late":1}]}""", true)]
+    [InlineData("""{"lag":7,"leader":"n2","nodes":[{"up":false},{"late":1}]}""", true)]
+    [InlineData("""{"lag":0,"leader":null,"nodes":[{"up":true}]}""", false)]
+    [InlineData("""{"lag":0,"leader":"n1","nodes":[]}""", false)]
     [InlineData("""{"lag":"0","leader":"n1","nodes":[{"up":true}]}""", false)]
     [InlineData("""{"lag":0,"leader":"n1","nodes":[{"alive":true}]}""", false)]
     [InlineData("""{"lag":0,"leader":"n1"}""", false)]
@@ -74,11 +76,7 @@ public sealed class GeneratedPageTests(WebNodeFixture fixture) : IClassFixture<W
         ConcurrentDictionary<Route, string> responses = [];
         var slowestFirst = routes.OrderByDescending(route => RouteExamples.Of(route).Stage == Stage.Upgraded);
         await Parallel.ForEachAsync(slowestFirst, new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (route, _) =>
-        {
-            var example = RouteExamples.Of(route);
-            var recorded = await new ResponseRecorder(route, example).Record();
-            responses[route] = example.IsReport ? PrintedReport.OrElse(route, recorded) : recorded;
-        });
+            responses[route] = await new ResponseRecorder(route, RouteExamples.Of(route)).Record());
         return new(responses);
     }
 

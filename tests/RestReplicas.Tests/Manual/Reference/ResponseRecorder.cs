@@ -6,6 +6,11 @@ namespace RestReplicas.Tests.Manual.Reference;
 /// <summary>Sends a route's example to new nodes, and returns their response as the reference prints it.</summary>
 internal sealed partial class ResponseRecorder(Route route, RouteExample example)
 {
+    /// <summary>On a busy machine, a report may lack a node's fields for a while.</summary>
+    private const int ReportAttempts = 20;
+
+    private static readonly TimeSpan BetweenAttempts = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The metrics that the reference shows.</summary>
     private static readonly string[] Metrics = ["restreplicas_serving", "restreplicas_role"];
 
@@ -18,7 +23,23 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         await using var cluster = WebCluster.Empty(voters: example.Stage >= Stage.Leader ? 3 : 1, settings);
         var node = await Start(cluster);
         await example.Before(node);
-        var response = await Send(node);
+        var response = MakeSteady(await Send(node), cluster);
+        for (var attempt = 1; example.IsReport; attempt++)
+        {
+            if (PrintedReport.FindSameForm(route, response) is var printed && (printed is not null || attempt == ReportAttempts))
+            {
+                return printed ?? response;
+            }
+
+            await Task.Delay(BetweenAttempts, Cancelled);
+            response = MakeSteady(await Send(node), cluster);
+        }
+
+        return response;
+    }
+
+    private string MakeSteady(string response, WebCluster cluster)
+    {
         foreach (var each in cluster.Nodes)
         {
             response = response
@@ -30,7 +51,7 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
 
         // After a restart, or with several nodes, a position depends on the elections.
         response = example is { Stage: >= Stage.Upgraded, IsReport: false } ? Position().Replace(response, "2.4") : response;
-        return GeneratedId().Replace(Time().Replace(response, "2026-12-22T18:27:03.125Z"), "0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f");
+        return GeneratedId().Replace(Time().Replace(response, "2026-12-22T18:27:03.125"), "0199f3c2-6f1b-7d40-9a53-3b7d5a1c2e4f");
     }
 
     private static async Task<string> ReadFirstEvent(HttpContent content)
@@ -45,6 +66,8 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         return string.Join('\n', lines);
     }
 
+    private static async Task<bool> HandOver(WebNode leader) => (await leader.Send("POST", "/cluster/transfer?to=n1")).Status == 200;
+
     private static string SelectMetrics(string text) =>
         string.Join('\n', text.Split('\n').Where(line => line.Split(' ', '{').Take(3).Intersect(Metrics).Any()).Append("…"));
 
@@ -57,13 +80,13 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
             await cluster.Stop("n1");
         }
 
-        await Task.WhenAll(cluster.Voters.Keys.Select(name => cluster.Start(name)));
-        if (await cluster.Leader() is { Name: not "n1" } other)
+        foreach (var name in cluster.Voters.Keys)
         {
-            await Eventually.Holds(async () => (await other.Send("POST", "/cluster/transfer?to=n1")).Status == 200);
+            await cluster.Start(name);
         }
 
         var leader = cluster["n1"];
+        await Eventually.Holds(async () => await cluster.Leader() is var other && (other == leader || await HandOver(other)));
         await Eventually.Holds(async () => (await leader.Get("/health/leader")).Status == 200);
         foreach (var (id, json) in example.Stage == Stage.Books ? RouteExamples.Books : [])
         {
@@ -114,7 +137,7 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
     [GeneratedRegex(@"(?<="")\d+\.\d+(?="")")]
     private static partial Regex Position();
 
-    [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+Z")]
+    [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+")]
     private static partial Regex Time();
 
     [GeneratedRegex(@"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")]
