@@ -21,7 +21,8 @@ public sealed partial class HttpFileTests(ServedCluster cluster)
     [InlineData("queries.http", @"""id"": ?""b""")]
     public async Task A_restore_finds_the_deleted_documents_once_the_reader_has_pasted_the_point_in_time(string file, string restored)
     {
-        var parts = Read(cluster, "none", file).Split("\n###");
+        // Tests of the dashboard count the bookings in this cluster.
+        var parts = Read(cluster, "none", file).Replace("bookings", "sample-bookings", StringComparison.Ordinal).Split("\n###");
         var deletion = Array.FindLastIndex(parts, part => part.Contains("into @before", StringComparison.Ordinal));
 
         var untilDeletion = await Send(cluster, string.Join("\n###", parts[..(deletion + 1)]));
