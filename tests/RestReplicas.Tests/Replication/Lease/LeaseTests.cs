@@ -134,11 +134,11 @@ public sealed class LeaseTests
         await using var world = await LeaseWorld.Start(1);
         var a = await world.Node("a");
         await a.Release((await LeaseWorld.Acquire(a)).Token);
-        Assert.Null(ListenersOf(ServersOf(a)[0].Connection!));
+        Assert.Null(ListenersOf(ServersOf(a).All[0].Connection!));
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_servers")]
-    private static extern ref RedisServer[] ServersOf(RedisLease lease);
+    private static extern ref RedisQuorum ServersOf(RedisLease lease);
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "ConfigurationChanged")]
     private static extern ref EventHandler<EndPointEventArgs>? ListenersOf(ConnectionMultiplexer connection);
