@@ -17,7 +17,8 @@ internal static class OutboundProxy
             + $"To bypass it, add {target.Host} to the environment variable no_proxy.";
     }
 
-    /// <summary>Describes a tunnel that the proxy has refused; null for other errors. .NET's own message may contain the password.</summary>
+    /// <summary>Describes a tunnel that the proxy has refused; null for other errors.</summary>
+    /// <remarks>.NET's own message may contain the password.</remarks>
     public static string? DescribeRefusal(Exception error) =>
         error is HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError, StatusCode: var status }
             ? $"a proxy refuses the connection{(status is null ? "" : $" with {(int)status}")}"

@@ -22,7 +22,8 @@ public sealed class MixedRuntimeTests : ClusterTest
     /// <summary>As in JSON. Some have unusual cases, and some are new in Unicode 16, 17 or 18.</summary>
     private static readonly string[] Letters =
     [
-        "a", "A", "ß", "ẞ", "İ", "ı", "K", @"\u212A", "é", @"e\u0301", @"\u00E9", "ǅ", "ς", "🕙", @"\uD83D\uDD59", @"\u0000", @"\u00A0",
+        "a", "A", "ß", "ẞ", "İ", "ı", "K", @"\u212A", "é", @"e\u0301", @"\u00E9", "ǅ", "ς", "🕙",
+        @"\uD83D\uDD59", @"\u0000", @"\u00A0",
         @"\uA7CB", @"\uA7CE", @"\uA7D2", @"\u20C1", @"\u20C3", @"\u088F", @"\uFFFF",
     ];
 
@@ -41,7 +42,8 @@ public sealed class MixedRuntimeTests : ClusterTest
         var otherDotNet = Environment.GetEnvironmentVariable("RESTREPLICAS_OTHER_DOTNET");
         Assert.SkipWhen(otherDotNet is null, "RESTREPLICAS_OTHER_DOTNET names no second runtime. tests/e2e/newest-runtime.sh sets it.");
         var cluster = PrepareCluster(new() { RedisServers = 0, HasStableLeader = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
-        var (usual, other) = (cluster.Nodes[0], cluster.Nodes[1]);
+        var usual = cluster.Nodes[0];
+        var other = cluster.Nodes[1];
         other.DotNet = otherDotNet;
         await cluster.Start();
         await cluster.WaitUntilAllAreVoters();
@@ -79,7 +81,8 @@ public sealed class MixedRuntimeTests : ClusterTest
     private static Task<Reply> Write(HttpClient http, Random random)
     {
         var id = $"d{random.Next(40)}";
-        var (number, time) = (random.GetItems(Numbers, 1)[0], random.GetItems(Times, 1)[0]);
+        var number = random.GetItems(Numbers, 1)[0];
+        var time = random.GetItems(Times, 1)[0];
         var name = string.Concat(random.GetItems(Letters, random.Next(1, 3)));
         string[] updates =
         [

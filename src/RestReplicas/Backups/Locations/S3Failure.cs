@@ -25,7 +25,8 @@ internal static partial class S3Failure
             if (cause is SocketException or AuthenticationException or TimeoutException)
             {
                 var reason = cause is AuthenticationException ? cause.GetBaseException() : cause; // .NET 11 wraps it
-                return $"does not answer: {reason.Message.TrimEnd('.')}. Check Backups:S3Endpoint, and the network route from this machine.";
+                return $"does not answer: {reason.Message.TrimEnd('.')}. "
+                    + "Check Backups:S3Endpoint, and the network route from this machine.";
             }
         }
 

@@ -14,7 +14,8 @@ internal static partial class PrintedReport
 
     public static bool HaveSameForm(string printed, string recorded)
     {
-        var (printedJson, recordedJson) = (Json().Match(printed), Json().Match(recorded));
+        var printedJson = Json().Match(printed);
+        var recordedJson = Json().Match(recorded);
         return TextAround(printed) == TextAround(recorded)
             && printedJson.Success == recordedJson.Success
             && (!printedJson.Success || HaveSameTypes(JsonNode.Parse(printedJson.Value), JsonNode.Parse(recordedJson.Value)));

@@ -23,19 +23,25 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         await using var cluster = WebCluster.Empty(voters: example.Stage >= Stage.Leader ? 3 : 1, settings);
         var node = await Start(cluster);
         await example.Before(node);
-        var response = MakeSteady(await Send(node), cluster);
-        for (var attempt = 1; example.IsReport; attempt++)
+        return example.IsReport ? await RecordReport(Ask) : await Ask();
+
+        async Task<string> Ask() => MakeSteady(await Send(node), cluster);
+    }
+
+    /// <summary>Returns the printed report as soon as a response has its form, and otherwise the last response.</summary>
+    private async Task<string> RecordReport(Func<Task<string>> ask)
+    {
+        for (var attempt = 1; attempt < ReportAttempts; attempt++)
         {
-            if (PrintedReport.FindSameForm(route, response) is var printed && (printed is not null || attempt == ReportAttempts))
+            if (PrintedReport.FindSameForm(route, await ask()) is { } printed)
             {
-                return printed ?? response;
+                return printed;
             }
 
             await Task.Delay(BetweenAttempts, Cancelled);
-            response = MakeSteady(await Send(node), cluster);
         }
 
-        return response;
+        return await ask();
     }
 
     private string MakeSteady(string response, WebCluster cluster)

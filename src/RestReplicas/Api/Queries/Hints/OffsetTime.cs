@@ -18,7 +18,8 @@ internal sealed partial record OffsetTime(int Offset, string Rfc3339)
 
         var minutes = (Number(parts["offsetHours"]) * 60) + Number(parts["offsetMinutes"]);
         var isBehind = parts["minus"].Success;
-        var zone = minutes == 0 ? "Z" : $"{(isBehind ? '-' : '+')}{minutes / 60:D2}:{minutes % 60:D2}";
+        var sign = isBehind ? '-' : '+';
+        var zone = minutes == 0 ? "Z" : $"{sign}{minutes / 60:D2}:{minutes % 60:D2}";
         var fraction = parts["fraction"].Success ? $".{parts["fraction"]}" : "";
         var time = $"{hour:yyyy-MM-dd'T'HH}:{parts["minute"]}:{Number(parts["second"]):D2}{fraction}";
         return new OffsetTime(isBehind ? -minutes : minutes, time + zone);
