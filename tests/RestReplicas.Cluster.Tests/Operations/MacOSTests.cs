@@ -34,7 +34,9 @@ public sealed class MacOSTests : ClusterTest
         await ScheduleBackups(first);
         first.Start();
 
-        // After a snapshot, a node serves local reads immediately, but redirects linearizable ones until it hears the leader again.
+        // After a snapshot, a node redirects new linearizable reads until it hears the leader again. One that has waited since before
+        // the snapshot is served earlier, so the local read comes first.
+        await cluster.WaitForDocumentOnAllNodes($"/v1/scans/{Scans - 1}");
         await cluster.WaitForDocumentOnAllNodes($"/v1/scans/{Scans - 1}?consistency=linearizable");
         Assert.True(Directory.Exists(Path.Combine(DataOf(first), "gen-2")), "the first leader has installed a snapshot");
         await AssertHasDocuments(first);
