@@ -14,14 +14,10 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
     /// <summary>The metrics that the reference shows.</summary>
     private static readonly string[] Metrics = ["restreplicas_serving", "restreplicas_role"];
 
-    /// <summary>A new leader finishes no upgrade for 30 seconds, because it may not know all learners yet.</summary>
-    private static readonly TimeSpan WaitForLearners = TimeSpan.FromSeconds(31);
-
     public async Task<string> Record()
     {
-        var settings = example.Stage == Stage.Keys ? RevocationRequests.BothKeys : [];
-        await using var cluster = WebCluster.Empty(voters: example.Stage >= Stage.Leader ? 3 : 1, settings);
-        var node = await Start(cluster);
+        await using var cluster = Stages.PrepareCluster(example.Stage);
+        var node = await Stages.Start(cluster, example.Stage);
         await example.Before(node);
         return example.IsReport ? await RecordReport(Ask) : await Ask();
 
@@ -72,47 +68,8 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         return string.Join('\n', lines);
     }
 
-    private static async Task<bool> HandOver(WebNode leader) => (await leader.Send("POST", "/cluster/transfer?to=n1")).Status == 200;
-
     private static string SelectMetrics(string text) =>
         string.Join('\n', text.Split('\n').Where(line => line.Split(' ', '{').Take(3).Intersect(Metrics).Any()).Append("…"));
-
-    private async Task<WebNode> Start(WebCluster cluster)
-    {
-        if (example.Stage == Stage.Upgraded)
-        {
-            await cluster.Start("n1", WebNode.StaysAtLevel(7));
-            await cluster.Leader();
-            await cluster.Stop("n1");
-        }
-
-        foreach (var name in cluster.Voters.Keys)
-        {
-            await cluster.Start(name);
-        }
-
-        var leader = cluster["n1"];
-        await Eventually.Holds(async () => await cluster.Leader() is var other && (other == leader || await HandOver(other)));
-        await Eventually.Holds(async () => (await leader.Get("/health/leader")).Status == 200);
-        foreach (var (id, json) in example.Stage == Stage.Books ? RouteExamples.Books : [])
-        {
-            (await leader.Put($"/v1/books/{id}", json)).Is(201);
-        }
-
-        if (example.Stage == Stage.LeaderWithLearner)
-        {
-            await cluster.Start("n4");
-        }
-
-        if (example.Stage == Stage.Upgraded)
-        {
-            await Task.Delay(WaitForLearners, Cancelled);
-        }
-
-        await Task.WhenAll(cluster.Nodes.Select(node => node.CatchesUpWith(leader)));
-        await Task.WhenAll(cluster.Nodes.Select(node => Eventually.Holds(async () => (await node.Get("/health/ready")).Status == 200)));
-        return example.Stage == Stage.Follower ? cluster["n2"] : leader;
-    }
 
     private async Task<string> Send(WebNode node)
     {

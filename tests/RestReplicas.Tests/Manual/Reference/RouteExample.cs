@@ -38,27 +38,3 @@ internal sealed record RouteExample(string Target, string? Body)
         var value => [$"{parameter.Name}={value}"],
     };
 }
-
-internal enum Stage
-{
-    /// <summary>One node with <see cref="RouteExamples.Books"/>.</summary>
-    Books,
-
-    /// <summary>One node without documents.</summary>
-    Empty,
-
-    /// <summary>One node with the keys <c>admin</c> and <c>leaver</c>.</summary>
-    Keys,
-
-    /// <summary>One node whose upgrade is not finished.</summary>
-    Upgraded,
-
-    /// <summary>The leader n1 of three voters.</summary>
-    Leader,
-
-    /// <summary>The follower n2 of three voters.</summary>
-    Follower,
-
-    /// <summary>The leader n1 of three voters, with the learner n4.</summary>
-    LeaderWithLearner,
-}

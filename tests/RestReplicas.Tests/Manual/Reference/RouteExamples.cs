@@ -1,3 +1,4 @@
+using RestReplicas.Api.Queries;
 using RestReplicas.Tests.Api.Access;
 
 namespace RestReplicas.Tests.Manual.Reference;
@@ -34,7 +35,9 @@ internal static class RouteExamples
             "getCluster" => usual with { Stage = Stage.Follower, IsReport = true, Before = WaitForChecks },
             "followClusterEvents" => usual with { Stage = Stage.Follower, IsReport = true },
             "getClusterHistory" => usual with { Target = "/cluster/history?limit=1", IsReport = true, Before = WaitForHistory },
-            "getMetrics" or "getQueryShapes" => usual with { IsReport = true, Before = QueryWithoutIndex },
+            "getMetrics" => usual with { IsReport = true },
+            "getQueryShapes" => usual with { IsReport = true, Before = QueryWithoutIndex },
+            "getRolledBack" => usual with { Stage = Stage.FormerLeader },
             "checkFollower" => usual with { Stage = Stage.Follower },
             "getRevocations" => usual with { Stage = Stage.Keys, Before = node => node.Revoke() },
             "addVoter" => usual with { Target = "/cluster/voters/n4", Stage = Stage.LeaderWithLearner },
@@ -60,7 +63,14 @@ internal static class RouteExamples
 
     private static async Task DeleteEdda(WebNode node) => (await node.Send("DELETE", "/v1/books/edda")).Is(204);
 
-    private static async Task QueryWithoutIndex(WebNode node) => (await node.Get("/v1/books?author=Snorri")).Is(200);
+    /// <summary>The query reads enough documents for the node to suggest an index.</summary>
+    private static async Task QueryWithoutIndex(WebNode node)
+    {
+        var post = """{"op":"post","collection":"books","document":{"author":"Sturla"}}""";
+        var operations = string.Join(',', Enumerable.Repeat(post, QueryStatistics.ManyDocuments));
+        (await node.Post("/v1/_batch", $$"""{"operations":[{{operations}}]}""")).Is(200);
+        (await node.Get("/v1/books?author=Snorri")).Is(200);
+    }
 
     private static Task WaitForHistory(WebNode node) =>
         Eventually.Holds(async () => (await node.Get("/cluster/history")).Text.Contains("\"serving\":true", StringComparison.Ordinal));
