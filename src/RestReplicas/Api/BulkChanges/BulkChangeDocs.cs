@@ -21,7 +21,10 @@ public static class BulkChangeDocs
     [
         .. Serving,
         new("limit", "query", "The maximum number of documents.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
-        new("cursor", "query", "'next' of the previous response. The filters must be the same.", "MS9ib29rcy9lZGRh") { Length = (1, 4096) },
+        new("cursor", "query", "'next' of the previous response. The filters must be the same.", "3vqtfXWNI34CAAJvMg")
+        {
+            Length = (1, 4096),
+        },
     ];
 
     public static readonly RouteDocs Delete = new(

@@ -21,7 +21,7 @@ public static class HistoryDocs
         [
             Collection, Id,
             new("limit", "query", "The maximum number of versions.", "100") { Range = limits => (1, limits.Documents.MaxPageSize) },
-            new("cursor", "query", "The position at which to continue: 'next' of the previous page.", "MS9ib29rcy9lZGRh")
+            new("cursor", "query", "The position at which to continue: 'next' of the previous page.", "3vqtfXWNI34CAAJvMg")
             {
                 Length = (1, 4096),
             },
@@ -36,7 +36,7 @@ public static class HistoryDocs
                 + ""","document":{"title":"Edda","pages":300}}],"next":null}""",
                 typeof(VersionsBody),
                 new HeaderDocs(
-                    "Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
+                    "Link", "The next page, if there is one.", "</v1/books/edda/_versions?cursor=3vqtfXWNI34CAAJvMg>; rel=\"next\""),
                 ContentEncodingHeader),
         ],
         Headers = QueryDocs.List.Headers,
@@ -67,14 +67,14 @@ public static class HistoryDocs
         [
             .. BulkChangeDocs.Delete.Parameters.Where(
                 parameter => parameter.Name is not ("all" or "keep" or "filters") && parameter != Actor),
-            At,
+            At with { Description = "A time before the mistake (UTC, or with an offset), or its Replica-At." },
             new(
                 ".until",
                 "query",
                 "A time after the mistake, or its Replica-Until, to undo changes too. "
                 + "Documents that were deleted or last written before this time get their content of .at back.",
                 "2026-12-22T18:29"),
-            new("preview", "query", "Only lists the documents that would be restored.", "true", "true"),
+            new("preview", "query", "Changes nothing. The response is a list of the documents that would be restored.", "true", "true"),
             BulkChangeDocs.AllowsAll,
             Actor,
             QueryDocs.Filters with { Prefilled = null }, // the example is in the body
@@ -103,7 +103,7 @@ public static class HistoryDocs
 /// <param name="Until">A time after the mistake, or its Replica-Until, to undo changes too.</param>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
-/// <param name="Preview">Only lists the documents that would be restored.</param>
+/// <param name="Preview">Changes nothing. The response is a list of the documents that would be restored.</param>
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that the filter may select all documents.</param>

@@ -40,7 +40,7 @@ public static class AggregationDocs
                 "Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'. If the documents take several "
                 + "pages, no page has 'avg': add up the pages, and divide 'sum' by 'count' minus 'skipped'.",
                 "price"),
-            new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "MS9ib29rcy9lZGRh")
+            new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "3vqtfXWNI34CAAJvMg")
             {
                 Length = (1, 4096),
             },

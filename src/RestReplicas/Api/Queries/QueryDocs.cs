@@ -57,7 +57,7 @@ public static class QueryDocs
             {
                 Range = limits => (1, limits.Documents.MaxPageSize),
             },
-            new("cursor", "query", "'next' of the previous page. The filters and the sort must be the same.", "MS9ib29rcy9lZGRh")
+            new("cursor", "query", "'next' of the previous page. The filters and the sort must be the same.", "3vqtfXWNI34CAAJvMg")
             {
                 Length = (1, 4096),
             },
@@ -87,9 +87,9 @@ public static class QueryDocs
                 200,
                 "The page, which is empty if no documents were found.",
                 """{"items":[{"id":"edda","version":"7.48213","updatedAt":"2026-11-21T20:00:00.000Z","document":"""
-                + """{"title":"Edda","pages":300}}],"next":"MS9ib29rcy9lZGRh"}""",
+                + """{"title":"Edda","pages":300}}],"next":"3vqtfXWNI34CAAJvMg"}""",
                 typeof(PageBody),
-                new HeaderDocs("Link", "The next page, if there is one.", "</v1/books?cursor=MS9ib29rcy9lZGRh>; rel=\"next\""),
+                new HeaderDocs("Link", "The next page, if there is one.", "</v1/books?cursor=3vqtfXWNI34CAAJvMg>; rel=\"next\""),
                 new HeaderDocs("Preference-Applied", "Sent if Prefer asked for the count, and the count is exact.", "count=exact"),
                 new HeaderDocs("X-Total-Count", "The same count as in the body.", "1204"),
                 ContentEncodingHeader),

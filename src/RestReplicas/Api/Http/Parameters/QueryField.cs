@@ -14,7 +14,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         Omit = new("omit", QueryFieldType.Paths, """["text"]""") { Parameter = ".omit" },
         GroupSort = new("sort", QueryFieldType.Paths, """["-sum.total"]""") { Parameter = ".sort" },
         GroupLimit = new("limit", QueryFieldType.Number, "10") { Parameter = ".limit" },
-        Cursor = new("cursor", QueryFieldType.Text, "\"MS9ib29rcy9lZGRh\""),
+        Cursor = new("cursor", QueryFieldType.Text, "\"3vqtfXWNI34CAAJvMg\""),
         ErasureCursor = Cursor with { Parameter = ".cursor" },
         At = new("at", QueryFieldType.Text, "\"2026-12-22T18:27\"") { Parameter = ".at" },
         Until = new("until", QueryFieldType.Text, "\"2026-12-22T18:29\"") { Parameter = ".until" },
