@@ -190,5 +190,10 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
 
     private static List<JsonElement> Events(TestResponse page) => [.. page.Json.GetProperty("events").EnumerateArray()];
 
-    private async Task<string> Now() => (await Node.Get("/v1/_changes")).Is(200).Field("next")!;
+    /// <summary>Waits first, so that no entry of an earlier emptying comes between the caller's own writes.</summary>
+    private async Task<string> Now()
+    {
+        await Node.LogEndWhenIdle();
+        return (await Node.Get("/v1/_changes")).Is(200).Field("next")!;
+    }
 }
