@@ -34,7 +34,7 @@ run() { if [[ -e program.cs ]]; then exec dotnet run --no-build program.cs; else
 write() { key=$RANDOM-$RANDOM until_true 60 try "$@"; }
 try() { for port in 8081 8082 8083; do curl -sfL --max-time 5 -H "Idempotency-Key: ${key-read}" -H 'Content-Type: application/json' -X "$1" "http://127.0.0.1:$port/v1/$2" -d "${3-}" && return; done; }
 # mailed ID: whether that order has its mail, and the mailer has noted it. One that ends in between sends it again.
-mailed() { grep "order $1" mails && try GET "orders/$1" | grep mailedAt; }
+mailed() { grep "order $1" mails && try GET "orders/$1" | grep '"mailedAt":"'; }
 
 step "The programs of README.md find their book"
 block README.md Clients 2 >program.mjs
