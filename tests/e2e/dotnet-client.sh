@@ -50,6 +50,7 @@ else
     keeps_working 1b186caa
     keeps_working 8ca6f05b
     keeps_working 5bef82d0
+    keeps_working c4245fe1
 fi
 
 step "The first program compiles in an empty project, without a warning, and prints what the page shows"

@@ -4,7 +4,7 @@ source tests/e2e/lib.bash
 source tests/e2e/upgrade.bash
 # docs/operate/upgrade.md, from the newest release. After the next release, this commit moves to the lists of upgrade-others.sh.
 
-released=5bef82d0
+released=c4245fe1
 upgrade_from $released
 grow_with $released
 replay_with $released
