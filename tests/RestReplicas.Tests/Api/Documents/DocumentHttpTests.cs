@@ -65,7 +65,20 @@ public class DocumentHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Fact]
-    public async Task If_Modified_Since_is_ignored_on_a_document_read()
+    public async Task A_copy_with_the_same_version_from_before_the_document_gets_no_304()
+    {
+        await Node.Put("/v1/cached/y", "{}");
+        var read = await Node.Get("/v1/cached/y");
+        var sameVersion = ("If-None-Match", read["ETag"]!);
+        var secondBefore = DateTimeOffset.Parse(read["Last-Modified"]!, CultureInfo.InvariantCulture).AddSeconds(-1);
+
+        (await Node.Get("/v1/cached/y", sameVersion, ("If-Modified-Since", $"{secondBefore:R}"))).Is(200);
+        (await Node.Get("/v1/cached/y", sameVersion, ("If-Modified-Since", read["Last-Modified"]!))).Is(304);
+        (await Node.Get("/v1/cached/y", sameVersion, ("If-Modified-Since", "yesterday"))).Is(304);
+    }
+
+    [Fact]
+    public async Task If_Modified_Since_alone_gets_no_304()
     {
         await Node.Put("/v1/cached/x", "{}");
         (await Node.Get("/v1/cached/x", ("If-Modified-Since", "Sat, 21 Nov 2099 20:00:00 GMT"))).Is(200);

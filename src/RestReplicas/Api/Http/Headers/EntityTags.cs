@@ -8,8 +8,9 @@ namespace RestReplicas.Api.Http.Headers;
 /// A compressed document has different bytes, and therefore another tag (§8.8.3.3): <c>"7.48213-gzip"</c>. Conditions of writes are about
 /// the document, so for them all its tags mean the same version, also with an encoding that a proxy has added: <c>-zstd</c>.
 /// Weak tags match too, although If-Match requires a strong comparison
-/// (§13.1.1), because proxies that compress make our tags weak. That is safe, because a version is never used twice. Last-Modified is only
-/// informative: it cannot distinguish two versions within a second, so reads ignore If-Modified-Since, as writes must (§13.1.3).
+/// (§13.1.1), because proxies that compress make our tags weak. That is safe, because a cluster never uses a version twice. A new cluster
+/// at the same address does, so an If-Modified-Since from before the document prevents a 304. It never causes one, because it cannot
+/// distinguish two versions within a second.
 /// </remarks>
 public static class EntityTags
 {
@@ -88,9 +89,7 @@ public static class EntityTags
                 return Problems.PreconditionFailed(version);
             }
         }
-        else if (headers.IfUnmodifiedSince.Count > 0
-            && request.GetTypedHeaders().IfUnmodifiedSince is { } time
-            && updatedAt / 1000 > time.ToUnixTimeSeconds())
+        else if (IsBefore(headers.IfUnmodifiedSince, updatedAt))
         {
             return Problems.PreconditionFailed(version);
         }
@@ -100,6 +99,11 @@ public static class EntityTags
             if (!TryRead(headers.IfNoneMatch, out var tags))
             {
                 return NotTags(HeaderNames.IfNoneMatch);
+            }
+
+            if (IsBefore(headers.IfModifiedSince, updatedAt))
+            {
+                return null;
             }
 
             isKnown = tags is null;
@@ -121,6 +125,10 @@ public static class EntityTags
 
     public static string Of(Position version, ContentEncoding encoding = ContentEncoding.Identity) =>
         encoding == ContentEncoding.Identity ? $"\"{version}\"" : $"\"{version}-{ContentEncodings.NameOf(encoding)}\"";
+
+    /// <summary>Whether a header has a valid date, which is in an earlier second than a time in Unix milliseconds.</summary>
+    private static bool IsBefore(string? header, long time) =>
+        HeaderUtilities.TryParseDate(header, out var date) && date.ToUnixTimeSeconds() < time / 1000;
 
     /// <param name="tags">The tags; null for <c>*</c>.</param>
     private static bool TryRead(IList<string?> values, out IList<EntityTagHeaderValue>? tags)
