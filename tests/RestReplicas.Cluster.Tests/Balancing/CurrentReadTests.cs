@@ -25,11 +25,11 @@ public sealed class CurrentReadTests : BalancedTest
         Assert.Equal("""{"n":1}""", (await follower.Http.Get("/v1/books/edda")).Text);
         Assert.Equal("""{"n":1}""", (await follower.Http.Get($"/v1/books/edda?minPosition={applied}")).Text);
         Assert.Equal(1, (await follower.Http.Ask("POST", "/v1/books/_find", "{}")).Json.GetProperty("items").GetArrayLength());
+        Assert.Equal("""{"n":1}""", (await follower.Http.Ask("GET", "/v1/books/edda", null, ("Cache-Control", "max-age=259200"))).Text);
         Reply[] stale =
         [
             await follower.Http.Get("/v1/books/edda?consistency=local"),
             await follower.Http.Get("/v1/books/edda?maxStaleness=600000"),
-            await follower.Http.Ask("GET", "/v1/books/edda", null, ("Cache-Control", "max-age=600")),
         ];
         Assert.All(stale, reply => Assert.Equal(HttpStatusCode.NotFound, reply.Status));
     }

@@ -51,6 +51,9 @@ public sealed record ReadRequirements(
             _ => ReadConsistency.Local,
         };
         var maxStaleness = query.Milliseconds("maxStaleness", TimeSpan.Zero, LargestStaleness);
+
+        // Only parameters turn Reads:Current off, because proxies add Cache-Control by themselves.
+        var prefersCurrent = options.Current && chosen is null && maxStaleness is null;
         var minPosition = query.Position("minPosition");
         var timeout = query.Timeout(options.LongestTimeLimit);
         var onlyIfCached = false;
@@ -74,10 +77,7 @@ public sealed record ReadRequirements(
             }
         }
 
-        return new(consistency, maxStaleness, minPosition, timeout ?? options.TimeLimit, onlyIfCached)
-        {
-            PrefersCurrent = options.Current && chosen is null && maxStaleness is null,
-        };
+        return new(consistency, maxStaleness, minPosition, timeout ?? options.TimeLimit, onlyIfCached) { PrefersCurrent = prefersCurrent };
     }
 
     /// <param name="at">The restore point to read; null for the present.</param>
