@@ -53,15 +53,14 @@ public sealed partial class Node
     internal bool NeedsRevokedKeys { get; set; }
 
     /// <summary>
-    /// Whether nobody must read this node's state: an empty state may stand in place of lost documents, and an early state lacks
-    /// revocations.
+    /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
+    /// documents that exist, and lacks revocations.
     /// </summary>
     internal bool AwaitsData => AwaitsDataIn(Status);
 
     /// <inheritdoc cref="AwaitsData"/>
     internal bool AwaitsDataIn(NodeStatus status) =>
-        (StartsWithBootstrapHeld && status.Applied.Index == 0)
-        || (NeedsRevokedKeys && _directory.RevokedKeys.MayBeIncomplete && status.View.Freshness is null);
+        status.Applied.Index == 0 || (_directory.RevokedKeys.MayBeIncomplete && status.View.Freshness is null);
 
     /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
     internal bool AwaitsVote(NodeStatus status) =>

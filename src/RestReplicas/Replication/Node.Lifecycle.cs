@@ -173,7 +173,7 @@ public sealed partial class Node
             _directory.BelongsTo(cluster, votes);
         }
 
-        if (NeedsRevokedKeys && state.Applied.Index == 0)
+        if (state.Applied.Index == 0)
         {
             _directory.RevokedKeys.MarkIncomplete();
         }

@@ -8,7 +8,7 @@ internal static class ReadPlanner
     // Step 3 of "The life of a read" (docs/contribute/development.md): most reads are served from the state as it is.
     public static ReadDecision Decide(ReadRequirements read, ReadProgress progress, in ReadFacts node)
     {
-        if (LacksData(read, node))
+        if (node.AwaitsData)
         {
             return new ReadDecision(ReadStep.Forward, ReadObstacle.NoData);
         }
@@ -57,12 +57,6 @@ internal static class ReadPlanner
     /// <summary>Whether a read that is served may miss writes that the client expects. With a position, the client names them.</summary>
     public static bool MayBeBehind(ReadRequirements read, ReadProgress progress, in ReadFacts node) =>
         !node.Leads && !progress.IsConfirmed && read is { MinPosition: null, At: null };
-
-    /// <summary>An empty state is no fallback for a current read: it would deny documents that exist. A stream can wait for them.</summary>
-    private static bool LacksData(ReadRequirements read, in ReadFacts node) =>
-        node.AwaitsData
-        || (read.NeedsHistory && node.Level is null)
-        || (read is { PrefersCurrent: true, IsEndless: false } && node.Applied.Index == 0);
 
     /// <summary>Whether the state meets the requirements of consistency, staleness and position.</summary>
     private static bool IsRecentEnough(ReadRequirements read, ReadProgress progress, in ReadFacts node)

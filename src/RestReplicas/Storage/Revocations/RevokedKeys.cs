@@ -41,7 +41,7 @@ public sealed class RevokedKeys
     /// <summary>The hashes that are not in the replicated state.</summary>
     public IReadOnlySet<string> Unstored => _all.Count == _stored.Count ? [] : _all.Except(_stored);
 
-    /// <summary>Whether the node began without data, and has never caught up. Its state may then be from before any revocation.</summary>
+    /// <summary>Whether the node began without data, and has never caught up. Its state may then lack any write or revocation.</summary>
     public bool MayBeIncomplete => _mayBeIncomplete;
 
     private string MarkFile => Path.Combine(_root, IncompleteMark);

@@ -35,14 +35,25 @@ public sealed class NodeWithoutDataTests : FolderTest
     }
 
     [Fact]
-    public async Task A_node_that_has_never_had_data_answers_a_current_read_with_503()
+    public async Task A_node_with_a_new_disk_denies_no_document_before_it_has_reached_its_cluster()
     {
-        await using var node = await WebNode.Start("n1", Folder, WebNode.Voters(3), ShortReads, ("Reads:Current", "true"));
-        string[] paths = ["/v1", "/v1/books/edda", "/v1/books", "/v1/books/_summary"];
+        await using var cluster = await WebCluster.Start(3, ShortReads);
+        (await (await cluster.Leader()).Put("/v1/books/edda?acks=all", "{}")).Is(201);
+        await Task.WhenAll(cluster.Voters.Keys.Select(cluster.Kill));
+        Directory.Delete(Path.Combine(cluster.Folder, "n3"), recursive: true);
+        var node = await cluster.Start("n3");
+        string[] paths = ["/v1", "/v1/books/edda", "/v1/books/edda?consistency=local", "/v1/books", "/v1/books/_summary"];
 
         var responses = await Task.WhenAll(paths.Select(path => node.Get(path)));
 
         Assert.All(responses, response => response.IsProblem(503, "no-leader").AssertDetailContains("no data yet"));
-        (await node.Get("/v1/books/edda?consistency=local")).Is(404);
+        await cluster.Start("n1");
+        await cluster.Start("n2");
+        await Eventually.Holds(async () =>
+        {
+            var status = (await node.Get("/v1/books/edda")).Status;
+            Assert.Contains(status, (int[])[200, 307, 503]);
+            return status == 200;
+        });
     }
 }

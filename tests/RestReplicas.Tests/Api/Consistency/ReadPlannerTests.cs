@@ -42,8 +42,6 @@ public sealed class ReadPlannerTests
         ["unbounded"] = Follower with { Staleness = null },
         ["damaged"] = Follower with { IsDamaged = true },
         ["without data"] = Follower with { AwaitsData = true },
-        ["empty"] = Follower with { Applied = Position.Zero, Staleness = null },
-        ["unknown level"] = Follower with { Level = null },
         ["first level"] = Follower with { Level = ClusterLevel.First },
         ["closed"] = Follower with { HasFoundLeader = true },
         ["seeking"] = Follower with { SeeksLeader = true },
@@ -66,13 +64,9 @@ public sealed class ReadPlannerTests
     [Theory]
     [InlineData("local", "follower", false, "Serve")]
     [InlineData("local", "unbounded", false, "Serve")]
-    [InlineData("local", "unknown level", false, "Serve")]
     [InlineData("local", "damaged", true, "Forward Damaged")]
     [InlineData("local", "without data", true, "Forward NoData")]
-    [InlineData("local", "empty", false, "Serve")]
-    [InlineData("current", "empty", false, "Forward NoData")]
     [InlineData("current", "unbounded", false, "Serve")]
-    [InlineData("current stream", "empty", false, "Serve")]
     [InlineData("leader", "leader", false, "Serve")]
     [InlineData("leader", "follower", true, "Forward NoLeader")]
     [InlineData("leader, cached", "follower", true, "Forward TooStale")]
@@ -100,7 +94,6 @@ public sealed class ReadPlannerTests
     [InlineData("seen 2.13", "follower", true, "AskBriefly WaitBriefly Forward TooStale")]
     [InlineData("at noon", "follower", true, "AskBriefly WaitBriefly Forward TooStale")]
     [InlineData("at noon", "leader", true, "AskBriefly WaitBriefly WaitForRestorePoint Serve")]
-    [InlineData("at noon", "unknown level", true, "Forward NoData")]
     [InlineData("at noon", "first level", true, "Refuse NoHistory")]
     [InlineData("at 2.13", "leader", true, "AskBriefly WaitBriefly WaitForNextEntry Wait Refuse TooStale")]
     public void A_read_takes_the_steps_in_the_table(string read, string node, bool confirms, string expected)
