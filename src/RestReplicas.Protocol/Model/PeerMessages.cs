@@ -56,6 +56,9 @@ public sealed record AppendRequest(
     /// 1.0.1931. Sent in an HTTP header.
     /// </summary>
     public long? KeepAfter { get; init; }
+
+    /// <summary>In a heartbeat: the cluster's time, in Unix milliseconds. It changes no decision. Sent in an HTTP header.</summary>
+    public long? Time { get; init; }
 }
 
 /// <summary>Raft's RequestVote. In a pre-vote, <c>Header.Term</c> is the term that the candidate would campaign in.</summary>

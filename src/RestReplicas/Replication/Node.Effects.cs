@@ -98,6 +98,13 @@ public sealed partial class Node
 
     private void SendToPeer(Send send)
     {
+        if (send is { Request: AppendRequest heartbeat, IsBatch: false } && Status.Leads)
+        {
+            var time = Status.View.Time.At(NodeClock.Elapsed);
+            ExpiryClock.RecordHeartbeat(time);
+            send = send with { Request = heartbeat with { Time = time } };
+        }
+
         // Step 5: the write goes to the followers.
         var batches = _batches;
         var era = batches.Era;

@@ -130,6 +130,11 @@ public sealed partial class Node : IHostedService, IDisposable
         }
     }
 
+    /// <inheritdoc cref="ExpiryClock.Read"/>
+    internal long ExpiryTime => StopsTime ? 0 : ExpiryClock.Read(Status, Now);
+
+    internal ExpiryClock ExpiryClock { get; } = new();
+
     /// <summary>Whether the cluster's time stands still, so that no document expires. Set before the start.</summary>
     internal bool StopsTime { get; set; }
 

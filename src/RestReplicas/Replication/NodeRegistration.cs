@@ -20,12 +20,15 @@ public static class NodeRegistration
             provider.GetRequiredService<NodeOptions>().DataDirectory,
             provider.GetRequiredService<ClusterOptions>().Name,
             provider.GetRequiredService<StorageOptions>().CacheBytes));
-        services.AddSingleton(provider => new DocumentReader(
-            provider.GetRequiredService<DataDirectory>(),
-            provider.GetRequiredService<StorageOptions>())
+        services.AddSingleton(provider =>
         {
-            IndexDamaged = number => provider.GetRequiredService<Node>().ReportDamagedIndex(number),
-            VersionDamaged = (collection, through) => provider.GetRequiredService<Node>().ReportDamagedVersion(collection, through),
+            var node = new Lazy<Node>(provider.GetRequiredService<Node>);
+            return new DocumentReader(provider.GetRequiredService<DataDirectory>(), provider.GetRequiredService<StorageOptions>())
+            {
+                IndexDamaged = number => node.Value.ReportDamagedIndex(number),
+                VersionDamaged = (collection, through) => node.Value.ReportDamagedVersion(collection, through),
+                ExpiryTime = () => node.Value.ExpiryTime,
+            };
         });
         services.AddSingleton(provider => provider.GetRequiredService<DataDirectory>().RevokedKeys);
         services.AddSingleton<SnapshotCreator>();

@@ -171,6 +171,11 @@ internal sealed class PeerRequestHandler(
         if (response is AppendResponse && request.Header.Cluster is { } cluster)
         {
             node.RecordLineage(cluster, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
+            if (CatchUpHeaders.ReadNumber(context.Request.Headers[TimeHeader.Name]) is { } time)
+            {
+                node.ExpiryClock.RecordHeartbeat(time);
+            }
+
             if (context.Request.Headers[StreamProtocol.InvitationHeader] is [{ } invitation])
             {
                 streams.Accept(request.Header.From, invitation, needsTls: context.Request.IsHttps);

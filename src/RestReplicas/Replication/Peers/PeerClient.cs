@@ -171,6 +171,11 @@ public sealed partial class PeerClient : IDisposable
             message.Headers.TryAddWithoutValidation(CatchUpHeaders.KeepAfter, CatchUpHeaders.Text(index));
         }
 
+        if (request is AppendRequest { Time: { } time })
+        {
+            message.Headers.TryAddWithoutValidation(TimeHeader.Name, CatchUpHeaders.Text(time));
+        }
+
         return message;
     }
 

@@ -45,10 +45,11 @@ public sealed partial class DocumentReader
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
             var atLevel = comparesValues ? query.WithInstants(state.Format.Instants) : query;
-            var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
+            var hidden = HiddenIn(state);
+            var view = HistoryView.Of(reader.Connection, query, hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
             using var siblings = new SiblingConnections(_pool, reader, state.Position);
-            var result = AvoidDamage(reader.Connection, siblings, withSchema, view, state.Hidden, execute, cancelled);
+            var result = AvoidDamage(reader.Connection, siblings, withSchema, view, hidden, execute, cancelled);
             return (state.Position, view?.RestorePoint, result);
         });
 

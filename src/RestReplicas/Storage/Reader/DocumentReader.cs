@@ -16,6 +16,9 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 {
     private readonly ReadConnectionPool _pool = new(directory, options.PooledReaders);
 
+    /// <summary>Returns a time by which documents count as expired, even if the log has not reached it, in Unix milliseconds.</summary>
+    public Func<long> ExpiryTime { get; init; } = () => 0;
+
     /// <summary>The last entry that readers see.</summary>
     public Position Applied => ReadLog((_, applied) => applied);
 
@@ -51,7 +54,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     /// <summary>Returns the versions of documents in a single state; null for a document that does not exist.</summary>
     public (Position Applied, IReadOnlyList<Position?> Versions) Versions(IEnumerable<(string Collection, string Id)> names) =>
-        Read((reader, state) => (state.Position, ReadVersions(reader.Connection, state.Hidden, names)));
+        Read((reader, state) => (state.Position, ReadVersions(reader.Connection, HiddenIn(state), names)));
 
     /// <summary>Collections that have documents, indexes or a schema, ordered by name.</summary>
     public (Position Applied, IReadOnlyList<(string Collection, long Count)> Collections) Collections() =>
@@ -77,7 +80,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     public bool MayHaveTerm(Term term) => ReadLog((reader, _) => PositionReader.MayHaveTerm(reader.Connection, term));
 
     /// <summary>Whether so many expired documents still have rows that counting documents takes long.</summary>
-    public bool HasManyExpired() => Read((reader, state) => state.Hidden.HasManyExpired(reader.Connection));
+    public bool HasManyExpired() => Read((reader, state) => HiddenIn(state).HasManyExpired(reader.Connection));
 
     /// <summary>
     /// Whether the log or a document shows a write from before a time, in Unix milliseconds. Elections are no writes. May scan all
@@ -142,7 +145,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
         return versions;
     }
 
-    private static List<(string Collection, long Count)> ReadCollections(SqliteConnection connection, CommittedState state)
+    private List<(string Collection, long Count)> ReadCollections(SqliteConnection connection, CommittedState state)
     {
         var ofConstraints = state.Format.HasConstraints ? "UNION SELECT collection FROM rules" : "";
         var stored = connection.Query<(string Name, long Rows, bool IsDefined)>(
@@ -152,7 +155,7 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
             UNION ALL SELECT collection, 0, 1 FROM defined WHERE collection NOT IN (SELECT name FROM collections)
             ORDER BY 1
             """);
-        var expired = state.Hidden.CountExpired(connection);
+        var expired = HiddenIn(state).CountExpired(connection);
         var collections = new List<(string, long)>();
         foreach (var (name, rows, isDefined) in stored)
         {
@@ -184,6 +187,12 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     }
 
     /// <summary>Returns the document; null if it is hidden.</summary>
-    private static StoredDocument? Visible(CommittedState state, string collection, StoredDocument? document) =>
-        document is not null && state.Hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
+    private StoredDocument? Visible(CommittedState state, string collection, StoredDocument? document)
+    {
+        var hidden = document?.ExpiresAt is null ? state.Hidden : HiddenIn(state); // most reads need no clock
+        return document is not null && hidden.Contains(collection, document.Version, document.ExpiresAt) ? null : document;
+    }
+
+    private HiddenDocuments HiddenIn(CommittedState state) =>
+        ExpiryTime() is var time && time > state.Hidden.Now ? state.Hidden with { Now = time } : state.Hidden;
 }
