@@ -38,7 +38,6 @@ public static class Program
         app.UseTrustedProxies(); // the client's address, and the host and scheme that it used
         app.UseReplicaHeaders();
         app.UseEmptyHeadResponses();
-        app.UseAcceptedCharset();
         app.UseAccess();
         app.UseProblems();
         app.UseRouting();

@@ -1,3 +1,5 @@
+using RestReplicas.Api.Errors;
+
 namespace RestReplicas.Tests.Harness;
 
 /// <summary>An HTTP answer, whole.</summary>
@@ -34,7 +36,7 @@ internal sealed class TestResponse
     /// <summary>Fails the test unless this is that problem, whole and well formed.</summary>
     public TestResponse IsProblem(int status, string type, string outcome = "none")
     {
-        Assert.True(Status == status && this["Content-Type"] == "application/problem+json", $"{Status} {this["Content-Type"]}: {Text}");
+        Assert.True(Status == status && this["Content-Type"] == ContentTypes.Problem, $"{Status} {this["Content-Type"]}: {Text}");
         Assert.Equal((type, outcome), (Field("type"), Field("outcome")));
         Assert.Equal(status, Json.GetProperty("status").GetInt32());
         Assert.EndsWith(".", Field("title"), StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Storage.Log;
 
@@ -53,7 +54,7 @@ public sealed record ChangePageHttpResult(
     public Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        response.ContentType = RequestBodyReader.MediaType;
+        response.ContentType = ContentTypes.Json;
         response.Headers.CacheControl = "no-store";
 
         // Not cancelled: a client that has waited until the node stops, or until its key is revoked, also gets a page.

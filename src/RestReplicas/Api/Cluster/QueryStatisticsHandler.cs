@@ -1,5 +1,4 @@
 using RestReplicas.Api.Access;
-using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
@@ -30,7 +29,7 @@ public sealed class QueryStatisticsHandler(QueryStatistics statistics, DocumentR
 
         var key = ApiKey.Of(context);
         var items = statistics.Read().Where(totals => key?.Includes(totals.Shape.Collection) != false).Take(limit).Select(Describe);
-        return TypedResults.Json(new QueryShapesBody(node.Name, statistics.Since, [.. items]), contentType: RequestBodyReader.MediaType);
+        return TypedResults.Json(new QueryShapesBody(node.Name, statistics.Since, [.. items]));
     }
 
     private static IReadOnlyList<string> Split(string paths) => paths == "" ? [] : FieldPath.SplitList(paths);

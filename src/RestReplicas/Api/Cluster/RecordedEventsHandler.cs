@@ -20,7 +20,7 @@ public static class RecordedEventsHandler
         var events = journal.Latest(name, limit);
         context.Response.Headers.CacheControl = "no-store";
         var body = new { Node = node.Name, Items = events.Select(past => new RawJson(past.Json)) };
-        return TypedResults.Json<object>(body, contentType: RequestBodyReader.MediaType);
+        return TypedResults.Json<object>(body);
     }
 }
 

@@ -17,7 +17,7 @@ public static class RolledBackHandler
         context.Response.Headers.CacheControl = "no-store";
         return query.Finish() is { } fault
             ? fault
-            : TypedResults.Json(Read(directory.RolledBack, limit), contentType: RequestBodyReader.MediaType);
+            : TypedResults.Json(Read(directory.RolledBack, limit));
     }
 
     /// <summary>Returns the body of the response. The files are read while it is sent.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Encodings.Web;
 using RestReplicas.Api.Errors;
-using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
 using RestReplicas.Documents;
 using RestReplicas.Replication.Pending;
@@ -205,7 +204,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             return Task.CompletedTask;
         }
 
-        response.ContentType = RequestBodyReader.MediaType;
+        response.ContentType = ContentTypes.Json;
         response.ContentLength = Body.Length;
         return response.Body.WriteAsync(Body, CancellationToken.None).AsTask();
     }

@@ -1,3 +1,4 @@
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
@@ -31,7 +32,7 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
         }
 
         response.Headers.ContentEncoding = Coding == ContentEncoding.Identity ? null : ContentEncodings.NameOf(Coding);
-        response.ContentType = RequestBodyReader.MediaType;
+        response.ContentType = ContentTypes.Json;
         response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(httpContext.Request.Method))
         {

@@ -64,7 +64,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
     {
         var response = httpContext.Response;
         response.StatusCode = Status;
-        response.ContentType = "application/problem+json";
+        response.ContentType = ContentTypes.Problem;
         response.Headers.CacheControl = "no-store";
         response.Headers.RetryAfter = RetryAfter?.ToString(System.Globalization.CultureInfo.InvariantCulture);
         response.Headers["Idempotency-Replayed"] = Replayed ? "true" : null;

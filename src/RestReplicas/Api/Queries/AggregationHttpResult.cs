@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Queries.Requests;
@@ -31,7 +32,7 @@ internal sealed class AggregationHttpResult(
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var cancelled = httpContext.RequestAborted;
-        httpContext.Response.ContentType = "application/json; charset=utf-8";
+        httpContext.Response.ContentType = ContentTypes.Json;
         await using var json = new Utf8JsonWriter(httpContext.Response.Body, Readable);
         json.WriteStartObject();
         json.WriteStartArray("items");

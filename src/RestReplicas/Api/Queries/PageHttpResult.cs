@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
@@ -43,7 +44,7 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        response.ContentType = RequestBodyReader.MediaType;
+        response.ContentType = ContentTypes.Json;
         var hasLink = Next is not null && RequestBody.Of(httpContext).IsEmpty; // a URL cannot repeat a query that is in the body
         response.Headers.Link = hasLink ? $"<{NextUrl(httpContext.Request)}>; rel=\"next\"" : null;
         response.Headers.ContentEncoding = Coding == ContentEncoding.Identity ? null : ContentEncodings.NameOf(Coding);

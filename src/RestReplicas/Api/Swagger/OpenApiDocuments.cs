@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using Microsoft.OpenApi;
 using RestReplicas.Api.Cluster;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.OpenApi;
@@ -57,7 +58,7 @@ public sealed class OpenApiDocuments(
             new($"{context.Request.PathBase.ToUriComponent()}/", $"this address: {Label(cluster.Node)}"),
             .. nodes.Take(MaxServers).Select(node => new Server(node.PublicUrl!, Label(node.Name))),
         ];
-        context.Response.ContentType = RequestBodyReader.MediaType;
+        context.Response.ContentType = ContentTypes.Json;
         context.Response.Headers.CacheControl = "no-cache";
         await context.Response.Body.WriteAsync(document.Before, context.RequestAborted);
         var member = Encoding.UTF8.GetBytes($"\"servers\": {JsonSerializer.Serialize(servers, Readable)}");

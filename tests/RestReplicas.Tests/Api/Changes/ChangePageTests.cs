@@ -98,7 +98,7 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     [Fact]
     public async Task HEAD_on_the_feed_returns_the_headers_without_waiting()
     {
-        foreach (var accept in new[] { "application/json", "text/event-stream; charset=utf-8" })
+        foreach (var accept in new[] { "application/json; charset=utf-8", "text/event-stream; charset=utf-8" })
         {
             var answer = (await Node.Send("HEAD", "/v1/_changes", ("Accept", accept))).Is(200);
             Assert.Equal((accept, "no-store", 0), (answer["Content-Type"], answer["Cache-Control"], answer.Bytes.Length));
@@ -165,15 +165,15 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     }
 
     [Theory]
-    [InlineData("", "application/json")]
-    [InlineData("*/*", "application/json")]
-    [InlineData("application/*;q=0.1", "application/json")]
-    [InlineData("text/html, application/json;q=0.9", "application/json")]
+    [InlineData("", "application/json; charset=utf-8")]
+    [InlineData("*/*", "application/json; charset=utf-8")]
+    [InlineData("application/*;q=0.1", "application/json; charset=utf-8")]
+    [InlineData("text/html, application/json;q=0.9", "application/json; charset=utf-8")]
     [InlineData("text/event-stream", "text/event-stream; charset=utf-8")]
     [InlineData("TEXT/Event-Stream;charset=utf-8", "text/event-stream; charset=utf-8")]
     [InlineData("text/*", "text/event-stream; charset=utf-8")]
     [InlineData("application/json;q=0.5, text/event-stream", "text/event-stream; charset=utf-8")]
-    [InlineData("application/json, text/event-stream;q=0", "application/json")]
+    [InlineData("application/json, text/event-stream;q=0", "application/json; charset=utf-8")]
     [InlineData("text/html", null)]
     [InlineData("application/json;q=0", null)]
     [InlineData("nonsense", null)]
@@ -181,7 +181,8 @@ public class ChangePageTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixt
     {
         var answer = await Node.Send("HEAD", "/v1/_changes", ("Accept", accept));
 
-        Assert.Equal((type is null ? 406 : 200, type ?? "application/problem+json"), (answer.Status, answer["Content-Type"]));
+        Assert.Equal(type is null ? 406 : 200, answer.Status);
+        Assert.Equal(type ?? "application/problem+json; charset=utf-8", answer["Content-Type"]);
         if (type is null)
         {
             Assert.Equal("Accept", (await Node.Get("/v1/_changes", ("Accept", accept))).IsProblem(406, "not-acceptable").Field("parameter"));

@@ -45,7 +45,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.Equal(ids, string.Join(' ', items.Select(item => item.GetProperty("id").GetString())));
         Assert.All(items, item => Assert.Equal(["id", "version", "updatedAt", "document"], item.EnumerateObject().Select(member => member.Name)));
         Assert.Equal(["items", "next"], page.Json.EnumerateObject().Select(member => member.Name).Take(2));
-        Assert.Equal(("application/json", "no-cache"), (page["Content-Type"], page["Cache-Control"]));
+        Assert.Equal(("application/json; charset=utf-8", "no-cache"), (page["Content-Type"], page["Cache-Control"]));
     }
 
     [Theory]

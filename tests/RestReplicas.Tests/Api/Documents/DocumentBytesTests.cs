@@ -35,7 +35,7 @@ public class DocumentBytesTests
             Same(document, put.Is(201).Bytes, $"{name}, returned");
             var read = await leader.Get($"/v1/{name}/x");
             Same(document, read.Bytes, name);
-            Assert.Equal("application/json", read["Content-Type"]);
+            Assert.Equal("application/json; charset=utf-8", read["Content-Type"]);
             foreach (var coding in new[] { ContentEncoding.Gzip, ContentEncoding.Brotli })
             {
                 (await leader.Send("PUT", $"/v1/{name}/x", CompressionTests.Coded(coding, Encoding.UTF8.GetString(document)))).Is(200);

@@ -264,7 +264,7 @@ public class BadInputTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtur
     [Fact]
     public async Task Responses_are_JSON_regardless_of_the_Accept_header()
     {
-        Assert.Equal("application/json", (await Node.Get("/v1/accepts", ("Accept", "text/html"))).Is(200)["Content-Type"]);
+        Assert.StartsWith("application/json;", (await Node.Get("/v1/accepts", ("Accept", "text/html"))).Is(200)["Content-Type"]);
         (await Node.Get("/v1/accepts/x", ("Accept", "text/html, */*;q=0"))).IsProblem(404, "not-found");
     }
 }

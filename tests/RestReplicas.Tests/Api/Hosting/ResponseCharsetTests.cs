@@ -3,22 +3,30 @@ namespace RestReplicas.Tests.Api.Hosting;
 public sealed class ResponseCharsetTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     [Theory]
-    [InlineData("application/json; charset=utf-8", "; charset=utf-8")]
-    [InlineData("text/html, */*;charset=\"UTF-8\";q=0.5", "; charset=utf-8")]
-    [InlineData("application/json", "")]
-    [InlineData("application/json; charset=iso-8859-1", "")]
-    [InlineData("application/json; note=utf-8", "")]
-    public async Task A_JSON_response_names_its_charset_only_if_Accept_does(string accept, string parameter)
+    [InlineData("/v1")]
+    [InlineData("/v1/people")]
+    [InlineData("/v1/people/a")]
+    [InlineData("/v1/people/a/_versions")]
+    [InlineData("/v1/people/_summary?group=name")]
+    [InlineData("/v1/people/_indexes")]
+    [InlineData("/v1/people/_changes")]
+    [InlineData("/cluster")]
+    [InlineData("/cluster/history")]
+    [InlineData("/cluster/queries")]
+    [InlineData("/cluster/rolled-back")]
+    [InlineData("/health/ready")]
+    [InlineData("/swagger/v1/swagger.json")]
+    public async Task A_JSON_response_names_UTF_8(string path)
     {
-        const string Document = """{"name":"Müller"}""";
-        await fixture.Node.Put("/v1/people/a", Document);
+        var written = await fixture.Node.Put("/v1/people/a", """{"name":"Müller"}""");
 
-        var found = (await fixture.Node.Get("/v1/people/a", ("Accept", accept))).Is(200);
-        var list = (await fixture.Node.Get("/v1/people", ("Accept", accept))).Is(200);
-        var missing = (await fixture.Node.Get("/v1/people/b", ("Accept", accept))).Is(404);
+        var read = (await fixture.Node.Get(path)).Is(200);
 
-        Assert.Equal(($"application/json{parameter}", Document), (found["Content-Type"], found.Text));
-        Assert.Equal($"application/json{parameter}", list["Content-Type"]);
-        Assert.Equal($"application/problem+json{parameter}", missing["Content-Type"]);
+        Assert.Equal("application/json; charset=utf-8", written["Content-Type"]);
+        Assert.Equal("application/json; charset=utf-8", read["Content-Type"]);
     }
+
+    [Fact]
+    public async Task A_problem_names_UTF_8() =>
+        Assert.Equal("application/problem+json; charset=utf-8", (await fixture.Node.Get("/v1/people/b")).Is(404)["Content-Type"]);
 }

@@ -61,7 +61,7 @@ public sealed class TargetTests(ForwardingTests.TrustedProxyCluster fixture) : I
         var before = leader.Node.Status.Applied;
         var answer = await Send(node, method, target, headers);
         var type = answer["Content-Type"];
-        var problem = type == "application/problem+json" ? answer.Field("type") : null;
+        var problem = type == "application/problem+json; charset=utf-8" ? answer.Field("type") : null;
         var changes = (await leader.Get($"/v1/_changes?since={before}")).Is(200).Json.GetProperty("events").EnumerateArray()
             .SelectMany(e => e.GetProperty("changes").EnumerateArray()).Select(change => $"{change.GetProperty("collection")} {change.GetProperty("id")}");
         return $"{(answer.Status is >= 200 and < 300 ? 200 : answer.Status)} {type} {problem} [{string.Join(", ", changes)}]";
