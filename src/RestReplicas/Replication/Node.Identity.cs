@@ -60,7 +60,7 @@ public sealed partial class Node
 
     /// <inheritdoc cref="AwaitsData"/>
     internal bool AwaitsDataIn(NodeStatus status) =>
-        status.Applied.Index == 0 || (_directory.RevokedKeys.MayBeIncomplete && status.View.Freshness is null);
+        status.Applied.Index == 0 || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
 
     /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
     internal bool AwaitsVote(NodeStatus status) =>

@@ -41,6 +41,9 @@ public sealed record NodeStatus(
     /// <summary>The time when this node last knew of a leader of its cluster; null if it has known none since its start.</summary>
     public TimeSpan? LeaderKnownAt { get; init; }
 
+    /// <summary>Whether this state has had a staleness bound at any time since the process began.</summary>
+    public bool HasCaughtUp { get; init; }
+
     /// <summary>The time when this node noticed that it has no leader; null if it has one.</summary>
     public TimeSpan? LeaderLostAt { get; init; }
 

@@ -52,6 +52,7 @@ internal sealed class StatusPublisher(
             Digest = state.Digest,
             Warnings = warnings.Messages,
             LeaderKnownAt = view.LeaderHeard ? now : _latest?.LeaderKnownAt,
+            HasCaughtUp = state.Applied.Index > 0 && (view.Freshness is not null || _latest is { HasCaughtUp: true }),
             LeaderLostAt = view.LeaderHeard ? null : _latest?.LeaderLostAt ?? now,
             Yields = state.Yields,
             FoundLeader = state.FoundLeader,

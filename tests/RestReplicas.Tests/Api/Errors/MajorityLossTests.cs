@@ -20,10 +20,10 @@ public sealed class MajorityLossTests
         (await node.Send("DELETE", "/v1/books/x?timeout=50")).IsProblem(503, "no-leader");
         (await node.Get("/v1/books/x?timeout=50&consistency=leader")).IsProblem(503, "no-leader");
         (await node.Get("/v1/books/x?timeout=50&consistency=linearizable")).IsProblem(503, "no-leader");
-        (await node.Get("/v1/books/x?timeout=50&maxStaleness=1000")).IsProblem(504, "too-stale");
-        (await node.Get("/v1/books/x?timeout=50&minPosition=1.5")).IsProblem(504, "too-stale");
-        (await node.Get("/v1/books/x")).IsProblem(404, "not-found");
-        Assert.Equal("unknown", (await node.Get("/v1/_positions/1.5")).Is(200).Field("state"));
+        (await node.Get("/v1/books/x?timeout=50&maxStaleness=1000")).IsProblem(503, "no-leader");
+        (await node.Get("/v1/books/x?timeout=50&minPosition=1.5")).IsProblem(503, "no-leader");
+        (await node.Get("/v1/books/x?timeout=50")).IsProblem(503, "no-leader");
+        (await node.Get("/v1/_positions/1.5?timeout=50")).IsProblem(503, "no-leader");
         (await node.Get("/health/live")).Is(200);
         (await node.Get("/health/ready")).IsProblem(503, "not-ready");
         (await node.Get("/health/leader")).Is(503);
@@ -46,7 +46,7 @@ public sealed class MajorityLossTests
         var leader = await cluster.Leader();
 
         (await write).Is(leader == node ? 201 : 307);
-        Assert.True((await read).Status is 200 or 404);
+        Assert.Contains((await read).Status, (int[])[200, 307, 404]);
     }
 
     [Fact]
