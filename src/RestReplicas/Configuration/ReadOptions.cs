@@ -33,10 +33,4 @@ public sealed record ReadOptions
 
     [Range(1, 100)]
     public int Backups { get; set; } = 4;
-
-    /// <summary>
-    /// The time after which a query without a <c>timeout</c> answers in part. It is no setting, because released clients that send no
-    /// <c>timeout</c> leave a node after a second.
-    /// </summary>
-    internal TimeSpan TimeForPart { get; set; } = TimeSpan.FromMilliseconds(750);
 }

@@ -24,7 +24,11 @@ internal sealed class TestResponse
     public JsonElement Json => JsonDocument.Parse(Bytes, new() { MaxDepth = 1000 }).RootElement;
 
     /// <summary>The response to a bulk change without its advice, which a retry may lack.</summary>
-    public string Counts => $"{{{string.Join(',', Json.EnumerateObject().Where(each => each.Name is not ("hint" or "unfitDocuments")))}}}";
+    public string Counts =>
+        $"{{{string.Join(',', Json.EnumerateObject().Where(each => each.Name is not ("hint" or "unfitDocuments" or "skippedDocuments")))}}}";
+
+    /// <summary>The ids that a restore names as skipped, separated by commas.</summary>
+    public string SkippedIds => string.Join(',', Json.GetProperty("skippedDocuments").EnumerateArray().Select(each => each.GetProperty("id")));
 
     public IEnumerable<string> Headers => _headers.Keys;
 

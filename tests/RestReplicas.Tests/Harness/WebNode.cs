@@ -135,7 +135,6 @@ internal sealed class WebNode : IAsyncDisposable
             OptionsOf<WriteOptions>().ConnectTimeout = Eventually.Limit;
         }
 
-        OptionsOf<ReadOptions>().TimeForPart = Eventually.Limit; // or a busy machine would cut pages short
         replication.WindowBatches = NumberOf(nameof(WindowBatches)) ?? replication.WindowBatches;
         cluster.MaxLevel = NumberOf(nameof(StaysAtLevel)) ?? cluster.MaxLevel;
 

@@ -20,9 +20,10 @@ internal sealed class HistorySteps(World world, Reading reading, ChangeFeedSteps
             return;
         }
 
-        // Not every position is a moment: the last one before it is shown, and named.
+        // Not every position is a restore point: the refusal names the last one before it.
         var ((collection, filter, _), asked) = (step.Question, Model.Moments[^(1 + (step.Back % Model.Moments.Count))]);
-        var moment = (await world.Nodes.Ask("GET", $"/v1/{collection}?.at={asked}", inSession: true)).Is(200)["Replica-At"]!;
+        var first = await world.Nodes.Ask("GET", $"/v1/{collection}?.at={asked}", inSession: true, body: null, ("Prefer", "partial"));
+        var moment = first.Status == 200 ? asked : first.IsProblem(422, "no-restore-point").Field("before")!;
         var before = ModelStore.IndexOf(moment);
         Assert.InRange(before, 1, ModelStore.IndexOf(asked));
         Assert.True(moment == asked || !Model.Undoable.Exists(change => change.At == asked), $"{asked} has no moment of its own");

@@ -1,4 +1,5 @@
 using RestReplicas.Tests.Api.Http;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.ReferenceModel;
 
@@ -64,7 +65,9 @@ internal sealed class Paging(World world, Reading reading)
         var (current, rows) = (world.Matching(step.Collection, step.Filter), world.Model.RowsOf(step.Collection));
         var mayEndEarly = rows > WorldNodes.MaxScan || step.Filter == World.Invalid; // with a schema, time can end the shortest list
         var level = walk.Url!.Contains("cursor=", StringComparison.Ordinal) ? Level.Unstated : step.Level;
-        var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, step.IsCounted ? [("Prefer", "count=exact")] : []);
+        var inParts = step.Limit % 2 == 0;
+        (string, string)[] counting = step.IsCounted ? [QuerySteps.ExactCount] : [];
+        var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, inParts ? [.. counting, QuerySteps.InParts] : counting);
         if (answer.Status == 409)
         {
             Assert.True(world.Nodes.IsLost(answer.IsProblem(409, "write-lost").Field("position")!), answer.Text); // its link names a position from before a restore
@@ -74,7 +77,7 @@ internal sealed class Paging(World world, Reading reading)
         if (answer.Status == 422)
         {
             answer.IsProblem(422, "needs-index");
-            Assert.True(mayEndEarly && step.Sort.Length > 0, $"{rows} documents can be sorted");
+            Assert.True(mayEndEarly && (step.Sort.Length > 0 || !inParts), $"{rows} documents can be read");
             return false;
         }
 
@@ -101,7 +104,7 @@ internal sealed class Paging(World world, Reading reading)
         if (step.IsCounted)
         {
             var (count, isExact) = (page.RootElement.GetProperty("count").GetInt32(), page.RootElement.GetProperty("countIsExact").GetBoolean());
-            Assert.True(isExact ? count == current.Count : mayEndEarly && count <= current.Count, $"{count} of {current.Count}, {isExact}");
+            Assert.True(isExact ? count == current.Count : inParts && mayEndEarly && count <= current.Count, $"{count} of {current.Count}, {isExact}");
         }
 
         var next = page.RootElement.GetProperty("next").GetString();

@@ -151,7 +151,8 @@ internal sealed class WorldNodes : IAsyncDisposable
         var items = new List<JsonElement>();
         for (var cursor = ""; cursor is not null;)
         {
-            var page = (await Ask("GET", $"{url}{(moment is null ? "" : $"&.at={moment}")}{cursor}", inSession: true)).Is(200);
+            var target = $"{url}{(moment is null ? "" : $"&.at={moment}")}{cursor}";
+            var page = (await Ask("GET", target, inSession: true, body: null, ("Prefer", "partial"))).Is(200);
             Assert.Equal(moment, page["Replica-At"]);
             items.AddRange(page.Json.GetProperty("items").EnumerateArray());
             cursor = page.Field("next") is { } next ? $"&cursor={next}" : null;

@@ -57,7 +57,7 @@ internal sealed class WriteResponseChecker(TestResponse answer, Decided decided,
             return;
         }
 
-        Assert.Equal(($"\"{decided.Position}\"", "application/json"), (answer["ETag"], answer["Content-Type"]));
+        Assert.Equal(($"\"{decided.Position}\"", "application/json; charset=utf-8"), (answer["ETag"], answer["Content-Type"]));
         Assert.Equal(made.Status == 201 ? $"/v1/{made.At.Collection}/{made.At.Id}" : null, answer["Location"]);
         var isShown = IsShown(made);
         Assert.Equal(Applied(isShown), answer["Preference-Applied"]);

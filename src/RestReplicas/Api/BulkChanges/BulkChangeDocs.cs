@@ -14,6 +14,12 @@ public static class BulkChangeDocs
     /// <summary>The filter in examples of changes. Tools send an example as it is, so it selects no document.</summary>
     internal const string WhereOfChange = """ "where":{".updatedAt":{"$lt":"2000-01-01T00:00:00Z"}}""";
 
+    private static readonly Problem Unfinished = BulkChangeRequest.Unfinished(
+        BulkChangeRequest.OutOfTime, new BulkChangeBody { Deleted = 61_200, Next = "3vqtfXWNI34CAAJvMg" });
+
+    /// <summary>The problems of all changes that work in steps.</summary>
+    internal static readonly Problem[] StepProblems = [.. SharedDocs.WriteProblems, Unfinished];
+
     private static readonly ParameterDocs[] Serving =
         [SharedDocs.Collection, SharedDocs.CommittedAcks, .. SharedDocs.WriteParameters[1..^1]];
 
@@ -43,25 +49,25 @@ public static class BulkChangeDocs
             new("all", "query", "Deletes all documents of the collection in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
             SharedDocs.Actor,
-            QueryDocs.FiltersOfChange, // last, because generated clients pass parameters by position
+            QueryDocs.FiltersOfChange, // new ones come last, because generated clients pass parameters by position
+            SharedDocs.PreferPartial,
         ],
         Responses =
         [
             new(
                 200,
-                "The number deleted. If 'next' is not null, the timeout or the limit was reached: "
-                + "repeat the request with 'next' as cursor.",
+                "The number deleted. 'next' is null, unless you have asked for parts: with limit, cursor or Prefer: partial.",
                 """{"deleted":118,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
         Headers =
         [
-            SharedDocs.AtHeader with { On = [200] },
-            SharedDocs.UntilHeader with { On = [200] },
-            SharedDocs.RequestHeader with { On = [200] },
-            QueryDocs.Cost with { On = [200] },
+            SharedDocs.AtHeader with { On = [200, 504] },
+            SharedDocs.UntilHeader with { On = [200, 504] },
+            SharedDocs.RequestHeader with { On = [200, 504] },
+            QueryDocs.Cost with { On = [200, 504] },
         ],
-        Problems = [.. SharedDocs.WriteProblems],
+        Problems = StepProblems,
     };
 
     public static readonly RouteDocs Patch = new(
@@ -72,17 +78,17 @@ public static class BulkChangeDocs
         + "refused, unless the patch sets that field or `all=true` is also given.")
     {
         Scope = SharedDocs.ReadAndWrite,
-        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange],
+        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange, SharedDocs.PreferPartial],
         Bodies = DocumentDocs.Patch.Bodies,
         Responses =
         [
-            new(200, "The numbers of patched and of unfit documents. If 'next' is not null, repeat the request with 'next' as cursor.",
+            new(200, "The numbers of patched and of unfit documents. 'next' is null, unless you have asked for parts.",
                 """{"patched":118,"unfit":0,"next":null}""", typeof(BulkChangeBody)),
         ],
         Headers = [.. Delete.Headers, .. DocumentDocs.Patch.Headers],
         Problems =
         [
-            .. SharedDocs.WriteProblems,
+            .. StepProblems,
             Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
             .. SharedDocs.BodyProblems[1..],
         ],
@@ -95,7 +101,7 @@ public static class BulkChangeDocs
         Description = "The documents are deleted in steps, and each step is atomic. Indexes are kept. "
             + "Without a filter, or with one that holds only because no stored value is of its kind, the body needs `\"all\": true`.",
         Scope = SharedDocs.ReadAndWrite,
-        Parameters = [.. Serving, SharedDocs.BodyCoding, SharedDocs.Actor],
+        Parameters = [.. Serving, SharedDocs.BodyCoding, SharedDocs.Actor, SharedDocs.PreferPartial],
         Bodies = [SharedDocs.Query(typeof(DeleteQuery), $"{{{WhereOfChange}}}")],
         Problems = [.. Delete.Problems, .. SharedDocs.QueryProblems],
     };

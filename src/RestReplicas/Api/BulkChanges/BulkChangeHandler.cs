@@ -174,18 +174,19 @@ public sealed class BulkChangeHandler(
         var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader);
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
+            MustFinish = !isLimited && !list.AcceptsPart(context.Request),
             CheckFilters = guard.Check,
             JudgeFilters = guard.Judge,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
         var response = await coordinator.Execute(context, write);
-        if (response is not WriteResponse { Problem: null } done)
+        if (response is not WriteResponse done)
         {
             return response;
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        return StopHints.Join(list.Hint, await FindHint(done, list, write.Progress, context)) is { } hint
+        return done.Problem is null && StopHints.Join(list.Hint, await FindHint(done, list, write.Progress, context)) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }

@@ -1,4 +1,6 @@
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
@@ -15,6 +17,10 @@ public sealed record BulkChangeRequest(
     BulkChangeWriter Writer, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
     : WriteRequest(Conditions)
 {
+    internal const string OutOfTime = "The time was too short: allow more milliseconds with timeout in the URL, such as timeout=60000.";
+
+    private const int MaxUnfitDocuments = 10;
+
     private const string NothingUndone =
         "Nothing was left to undo. The request may be undone already, may have changed another collection, or may only have created "
         + "documents, which an undo does not delete. Filters test the documents as they were before the request, and erased versions "
@@ -32,16 +38,25 @@ public sealed record BulkChangeRequest(
 
     public override WriteResponse Answer(WriteResponse result)
     {
-        var entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null;
-        var body = WriteResponse.Json(ToBody());
-        return new(result.At, StatusCodes.Status200OK)
-        {
-            Body = body,
-            Entries = entries,
-            Request = Progress.Name,
-            Replayed = result.Replayed,
-        };
+        var response = Respond(result.At) with { Replayed = result.Replayed };
+        return Progress is { BulkChange.MustFinish: true, Next: not null } ? response.FailWith(Unfinished(ExplainEnd())) : response;
     }
+
+    /// <summary>A step of unknown outcome has no cursor, because its documents would be skipped or changed twice.</summary>
+    public override IResult TimeOut(Problem problem) => problem switch
+    {
+        { Outcome: Problems.Outcomes.Unknown } when Writer.NamesRequests && Progress.Name is { } name =>
+            problem with { Header = (ReplicaHeaders.Request, name.ToString()) },
+        { Outcome: Problems.Outcomes.Committed, Position: { } at } when Progress.Next is not null =>
+            Respond(at).FailWith(Unfinished("The timeout expired before all voters had the last step, as acks=all requires.")),
+        _ => problem,
+    };
+
+    /// <param name="why">A sentence.</param>
+    internal static Problem Unfinished(string why, BulkChangeBody body) => Problems.Unfinished(
+        $"The request has changed {body.Deleted ?? body.Patched ?? body.Restored} documents so far, which stay changed. {why} "
+        + Problems.HowToContinue,
+        WriteResponse.Json(body));
 
     public BulkChangeBody ToBody()
     {
@@ -51,94 +66,51 @@ public sealed record BulkChangeRequest(
         var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
         return Progress.BulkChange.Operation switch
         {
-            BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Next = next },
+            BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Skipped = unfit > 0 ? unfit : null, Next = next },
             BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, UnfitDocuments = ListUnfit(tally), Next = next },
             BulkRestore restore => new BulkChangeBody
             {
                 Restored = Progress.Changed,
                 Skipped = tally.Skipped,
-                Changed = tally.Skipped,
+                SkippedDocuments = tally.Unfit is [] ? null : tally.Unfit,
                 Conflicts = tally.Conflicts,
                 Conflicting = tally.Conflicting,
                 Invalid = tally.Invalid,
+                MayBeIncomplete = restore.MayBeIncomplete ? true : null,
                 Next = next,
-                Hint = HasUndoneNothing ? NothingUndone : OfExpired(restore, tally),
+                Hint = HasUndoneNothing ? NothingUndone : null,
             },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
     }
 
-    private static string? OfExpired(BulkRestore restore, Tally tally) => restore.ExpiredAfterChange is { } id && tally.Skipped > 0
-        ? $"Skipped documents such as '{id}' were changed again, and have expired since. If they were not meant to expire, "
-            + $"undo a period: send .at={restore.At.Position?.ToString() ?? restore.At.Text}, the present time as .until, and a filter "
-            + "for these documents. That also reverts those changes, so look at preview=true first."
-        : null;
+    private WriteResponse Respond(Position at) => new(at, StatusCodes.Status200OK)
+    {
+        Body = WriteResponse.Json(ToBody()),
+        Entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null,
+        Request = Progress.Name,
+    };
+
+    private Problem Unfinished(string why) => Unfinished(why, ToBody());
+
+    private string ExplainEnd() => Progress switch
+    {
+        { Obstacle: null or WriteResult.TooSlow } => OutOfTime,
+        { Obstacle: DocumentRefusal.TooMuchWork } => "Its patches have taken the work that one request may take (Documents:MaxPatchWork).",
+        { Obstacle: WriteResult.NotLeader or WriteResult.Lost } => "The leader has changed.",
+        { FailedFinalChange: Change.PutIndex index } => $"The deleted index '{index.Name}' could not be defined again: {QuoteObstacle()}",
+        _ => $"Its next step was refused: {QuoteObstacle()}",
+    };
+
+    private string QuoteObstacle() => $"\"{(WriteResponse.Of(this, Progress.Obstacle!) as Problem)?.Detail}\"";
 
     private static List<UnfitDocument>? ListUnfit(Tally tally)
     {
         var all = tally.Unfit.Concat(tally.Conflicting.Select(conflict => new UnfitDocument(conflict.Id, ReasonOf(conflict))));
-        return all.OrderBy(each => each.Id, StringComparer.Ordinal).Take(Tally.MaxExplained).ToList() is [_, ..] first ? first : null;
+        return all.OrderBy(each => each.Id, StringComparer.Ordinal).Take(MaxUnfitDocuments).ToList() is [_, ..] first ? first : null;
     }
 
     private static string ReasonOf(Conflict conflict) => conflict.Holder is { } holder
         ? $"The document '{holder}' has the same value in the unique index '{conflict.Index}'."
         : $"The document would have too many values for the unique index '{conflict.Index}'.";
-}
-
-/// <summary>The response to a change of all documents that match filters.</summary>
-public sealed record BulkChangeBody
-{
-    /// <summary>The number of documents that were deleted; only for a deletion.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Deleted { get; init; }
-
-    /// <summary>The number of documents that were changed; only for a patch.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Patched { get; init; }
-
-    /// <summary>
-    /// The number of documents that were not changed because the patch does not fit them, or its result would break a rule.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Unfit { get; init; }
-
-    /// <summary>The first ten of the unfit documents. The response to a repeated request may name fewer.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<UnfitDocument>? UnfitDocuments { get; init; }
-
-    /// <summary>The number of documents that were restored; only for a restore.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Restored { get; init; }
-
-    /// <summary>
-    /// The number of documents that were not restored: they exist with other content, their expiry time has passed, or they have expired
-    /// after a later change.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Skipped { get; init; }
-
-    /// <summary>The former name of <c>skipped</c>, with the same number.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Changed { get; init; }
-
-    /// <summary>The number of documents that were not restored because they would break a unique index.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Conflicts { get; init; }
-
-    /// <summary>The first 100 of the conflicting documents.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<Conflict>? Conflicting { get; init; }
-
-    /// <summary>The number of restored documents that do not fit the present schema.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Invalid { get; init; }
-
-    /// <summary>
-    /// Null if all are done. Otherwise the timeout or the limit was reached: send the same request with this <c>cursor</c>.
-    /// </summary>
-    public string? Next { get; init; }
-
-    /// <summary>A possible mistake in the request, such as a misspelt field in a filter that matches nothing.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Hint { get; init; }
 }

@@ -152,6 +152,10 @@ public sealed class ReadCoordinator(Node node, ReadWaiter waiter, SessionCookie 
             var gone = Problems.RestorePointGone(e.First);
             return node.Status.Leads ? gone : new FallbackResponse(gone); // the leader may know more
         }
+        catch (HistoryGapException e)
+        {
+            return Problems.NoRestorePoint(e.Gap);
+        }
         catch (CostlyDocumentException e)
         {
             return Problems.InvalidRequest(e.Parameter, e.Message);

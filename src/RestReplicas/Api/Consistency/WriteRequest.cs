@@ -23,6 +23,9 @@ public abstract record WriteRequest(WriteConditions Conditions)
     /// <summary>Completes the response to a write that was committed, or accepted (202).</summary>
     public abstract WriteResponse Answer(WriteResponse result);
 
+    /// <summary>Returns the response if the timeout has expired while an entry of the request waited for the other nodes.</summary>
+    public virtual IResult TimeOut(Problem problem) => problem;
+
     /// <summary>Adds details about the refused change to the problem. <paramref name="change"/> is its index in the write.</summary>
     public virtual Problem Refuse(Problem problem, int change) => problem;
 }

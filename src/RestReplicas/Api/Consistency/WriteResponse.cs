@@ -71,7 +71,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
             case WriteResult.AcksIncomplete(var position, var outcome, var acks, var voters):
                 var answer = Of(position, outcome);
                 return answer.Problem is null
-                    ? Problems.AcksIncomplete(answer.At, acks, voters) with { Replayed = answer.Replayed }
+                    ? write.TimeOut(Problems.AcksIncomplete(answer.At, acks, voters) with { Replayed = answer.Replayed })
                     : Of(write, answer);
 
             case WriteResult.TooSlow { WasHeld: true }:
@@ -123,7 +123,7 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                 return Problems.OutcomeUnknown(position, "This node's disk became full, so it cannot save or apply the write.");
 
             case WriteResult.Unknown(var position):
-                return Problems.OutcomeUnknown(position, "The timeout expired before a majority had the write.");
+                return write.TimeOut(Problems.OutcomeUnknown(position, "The timeout expired before a majority had the write."));
 
             default:
                 throw new InvalidOperationException($"no answer for {result.GetType().Name}");
@@ -168,6 +168,9 @@ public sealed record WriteResponse(Position At, int Status) : IResult
 
     public static byte[] Json<T>(T body) => JsonSerializer.SerializeToUtf8Bytes(body, Readable);
 
+    /// <summary>Makes this response an error, which keeps the headers about the entries that were written.</summary>
+    public WriteResponse FailWith(Problem problem) => this with { Status = problem.Status, Problem = problem };
+
     /// <summary>The response to a write of one document.</summary>
     /// <param name="document">The new document, if the client has asked for it (<c>Prefer: return=representation</c>).</param>
     /// <param name="hint">A hint at a possible mistake in the request; null if there is none.</param>
@@ -198,6 +201,11 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         }
 
         response.Headers[ReplicaHeaders.Request] = Level >= ClusterLevel.RequestNames ? Request?.ToString() : null;
+        if (Problem is not null)
+        {
+            return Problem.ExecuteAsync(httpContext);
+        }
+
         response.Headers["Idempotency-Replayed"] = Replayed ? "true" : null;
         if (Body.IsEmpty)
         {

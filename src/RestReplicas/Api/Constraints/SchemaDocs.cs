@@ -68,10 +68,10 @@ public static class SchemaDocs
         "validateDocuments",
         "Try a schema on the stored documents",
         "Counts the documents that would not fit a JSON Schema, and gives examples with their errors. The schema is not stored. "
-        + "If there are more documents than a page may read, continue with 'next', and add up the counts of all pages. "
+        + "The counts cover all matching documents, or the request gets 422. "
         + "This is a read: any node responds, and it can be repeated.")
     {
-        Parameters = [Collection, .. ReadParameters, BodyCoding],
+        Parameters = [Collection, .. ReadParameters, BodyCoding, PreferPartial],
         Bodies =
         [
             new(RequestBodyReader.MediaType, "The query, in at most 1 MiB.", $$"""{"schema":{{Schema}}}""", typeof(ValidationQuery)),
@@ -80,13 +80,13 @@ public static class SchemaDocs
         [
             new(
                 200,
-                "The counts of this page.",
+                "The counts.",
                 """{"checked":312,"invalid":1,"examples":[{"id":"edda","errors":["""
                 + """{"pointer":"#/pages","detail":"The number must be at least 1."}]}],"next":null}""",
                 typeof(ValidationBody)),
         ],
-        Headers = [QueryDocs.Cost with { On = [200, 429] }],
-        Problems = [.. ReadProblems, .. QueryProblems, InvalidSchema, ResourceLimit.Example(Resource.Lists)],
+        Headers = [QueryDocs.Cost with { On = [200, 422, 429] }],
+        Problems = [.. ReadProblems, .. QueryProblems, InvalidSchema, QueryDocs.Stopped, ResourceLimit.Example(Resource.Lists)],
     };
 
     private static IEnumerable<ParameterDocs> WithoutDocument(IEnumerable<ParameterDocs> parameters) =>

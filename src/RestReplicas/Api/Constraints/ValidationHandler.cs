@@ -12,7 +12,7 @@ using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Constraints;
 
-/// <summary>Handles POST <c>_validate</c>, which checks a page of stored documents against a schema that is not stored.</summary>
+/// <summary>Handles POST <c>_validate</c>, which checks stored documents against a schema that is not stored.</summary>
 public sealed class ValidationHandler(
     Node node,
     ReadCoordinator coordinator,
@@ -65,6 +65,11 @@ public sealed class ValidationHandler(
         var query = list.Query with { Limits = timed with { Time = timed.Time - Stopwatch.GetElapsedTime(started) } };
         var (applied, _, page) = reader.Aggregate(query, () => new ValidationTally(schema), context.RequestAborted);
         costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost);
+        if (page.Stop is { } stop && !list.AcceptsPart(context.Request))
+        {
+            return (applied, StopHints.Refuse("The documents were not all checked", stop, query, reader, StopHints.SumsInParts));
+        }
+
         var tally = page.Aggregation;
         if (admission.HoldResponse(context, tally.Bytes) is { } full)
         {
@@ -78,11 +83,11 @@ public sealed class ValidationHandler(
     }
 }
 
-/// <summary>The result for one page of documents.</summary>
-/// <param name="Checked">The number of documents that were checked for this page.</param>
+/// <summary>The result of the check, or a part of it.</summary>
+/// <param name="Checked">The number of documents that were checked.</param>
 /// <param name="Invalid">The number of those that do not fit the schema.</param>
 /// <param name="Examples">Up to ten of the invalid documents.</param>
-/// <param name="Next">The <c>cursor</c> for the remaining documents; null if none remain.</param>
+/// <param name="Next">In a part, the <c>cursor</c> for the remaining documents; null if none remain.</param>
 /// <param name="Hint">The likely mistakes in the schema, or why nothing was checked. It is text for people, and may change.</param>
 public sealed record ValidationBody(
     long Checked,

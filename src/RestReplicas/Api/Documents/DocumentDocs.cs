@@ -4,6 +4,7 @@ using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Patches;
+using RestReplicas.Api.Queries;
 using RestReplicas.Api.Retries;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
@@ -30,10 +31,10 @@ public static class DocumentDocs
     public static readonly RouteDocs Collections = new(
         "listCollections", "The collections", "Lists the collections that have a document or an index, each with its number of documents.")
     {
-        Parameters = [.. ReadParameters, At],
+        Parameters = [.. ReadParameters, At, PreferPartial],
         Responses = [new(200, "The collections.", """{"collections":[{"name":"books","count":2}]}""", typeof(CollectionsBody))],
-        Headers = [AtHeader with { On = [200] }],
-        Problems = [.. ReadProblems, .. HistoryProblems, ResourceLimit.Example(Resource.Lists)],
+        Headers = [AtHeader with { On = [200, 422] }],
+        Problems = [.. ReadProblems, .. HistoryProblems, NoRestorePoint, QueryDocs.Stopped, ResourceLimit.Example(Resource.Lists)],
     };
 
     public static readonly RouteDocs Position = new(
@@ -105,7 +106,7 @@ public static class DocumentDocs
         ],
         Problems =
         [
-            .. ReadProblems, .. HistoryProblems, Missing, Problems.NoCoding(), Problems.PreconditionFailed(Sample),
+            .. ReadProblems, .. HistoryProblems, NoRestorePoint, Missing, Problems.NoCoding(), Problems.PreconditionFailed(Sample),
             ResourceLimit.Example(Resource.ResponseBytes),
         ],
     };

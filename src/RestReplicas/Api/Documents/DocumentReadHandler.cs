@@ -61,8 +61,8 @@ public sealed class DocumentReadHandler(
                 return (applied, Answer(document, context));
             }
 
-            var (seen, point, then) = reader.Get(collection, id, at, context.RequestAborted);
-            context.Response.Headers[ReplicaHeaders.At] = point.Before.ToString();
+            var (seen, sameAt, then) = reader.Get(collection, id, at, context.RequestAborted);
+            context.Response.Headers[ReplicaHeaders.At] = sameAt?.ToString();
             var mayBeVersion = at.Position is { } position && MayBeVersion(collection, id, position, then);
             return (seen, AnswerAt(then, mayBeVersion, context));
         }
@@ -101,9 +101,15 @@ public sealed class DocumentReadHandler(
 
     private (Position Applied, IResult Response) ReadHistory(PointInTime at, QueryLimits bounds, HttpContext context)
     {
-        var (applied, point, collections) = reader.Collections(at, bounds, context.RequestAborted);
-        context.Response.Headers[ReplicaHeaders.At] = point.Before.ToString();
-        return (applied, Answer(collections.Select(each => new CollectionCount(each.Collection, each.Count)), context));
+        var (applied, then) = reader.Collections(at, bounds, context.RequestAborted);
+        context.Response.Headers[ReplicaHeaders.At] = then.At.Before.ToString();
+        if (then.Stop is { } stop && !PreferHeader.AcceptsPart(context.Request))
+        {
+            const string InPart = "With the header Prefer: partial, the remaining collections have the count null.";
+            return (applied, Problems.NeedsIndex($"{StopHints.Of("The collections were not all counted", stop)} {InPart}", stop));
+        }
+
+        return (applied, Answer(then.Counts.Select(each => new CollectionCount(each.Collection, each.Count)), context));
     }
 
     private static Ok<CollectionsBody> Answer(IEnumerable<CollectionCount> collections, HttpContext context) =>
@@ -156,5 +162,5 @@ public sealed class DocumentReadHandler(
 public sealed record CollectionsBody(IReadOnlyList<CollectionCount> Collections);
 
 /// <param name="Name">The collection.</param>
-/// <param name="Count">The number of its documents; null only with <c>.at</c>, if counting them would exceed the limits of a list.</param>
+/// <param name="Count">The number of its documents; null only with <c>.at</c>, if it is unknown.</param>
 public sealed record CollectionCount(string Name, long? Count);

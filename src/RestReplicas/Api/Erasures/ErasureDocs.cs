@@ -1,7 +1,9 @@
 using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries;
 
 namespace RestReplicas.Api.Erasures;
 
@@ -18,19 +20,26 @@ public static class ErasureDocs
         Parameters =
         [
             .. BulkChangeDocs.DeleteWhere.Parameters.Where(each => each != SharedDocs.Actor && each.Name != IdempotencyKeyHeader.Name),
+            SharedDocs.WriteParameters.Single(each => each.Name == IdempotencyKeyHeader.Name) with
+            {
+                Description = "A retry with the same key continues an unfinished erasure. After its end, a retry begins again.",
+            },
         ],
         Bodies = [SharedDocs.Query(typeof(EraseQuery), $$"""{"preview":true,{{BulkChangeDocs.WhereOfChange}}}""")],
         Responses =
         [
             new(
                 200,
-                "If 'next' is not null, repeat the request with it as cursor. If 'unsearched' names nodes, start again later.",
+                "The erasure is finished, unless you have asked for parts: then follow 'next', and check that 'unsearched' is empty.",
                 """{"erased":40,"current":0,"unsearched":[],"next":null}""",
                 typeof(ErasureBody)),
         ],
         Problems =
         [
             .. SharedDocs.UnconditionalProblems.Where(problem => problem.Status != StatusCodes.Status422UnprocessableEntity),
+            ErasureRequest.Unfinished(
+                $"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}", new ErasureBody(40, 0, Unsearched: [], "3vqtfXWNI34CAAJvMg")),
+            QueryDocs.Stopped,
             .. SharedDocs.QueryProblems,
             WriteResponse.NeedsLevel(ClusterLevel.ErasureByFilter),
         ],

@@ -3,6 +3,7 @@ using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Api.Queries.Hints;
@@ -39,6 +40,12 @@ public sealed class ErasureHandler(
             ?? ApiKey.Of(context)?.Check(KeyScopes.Read, parameters.List.Query.Collection);
     }
 
+    /// <summary>The filter is a part of the key, of which the log gets only a hash. A fingerprint would let people guess it.</summary>
+    private static IdempotencyKey? ResumeKeyOf(HttpRequest request, ErasureParameters parameters) =>
+        IdempotencyKeyHeader.Identify(request) is { Hash.IsRelays: false } key
+            ? key.Derive(Convert.ToHexString(SHA256.HashData(parameters.QueryKey)))
+            : null;
+
     /// <summary>An operator who restores an older backup has to erase these ids again.</summary>
     private static void Record(HttpContext context, string collection, IReadOnlyList<string> ids, bool isCertain)
     {
@@ -69,17 +76,19 @@ public sealed class ErasureHandler(
                 "cursor", "The cursor must be 'next' of the last response, with the same filter and 'preview'. Start again without it.");
         }
 
+        var mustFinish = parameters.Cursor is null && !PreferHeader.AcceptsPart(context.Request);
         var erasure = new Erasure
         {
             Search = parameters.ToSearch(reader),
             Text = query.Body!.Text,
             IsPreview = parameters.IsPreview,
+            ResumeKey = mustFinish && !parameters.IsPreview ? ResumeKeyOf(context.Request, parameters) : null,
             Record = (ids, result) => Record(context, collection, ids, isCertain: result is WriteResult.Applied),
             Position = cursor.Position,
             HasMatched = cursor.HasMatched,
             Unsearched = new SortedSet<string>(cursor.Unsearched, StringComparer.Ordinal),
         };
-        var request = new ErasureRequest(writer, erasure, parameters, conditions);
+        var request = new ErasureRequest(writer, erasure, parameters, conditions) { MustFinish = mustFinish };
         var response = await Execute(request, context);
         if (response is not WriteResponse { Problem: null } done || erasure is not { IsComplete: true, HasMatched: false })
         {

@@ -1,4 +1,7 @@
+using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
+using RestReplicas.Api.Errors;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Replication.Pending;
@@ -9,14 +12,28 @@ namespace RestReplicas.Api.Erasures;
 internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, ErasureParameters Parameters, WriteConditions Conditions)
     : WriteRequest(Conditions)
 {
+    /// <summary>Whether the client has not asked for parts, so that the request fails unless all nodes were searched to the end.</summary>
+    public bool MustFinish { get; init; }
+
     /// <summary>An erasure holds stored versions in memory, as a patch does.</summary>
     public override bool HasPatches => true;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Erasure);
 
-    public override WriteResponse Answer(WriteResponse result) =>
-        new(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(ToBody(ofFilter: null)) };
+    public override WriteResponse Answer(WriteResponse result)
+    {
+        var response = new WriteResponse(result.At, StatusCodes.Status200OK) { Body = WriteResponse.Json(ToBody(ofFilter: null)) };
+        return MustFinish && FindWhatRemains() is { } problem ? response.FailWith(problem) : response;
+    }
+
+    /// <summary>A step is safe to repeat, so the cursor holds whatever has become of it.</summary>
+    public override IResult TimeOut(Problem problem) => Unfinished($"The timeout expired during a step. {Problems.HowToContinue}");
+
+    /// <param name="why">A sentence, with the way to continue.</param>
+    internal static Problem Unfinished(string why, ErasureBody body) => Problems.Unfinished(
+        $"The request has erased the history of {body.Erased} documents, but more may match. {why}",
+        WriteResponse.Json(new { body.Erased, CurrentMatches = body.Current, body.Unsearched, body.Next })); // 'current' is a version
 
     /// <param name="ofFilter">A hint at a mistake in the filter; null if there is none.</param>
     public ErasureBody ToBody(string? ofFilter)
@@ -24,7 +41,7 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
         var hint = string.Join(' ', Advise().Append(ofFilter).OfType<string>());
         var cursor = new ErasureCursor(Erasure.Position, Erasure.HasMatched, Erasure.Unsearched);
         return new ErasureBody(
-            Erased: Erasure.IsPreview ? 0 : Erasure.Ids.Count,
+            Erasure.Erased,
             Erasure.Current,
             Unsearched: [.. Erasure.Unsearched],
             Next: Erasure.IsComplete ? null : cursor.Write(Parameters.QueryKey))
@@ -33,6 +50,28 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
             Hint = hint is "" ? null : hint,
         };
     }
+
+    private string AdviseOnUnsearched() =>
+        $"Versions may remain on {string.Join(", ", Erasure.Unsearched)}, which could not be searched. "
+        + "When all nodes are up to date, repeat the request without a cursor. A busy node needs a longer timeout.";
+
+    private Problem Unfinished(string why) => Unfinished(why, ToBody(ofFilter: null));
+
+    /// <summary>Returns null if the answer is whole. That of a preview is a full page.</summary>
+    private Problem? FindWhatRemains() => Erasure switch
+    {
+        { IsPreview: true, IsComplete: false, IsFull: false } =>
+            Problems.NeedsIndex($"{StopHints.Of("The preview was not finished", QueryStop.Time)} {StopHints.InParts}", QueryStop.Time),
+        { IsPreview: false, IsComplete: false, IsFull: true } => Unfinished($"One request erases no more. {Problems.HowToContinue}"),
+        { IsPreview: false, IsComplete: false } => Unfinished($"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}"),
+        { IsPreview: false, Unsearched.Count: > 0 } => Unfinished(AdviseOnUnsearched()),
+        { Unsearched.Count: > 0 } =>
+            Unfinished($"{AdviseOnUnsearched()} For a preview of the other nodes, send the header Prefer: partial.") with
+            {
+                Outcome = Problems.Outcomes.None,
+            },
+        _ => null,
+    };
 
     private IEnumerable<string?> Advise()
     {
@@ -54,16 +93,15 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
 
         if (Erasure.Unsearched.Count > 0)
         {
-            yield return $"Versions may remain on {string.Join(", ", Erasure.Unsearched)}, which could not be searched. "
-                + "When all nodes are up to date, repeat the request without a cursor. A busy node needs a longer timeout.";
+            yield return AdviseOnUnsearched();
         }
     }
 }
 
-/// <summary>The response to an erasure by a filter. It is complete if 'next' is null and 'unsearched' is empty.</summary>
+/// <summary>The response to an erasure by a filter.</summary>
 /// <param name="Erased">The number of documents whose earlier versions were erased; 0 in a preview.</param>
 /// <param name="Current">The number of documents whose current version matches. That version stays.</param>
-/// <param name="Unsearched">The nodes that could not be searched, also in the requests before the cursor.</param>
+/// <param name="Unsearched">In a part: the nodes that could not be searched, also in the requests before the cursor.</param>
 /// <param name="Next">Null at the end of the search. Otherwise, send the same request with this <c>cursor</c>.</param>
 public sealed record ErasureBody(int Erased, int Current, IReadOnlyList<string> Unsearched, string? Next)
 {

@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Status;
 
@@ -16,6 +17,12 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 
     /// <summary>The position after which all changes are still available.</summary>
     public Position? Oldest { get; init; }
+
+    /// <summary>The restore point before a state that is not stored.</summary>
+    public Position? Before { get; init; }
+
+    /// <summary>The restore point after that state, if there is one yet.</summary>
+    public Position? After { get; init; }
 
     /// <summary>The query parameter, path segment or header that caused the error.</summary>
     public string? Parameter { get; init; }
@@ -41,6 +48,9 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
     public IReadOnlyList<ErrorBody>? Errors { get; init; }
 
     public string? Hint { get; init; }
+
+    /// <summary>A JSON object whose fields are added to the body: the counts of an unfinished change, and its cursor.</summary>
+    public byte[]? Progress { get; init; }
 
     /// <summary>Whether the request was refused because its <c>timeout</c> was too short.</summary>
     public bool HasTimedOut { get; init; }
@@ -86,11 +96,17 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
     {
         var body = new ProblemBody(
             Type, Title, Status, Detail, Outcome, Position?.ToString(), Oldest?.ToString(), leader, Parameter,
-            Offset, Path, Operation, Target, Current?.Version?.ToString(), Index, Holder, Ids, Errors, Hint, HasTimedOut ? true : null);
+            Offset, Path, Operation, Target, Current?.Version?.ToString(), Index, Holder, Ids, Errors, Hint, HasTimedOut ? true : null,
+            Before?.ToString(), After?.ToString());
         var json = JsonSerializer.SerializeToNode(body, Readable)!.AsObject();
         if (Current is { Version: null })
         {
             json["current"] = null; // there is no document
+        }
+
+        foreach (var (name, value) in Progress is null ? [] : JsonNode.Parse(Progress)!.AsObject())
+        {
+            json[name] = value?.DeepClone();
         }
 
         return JsonSerializer.SerializeToUtf8Bytes(json, Readable);
@@ -119,6 +135,8 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Errors">Up to ten locations where a document does not fit the schema, or the location where a schema is wrong.</param>
 /// <param name="Hint">With <c>not-found</c> for a filter: a possible mistake in the filter.</param>
 /// <param name="TimedOut">True if the request was refused for lack of time, so that a longer <c>timeout</c> may help.</param>
+/// <param name="Before">With <c>no-restore-point</c>: the last restore point before the requested state.</param>
+/// <param name="After">With <c>no-restore-point</c>: the next restore point, if there is one yet.</param>
 public sealed record ProblemBody(
     string Type,
     string Title,
@@ -139,7 +157,14 @@ public sealed record ProblemBody(
     IReadOnlyList<string>? Ids,
     IReadOnlyList<ErrorBody>? Errors,
     string? Hint,
-    bool? TimedOut);
+    bool? TimedOut,
+    string? Before,
+    string? After)
+{
+    /// <summary>With <c>unfinished</c>: the counts that a success has, and <c>next</c>.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Progress { get; init; }
+}
 
 /// <summary>An error at a location in the body.</summary>
 /// <param name="Place">A JSON Pointer as a URI fragment: <c>#/nights/0</c>.</param>

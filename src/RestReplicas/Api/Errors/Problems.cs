@@ -29,6 +29,10 @@ public static partial class Problems
     /// </summary>
     public const string AlreadyThere = "There is already a document with this id.";
 
+    public const string HowToContinue =
+        "To continue, repeat the request with the same Idempotency-Key, if it had one. "
+        + "Otherwise repeat it with 'next' as 'cursor', until 'next' is null.";
+
     /// <summary>Returns the refusal of a change in the words for its condition.</summary>
     public static Problem For(Condition? condition, Problem refusal) =>
         condition is Condition.Absent && refusal.Current?.Version is not null ? refusal with { Detail = AlreadyThere } : refusal;
@@ -172,6 +176,25 @@ public static partial class Problems
             Oldest = first?.Before,
         };
 
+    public static Problem NoRestorePoint(HistoryGap gap)
+    {
+        var (bound, previous, next) = gap;
+        var later = next is null
+            ? "No restore point follows yet."
+            : $"The next one is {bound.Parameter}={next.Before}, with the writes up to {Rfc3339.Of(next.Time)}.";
+        return new(
+            "no-restore-point",
+            422,
+            "That state is not stored.",
+            $"The state at {bound.Text} lies between two restore points, where a busy cluster does not keep every version. "
+            + $"The last one before it is {bound.Parameter}={previous.Before}, with the writes up to {Rfc3339.Of(previous.Time)}. {later}")
+        {
+            Parameter = bound.Parameter,
+            Before = previous.Before,
+            After = next?.Before,
+        };
+    }
+
     public static Problem NoHistory() =>
         Refused(
             "This cluster stores no history yet, so earlier states are only in backups: 'restreplicas open' reads one. "
@@ -251,11 +274,16 @@ public static partial class Problems
             "A key identifies one request: method, path, conditions and body. Nothing was changed; use a fresh key.");
 
     public static Problem NeedsIndex(string detail, QueryStop stop) =>
-        new("needs-index", 422, "Too many documents would have to be read to sort them.", detail)
-        {
-            Parameter = "sort",
-            HasTimedOut = stop == QueryStop.Time,
-        };
+        NeedsIndex(detail) with { HasTimedOut = stop == QueryStop.Time };
+
+    public static Problem NeedsIndex(string detail) => new("needs-index", 422, "The query could not be finished.", detail);
+
+    public static Problem NumberedPageTooLarge(int fitting, int limit, long maxBytes) => NeedsIndex(
+        $"Only {fitting} of the page's {limit} documents fit into {maxBytes} bytes (Storage:MaxPageBytes). Whole documents count, also "
+        + "with 'fields'. Use a lower 'limit' for all pages, or leave out the offset, and follow 'next'.") with
+    {
+        Parameter = "limit",
+    };
 
     public static Problem Overloaded() =>
         new("overloaded", 429, "Too many writes are waiting.", "Nothing was queued. Retry later.") { RetryAfter = 1 };
@@ -340,6 +368,11 @@ public static partial class Problems
             Outcome = Outcomes.Committed,
             Position = position,
         };
+
+    /// <summary>Its outcome is not <c>committed</c>, because clients would then take the whole change for done.</summary>
+    /// <param name="progress">The counts and the cursor, as a JSON object.</param>
+    public static Problem Unfinished(string detail, byte[] progress) =>
+        new("unfinished", 504, "The change is not finished.", detail) { Outcome = Outcomes.Unknown, Progress = progress };
 
     public static Problem TooStale(string detail) =>
         new("too-stale", 504, "This node cannot show a state that is fresh enough.", detail);

@@ -25,7 +25,7 @@ public static class HistoryDocs
             {
                 Length = (1, 4096),
             },
-            .. ReadParameters, AcceptEncoding,
+            .. ReadParameters, AcceptEncoding, PreferPartial,
         ],
         Responses =
         [
@@ -40,7 +40,7 @@ public static class HistoryDocs
                 ContentEncodingHeader),
         ],
         Headers = QueryDocs.List.Headers,
-        Problems = [.. ReadProblems, .. HistoryProblems, Problems.NoCoding(), ResourceLimit.Example(Resource.Lists)],
+        Problems = [.. ReadProblems, .. HistoryProblems, QueryDocs.Stopped, Problems.NoCoding(), ResourceLimit.Example(Resource.Lists)],
     };
 
     public static readonly RouteDocs Forget = new(
@@ -66,7 +66,7 @@ public static class HistoryDocs
         Parameters =
         [
             .. BulkChangeDocs.Delete.Parameters.Where(
-                parameter => parameter.Name is not ("all" or "keep" or "filters") && parameter != Actor),
+                parameter => parameter.Name is not ("all" or "keep" or "filters" or "Prefer") && parameter != Actor),
             At with { Description = "A time before the mistake (UTC, or with an offset), or its Replica-At." },
             new(
                 ".until",
@@ -74,11 +74,12 @@ public static class HistoryDocs
                 "A time after the mistake, or its Replica-Until, to undo changes too. "
                 + "Documents that were deleted or last written before this time get their content of .at back.",
                 "2026-12-22T18:29"),
-            new("preview", "query", "Changes nothing. The response is a list of the documents that would be restored.", "true", "true"),
+            new("preview", "query", "Changes nothing. Lists the documents that would be restored, and those skipped.", "true", "true"),
             BulkChangeDocs.AllowsAll,
             Actor,
             QueryDocs.Filters with { Prefilled = null }, // the example is in the body
             new(".request", "query", "In place of .at and .until: the Replica-Request of the one request to undo.", "s7.48213"),
+            PreferPartial,
         ],
         Bodies = [Query(typeof(RestoreQuery), $$"""{"at":"{{BodyDocs.Now}}",{{BulkChangeDocs.WhereOfChange}}}""")],
         IsBodyOptional = true,
@@ -86,15 +87,16 @@ public static class HistoryDocs
         [
             new(
                 200,
-                "'skipped' counts documents that stay as they are, because they exist with other content or their expiry time has passed. "
+                "'skippedDocuments' names documents that stay as they are, with the reason. "
                 + "'conflicting' names documents that were left out because of a unique index. "
-                + "If 'next' is not null, send the same request again with it as cursor.",
-                """{"restored":155,"skipped":12,"changed":12,"conflicts":1"""
+                + "'next' is null, unless you have asked for parts.",
+                """{"restored":155,"skipped":1,"skippedDocuments":[{"id":"saga","reason":"The document has other content, from a write """
+                + """that is not undone."}],"conflicts":1"""
                 + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
         Headers = BulkChangeDocs.Delete.Headers,
-        Problems = [.. WriteProblems, .. HistoryProblems, Problems.StorageFull(), .. QueryProblems],
+        Problems = [.. BulkChangeDocs.StepProblems, .. HistoryProblems, QueryDocs.Stopped, Problems.StorageFull(), .. QueryProblems],
     };
 }
 
@@ -103,7 +105,7 @@ public static class HistoryDocs
 /// <param name="Until">A time after the mistake, or its Replica-Until, to undo changes too.</param>
 /// <param name="Where">The filter, in MongoDB's language.</param>
 /// <param name="Filters">Filters that must hold too, written as in a URL: <c>author=Snorri</c>.</param>
-/// <param name="Preview">Changes nothing. The response is a list of the documents that would be restored.</param>
+/// <param name="Preview">Changes nothing. Lists the documents that would be restored, and those that would be skipped.</param>
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that the filter may select all documents.</param>

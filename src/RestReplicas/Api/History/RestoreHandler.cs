@@ -74,10 +74,11 @@ public sealed class RestoreHandler(
         }
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
-        var past = list.Query with { IncludesExpired = scope.UndoesWrites, EndedBy = scope.Request };
+        var past = list.Query with { IncludesExpired = scope.UndoesWrites, EndedBy = scope.Request, ReadsExactVersions = true };
         var guard = new BulkChangeGuard(list, meansAll, patch: null, reader);
         var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
+            MustFinish = !list.AcceptsPart(context.Request) && (isPreview || !isLimited),
             CheckFilters = guard.Check,
             JudgeFilters = guard.Judge,
         };
@@ -109,7 +110,7 @@ public sealed class RestoreHandler(
         var progress = new BulkChangeProgress(bulkChange);
         var write = new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions);
         var answer = await writes.Execute(context, write);
-        if (answer is WriteResponse { Problem: null } done)
+        if (answer is WriteResponse done)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
             var body = write.ToBody();
@@ -126,7 +127,7 @@ public sealed class RestoreHandler(
         return answer;
     }
 
-    /// <summary>Lists the documents that would be restored: a full page, or those that are found in half of the time.</summary>
+    /// <summary>Lists a page of the documents that would be restored, and of those that would be skipped.</summary>
     private Task<IResult> Preview(QueryRequest list, BulkChange bulkChange, TimeSpan timeout, HttpContext context)
     {
         var requirements = new ReadRequirements(
@@ -135,7 +136,7 @@ public sealed class RestoreHandler(
 
         async ValueTask<(Position Applied, IResult Response)> Read()
         {
-            var deadline = Deadline.After(timeout / 2);
+            var deadline = Deadline.After(timeout * 3 / 4); // leaves time for the last step and for the response
             if (await bulkChange.Operation.Prepare(deadline) is { } notFinal)
             {
                 return (default, Explain(notFinal));
@@ -154,10 +155,36 @@ public sealed class RestoreHandler(
                 return (default, Explain(refusal!));
             }
 
-            costs.Report(context, list.Query, preview.SearchTime, preview.Page.Cost);
-            var answer = lists.Answer(list, preview.Page, context);
-            return (reader.Applied, answer is PageHttpResult page ? page with { Tally = preview.Tally } : answer);
+            costs.Report(context, list.Query, preview.Search.Time, preview.Search.Cost);
+            return (reader.Applied, Answer(list, bulkChange, preview, context));
         }
+    }
+
+    private IResult Answer(QueryRequest list, BulkChange bulkChange, BulkChangePreview preview, HttpContext context)
+    {
+        if (bulkChange.MustFinish && !preview.IsFull)
+        {
+            return StopHints.Refuse("The preview was not finished", QueryStop.Time, list.Query, reader, StopHints.InParts);
+        }
+
+        var tally = preview.Tally;
+        List<(string, object)> fields =
+        [
+            ("skipped", tally.Skipped), ("skippedDocuments", preview.Skipped),
+            ("conflicts", tally.Conflicts), ("conflicting", tally.Conflicting), ("invalid", tally.Invalid),
+        ];
+        if (bulkChange.Operation is BulkRestore { MayBeIncomplete: true })
+        {
+            fields.Add(("mayBeIncomplete", true));
+        }
+
+        var answer = lists.Answer(list with { Query = bulkChange.Query }, preview.ToPage(), context);
+        if (answer is not PageHttpResult page)
+        {
+            return answer;
+        }
+
+        return admission.HoldResponse(context, preview.Bytes) ?? (IResult)(page with { MoreFields = fields });
     }
 
     private Problem Explain(WriteResult refusal) => refusal switch

@@ -35,7 +35,7 @@ public sealed class RequestWork(Scheduler scheduler, Admission admission, ReadOp
         var longest = isRead ? reads.LongestTimeLimit : writes.LongestTimeLimit;
         var usual = isRead ? reads.TimeLimit : writes.TimeLimit;
         var given = new QueryStringReader(context.Request).Timeout(longest);
-        var deadline = new RequestDeadline(Deadline.After(given ?? usual), IsGiven: given is not null, reads.TimeForPart);
+        var deadline = new RequestDeadline(Deadline.After(given ?? usual));
         context.Features.Set(deadline);
         return deadline;
     }

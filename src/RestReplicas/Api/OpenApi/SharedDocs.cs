@@ -81,6 +81,9 @@ internal static class SharedDocs
             "max-age=1"),
     ];
 
+    public static readonly ParameterDocs PreferPartial = new(
+        "Prefer", "header", "With partial, a request that cannot finish returns a part and 'next', instead of an error.", "partial");
+
     public static readonly ParameterDocs IfMatch = new(
         "If-Match", "header", "The ETag that the document must have, or `*` for any.", "\"7.48213\"");
 
@@ -180,8 +183,9 @@ internal static class SharedDocs
     public static readonly ParameterDocs At = new(
         ".at",
         "query",
-        "Reads the history: the last stored state before a time (UTC, or with an offset), or before the position in a Replica-At header. "
-        + "A document's version is a position too, so it selects the state before that version was written.",
+        "Reads the history: the state before a time (UTC, or with an offset), or before a position, as in a Replica-At header. "
+        + "A document's version is a position too, so it selects the state before that version was written. "
+        + "A list at a time has the state of the last restore point before it. All other reads are exact, or refused.",
         "2026-12-22T18:27");
 
     public static readonly HeaderDocs UntilHeader = new(
@@ -207,6 +211,9 @@ internal static class SharedDocs
         Problems.RestorePointGone(new(new(new(7), 41000), 1_795_000_000_000)),
         Problems.NoHistory(),
     ];
+
+    public static readonly Problem NoRestorePoint = Problems.NoRestorePoint(
+        new(PointInTime.Parse($"{Sample}")!, new(new(new(7), 48100), 1_795_000_000_000), new(new(new(7), 48400), 1_795_000_010_000)));
 
     public static readonly Problem[] WriteProblems =
     [

@@ -14,8 +14,7 @@ public static class AggregationDocs
         "getSummary",
         "Aggregate documents",
         "Counts the matching documents by group, with sums, averages, minima and maxima of their numbers. "
-        + "Decimals are added exactly. "
-        + "Send a `timeout` for a whole answer. If there is a 'next', continue with it, and combine the results of all pages by group.")
+        + "Decimals are added exactly. The totals cover all matching documents, or the request gets 422.")
     {
         Parameters =
         [
@@ -37,20 +36,21 @@ public static class AggregationDocs
             new(
                 ".avg",
                 "query",
-                "Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'. If the documents take several "
-                + "pages, no page has 'avg': add up the pages, and divide 'sum' by 'count' minus 'skipped'.",
+                "Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'. A part has no 'avg': "
+                + "add up the parts, and divide 'sum' by 'count' minus 'skipped'.",
                 "price"),
-            new("cursor", "query", "'next' of the previous page. The other parameters must be the same.", "3vqtfXWNI34CAAJvMg")
+            new("cursor", "query", "'next' of the previous part. The other parameters must be the same.", "3vqtfXWNI34CAAJvMg")
             {
                 Length = (1, 4096),
             },
             QueryDocs.Filters,
             .. QueryDocs.TimedParameters, At,
             new(".sort", "query", "Up to 4 fields of the groups: count, sum.price, avg.price, by.status. '-' means descending.", "-count"),
-            new(".limit", "query", "The number of groups. With a sort or a limit, the answer is whole or refused.", "10")
+            new(".limit", "query", "The number of groups. With a sort or a limit, the answer never comes in parts.", "10")
             {
                 Range = limits => (1, limits.Documents.MaxPageSize),
             },
+            PreferPartial,
         ],
         Responses =
         [
@@ -68,8 +68,9 @@ public static class AggregationDocs
         [
             .. ReadProblems,
             .. HistoryProblems,
+            NoRestorePoint,
             ResourceLimit.Example(Resource.Lists),
-            Problems.NeedsIndex(StopHints.Of("The top groups are unknown", QueryStop.Time), QueryStop.Time),
+            Problems.NeedsIndex($"{StopHints.Of("The totals are unknown", QueryStop.Time)} {StopHints.SumsInParts}", QueryStop.Time),
         ],
     };
 
@@ -78,7 +79,7 @@ public static class AggregationDocs
         Id = "summarizeDocuments",
         Summary = "Aggregate the documents that match a query in JSON",
         Description = $"{Get.Description} This is a read: any node responds, and it can be repeated.",
-        Parameters = [Collection, .. QueryDocs.TimedParameters, BodyCoding],
+        Parameters = [Collection, .. QueryDocs.TimedParameters, BodyCoding, PreferPartial],
         Bodies = [Query(typeof(AggregationQuery), """{"where":{"pages":{"$gte":100}},"group":["author"],"avg":["pages"]}""")],
         Responses =
         [
@@ -103,7 +104,7 @@ public static class AggregationDocs
 /// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
 /// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
 /// <param name="Sort">Up to 4 fields of the groups, such as <c>-count</c> or <c>-sum.price</c>.</param>
-/// <param name="Limit">The number of groups. With a sort or a limit, the answer is whole or refused.</param>
+/// <param name="Limit">The number of groups. With a sort or a limit, the answer never comes in parts.</param>
 public sealed record AggregationQuery(
     object? Where = null,
     string? Filters = null,

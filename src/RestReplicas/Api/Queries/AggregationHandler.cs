@@ -1,5 +1,4 @@
 using RestReplicas.Api.Consistency;
-using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Http.Parameters;
@@ -45,22 +44,21 @@ public sealed class AggregationHandler(
     private (Position Applied, IResult Response) Read(AggregationRequest request, QueryLimits timed, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
-        var query = request.List.Query with { Limits = timed, MustBeWhole = request.MustBeWhole };
-        var time = work.BeginDeadline(context);
-
-        // Without a timeout, the client must have read the response within a second, so the page stays small.
-        var mayGrow = time.IsGiven || request.MustBeWhole;
+        var mustBeWhole = request.IsOfTopGroups || !request.List.AcceptsPart(context.Request);
+        var query = request.List.Query with { Limits = timed, MustBeWhole = mustBeWhole };
         var (applied, at, page) = reader.Aggregate(query, Create, context.RequestAborted);
-        page = page.Stop == QueryStop.Memory && !mayGrow ? page with { Stop = QueryStop.Time } : page;
-        var groups = page.Aggregation.Select(
-            request.Order, request.Limit, () => timed.Pause!(mayGrow ? time.TimeForWhole : time.TimeForPart));
-        costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost, request.PathsOf(GroupField.By));
         context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
-        if (request.MustBeWhole && page.Stop is { } stop)
+        if (mustBeWhole && page.Stop is { } stop)
         {
-            var why = StopHints.Of("The top groups are unknown", stop, query, reader);
-            return (applied, stop == QueryStop.Busy ? Problems.NoTurn() : Problems.NeedsIndex(why, stop));
+            ReportCost();
+            return (applied, request.IsOfTopGroups
+                ? StopHints.Refuse("The top groups are unknown", stop, query, reader)
+                : StopHints.Refuse("The totals are unknown", stop, query, reader, StopHints.SumsInParts));
         }
+
+        var time = work.BeginDeadline(context);
+        var groups = page.Aggregation.Select(request.Order, request.Limit, () => timed.Pause!(time.TimeForQuery));
+        ReportCost();
 
         // The memory of further groups is held until the response has ended.
         if (admission.HoldResponse(context, Math.Min(page.Aggregation.Bytes, Aggregation.OwnBytes)) is { } tooLarge)
@@ -76,7 +74,9 @@ public sealed class AggregationHandler(
 
         Aggregation Create() => new(request.Groups, request.Numbers)
         {
-            TryReserve = bytes => mayGrow && admission.Hold(context, Resource.GroupBytes, bytes) is null,
+            TryReserve = bytes => admission.Hold(context, Resource.GroupBytes, bytes) is null,
         };
+
+        void ReportCost() => costs.Report(context, query, Stopwatch.GetElapsedTime(started), page.Cost, request.PathsOf(GroupField.By));
     }
 }

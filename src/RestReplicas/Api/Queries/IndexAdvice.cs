@@ -15,7 +15,7 @@ internal static class IndexAdvice
     {
         var stop = refusal.Stop ?? QueryStop.Time;
         var limit = StopHints.Of("The sort was not finished", stop);
-        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}", stop);
+        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}", stop) with { Parameter = "sort" };
     }
 
     /// <summary>Returns the paths of indexes that would serve a query. It reads no document, so a path may lack its <c>[]</c>.</summary>

@@ -5,7 +5,6 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
-using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Rows;
 
@@ -23,8 +22,8 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
     /// <summary>The members to leave out of each document; null for none.</summary>
     public Omission? Omitted { get; init; }
 
-    /// <summary>For the preview of a restore: what it would count. Otherwise null.</summary>
-    public Tally? Tally { get; init; }
+    /// <summary>The fields that the preview of a restore adds to a list.</summary>
+    public IReadOnlyList<(string Name, object Value)> MoreFields { get; init; } = [];
 
     private const int FlushAt = 64 * 1024;
 
@@ -98,14 +97,11 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
             json.WriteBoolean("countIsExact", count.IsExact);
         }
 
-        if (Tally is { } tally)
+        foreach (var (name, value) in MoreFields)
         {
-            json.WriteNumber("conflicts", tally.Conflicts);
-            json.WritePropertyName("conflicting");
-
             // Serializing into the writer would flush it synchronously, which the server does not allow.
-            json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(tally.Conflicting, JsonSerializerOptions.Web));
-            json.WriteNumber("invalid", tally.Invalid);
+            json.WritePropertyName(name);
+            json.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value, JsonSerializerOptions.Web), skipInputValidation: true);
         }
 
         if (Hint is not null)
@@ -168,7 +164,7 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
 /// <param name="Items">The matching documents of this page.</param>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 /// <param name="Count">With <c>Prefer: count=exact</c>: how many documents match, on all pages.</param>
-/// <param name="CountIsExact">False if there may be more, because the query's time was over.</param>
+/// <param name="CountIsExact">False only with <c>Prefer: partial</c>, if the counting has stopped early.</param>
 /// <param name="Hint">Why the page may be empty or in an unexpected order, and what to write instead.</param>
 public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long? Count, bool? CountIsExact, string? Hint);
 

@@ -1,6 +1,7 @@
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
+using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
 using static RestReplicas.Api.OpenApi.SharedDocs;
 
@@ -11,6 +12,9 @@ public static class QueryDocs
 {
     private static readonly DocumentQuery SortedQuery =
         new("books", [], new([new(FieldPath.Parse("pages", out _)!, Descending: false)]), null) { Limits = new(100, null, null) };
+
+    internal static readonly Problem Stopped =
+        Problems.NeedsIndex($"{StopHints.Of("The search was not finished", QueryStop.Time)} {StopHints.InParts}", QueryStop.Time);
 
     internal static readonly HeaderDocs Cost =
         new(
@@ -23,9 +27,7 @@ public static class QueryDocs
     [
         .. ReadParameters.Select(parameter => parameter.Name != "timeout" ? parameter : parameter with
         {
-            Description = "The milliseconds that the query may run for a whole answer. "
-                + "Without it, a query that can answer in part does so within a second.",
-            Prefilled = "5000",
+            Description = "The milliseconds that the query may run. By default, it has 5 seconds (Reads:TimeLimit).",
         }),
     ];
 
@@ -48,7 +50,7 @@ public static class QueryDocs
         "listDocuments",
         "Query documents: filter, sort and page",
         "Sorted by id, or as `sort` says. Documents that do not change meanwhile are returned exactly once. "
-        + "If the time ends first, a page may be short or empty: continue as long as there is a 'next', or send a `timeout`.")
+        + "Continue as long as there is a 'next'. A search that cannot fill its first page in time gets 422.")
     {
         Parameters =
         [
@@ -73,7 +75,11 @@ public static class QueryDocs
                 "Up to 32 paths, separated by commas. Only these fields of each document are returned.",
                 "title,customer.name"),
             Filters,
-            new("Prefer", "header", "count=exact adds the total number of matching documents.", "count=exact"),
+            PreferPartial with
+            {
+                Description = $"count=exact adds the total number of matching documents. {PreferPartial.Description}",
+                Example = "count=exact",
+            },
             .. TimedParameters, AcceptEncoding, At, // new ones come last, because generated clients pass parameters by position
             new(".offset", "query", "The number of matches to skip, for a numbered page. A cursor already includes it.", "40")
             {
@@ -103,6 +109,7 @@ public static class QueryDocs
         [
             .. ReadProblems,
             .. HistoryProblems,
+            NoRestorePoint,
             Problems.NoCoding(),
             ResourceLimit.Example(Resource.Lists),
             IndexAdvice.For(SortedQuery, new(Building: null, new(Rows: 0, Index: null)), ClusterLevel.Newest, new([])),

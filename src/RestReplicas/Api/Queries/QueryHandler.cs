@@ -62,6 +62,7 @@ public sealed class QueryHandler(
     /// </summary>
     internal async ValueTask<(Position Applied, IResult Response)> Read(QueryRequest list, HttpContext context)
     {
+        list = list with { Query = list.Query with { MustBeWhole = !list.AcceptsPart(context.Request) } };
         if (MayBeSmall(list.Query) && admission.Hold(context, Resource.SmallLists) is null)
         {
             var documents = list.Query.Limits.Documents;
@@ -82,10 +83,39 @@ public sealed class QueryHandler(
 
         return await work.Run(context, list.Query.Limits, timed =>
         {
-            var (applied, result, time) = Read(list, timed with { PageBytes = admission.HoldPage(context, storage.MaxPageBytes) }, context);
+            var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
+            var (applied, result, time) = Read(list, timed with { PageBytes = pageBytes }, context);
             costs.Report(context, list.Query, time, result.Cost);
-            return (applied, Answer(list, result, context));
+            var refusal = result is QueryResult.Page page ? RefusePart(list, page, pageBytes, context) : null;
+            return (applied, refusal ?? Answer(list, result, context));
         });
+    }
+
+    /// <summary>Returns a problem if a page or its count is a part that the client has not asked for.</summary>
+    private Problem? RefusePart(QueryRequest list, QueryResult.Page page, long pageBytes, HttpContext context)
+    {
+        var query = list.Query;
+        var isShort = page.Next is not null && page.Items.Count < query.Limits.Documents;
+        if (isShort && query.MustBeWhole && page.Stop is { } stop)
+        {
+            return StopHints.Refuse("The search was not finished", stop, query, reader, StopHints.InParts);
+        }
+
+        // A cursor does not continue a count, so only the header asks for a part of one.
+        if (page.Count is { IsExact: false } && !PreferHeader.AcceptsPart(context.Request))
+        {
+            const string InParts = "To count in parts, send the query to _summary, with the header Prefer: partial.";
+            return StopHints.Refuse("The matches were not all counted", page.Stop ?? QueryStop.Time, query, reader, InParts);
+        }
+
+        if (!isShort || !query.MustBeWhole || !list.IsNumberedPage)
+        {
+            return null;
+        }
+
+        return pageBytes < storage.MaxPageBytes
+            ? Problems.Busy("Other responses have taken the memory for this page (Reads:ResponseBytes).")
+            : Problems.NumberedPageTooLarge(page.Items.Count, query.Limits.Documents, pageBytes);
     }
 
     /// <summary>
@@ -143,16 +173,17 @@ public sealed class QueryHandler(
             return Problems.NoTurn();
         }
 
+        if (result is QueryResult.NeedsIndex { WasSkipping: false } unsorted)
+        {
+            return IndexAdvice.For(list.Query, unsorted, node.Status.View.Level, DocumentSample.Read(reader, list.Query, result.Cost));
+        }
+
         if (result is not QueryResult.Page page)
         {
-            var sample = DocumentSample.Read(reader, list.Query, result.Cost);
-            var stop = result.Stop ?? QueryStop.Time;
-            return result is QueryResult.NeedsIndex { WasSkipping: false } unsorted
-                ? IndexAdvice.For(list.Query, unsorted, node.Status.View.Level, sample)
-                : Problems.NeedsIndex(StopHints.Of("The offset was not reached", stop, list.Query, reader), stop) with
-                {
-                    Parameter = list.IsFromBody ? QueryField.Offset.Name : QueryField.Offset.Parameter,
-                };
+            return StopHints.Refuse("The offset was not reached", result.Stop ?? QueryStop.Time, list.Query, reader) with
+            {
+                Parameter = list.IsFromBody ? QueryField.Offset.Name : QueryField.Offset.Parameter,
+            };
         }
 
         var bytes = page.Items.Sum(item => (long)item.Body.Length);

@@ -7,11 +7,14 @@ namespace RestReplicas.Api.Queries;
 /// <summary>Runs the query of a request on the pool, within the request's time.</summary>
 public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission admission)
 {
+    /// <summary>The time of a query whose connection has closed. Its client may have closed only the sending half.</summary>
+    private static readonly TimeSpan TimeAfterClose = TimeSpan.FromMilliseconds(750);
+
     /// <inheritdoc cref="RequestWork.BeginDeadline"/>
     public RequestDeadline BeginDeadline(HttpContext context) => work.BeginDeadline(context);
 
     /// <summary>Runs a query. Responds with a problem instead if there are too many queries.</summary>
-    /// <param name="read">Gets the limits with the times and the pause. It may be abandoned, and called again.</param>
+    /// <param name="read">Gets the limits with the time and the pause. It may be abandoned, and called again.</param>
     /// <exception cref="NoTurnException">The deadline has passed before the query could begin.</exception>
     public async ValueTask<(Position Applied, IResult Response)> Run(
         HttpContext context, QueryLimits limits, Func<QueryLimits, (Position Applied, IResult Response)> read)
@@ -37,13 +40,7 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
         {
             try
             {
-                return read(limits with
-                {
-                    Time = time.TimeForPart,
-                    WholeTime = time.TimeForWhole,
-                    Pause = PauseUnlessLeft,
-                    Helpers = runner.HelpersOf(client),
-                });
+                return read(limits with { Time = time.TimeForQuery, Pause = PauseUnlessLeft, Helpers = runner.HelpersOf(client) });
             }
             catch (QueryMustWaitException)
             {
@@ -52,10 +49,9 @@ public sealed class QueryWork(QueryRunner runner, RequestWork work, Admission ad
                 throw;
             }
 
-            // Stop a long query when its connection closes. The request is canceled only seconds later, because the client may still read;
-            // such a client gets a partial response.
+            // Stop a long query when its connection closes, because the request is canceled only seconds later.
             QueryStop? PauseUnlessLeft(TimeSpan left) =>
-                closed.IsCancellationRequested && time.IsPastDefault ? QueryStop.Time : pause(left);
+                closed.IsCancellationRequested && time.Deadline.RemainingOf(TimeAfterClose) == TimeSpan.Zero ? QueryStop.Time : pause(left);
         }
     }
 }

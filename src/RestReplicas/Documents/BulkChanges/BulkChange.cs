@@ -19,6 +19,9 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
     /// </summary>
     public Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> JudgeFilters { get; init; } = _ => default;
 
+    /// <summary>Whether the client has not asked for parts, so that the request fails if it ends early.</summary>
+    public bool MustFinish { get; init; }
+
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");
 }

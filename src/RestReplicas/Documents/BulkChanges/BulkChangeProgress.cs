@@ -11,6 +11,9 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>A valid id, for a cursor that no document follows.</summary>
     private const string AnyId = "0";
 
+    /// <summary>Stands for the reasons in a resume point, because those of a patch may quote documents.</summary>
+    private const string EarlierReason = "An earlier attempt of this request has left the document unchanged. Its response says why.";
+
     private IdempotencyKey? _requestKey;
 
     /// <summary>The key of this part of the request. With another cursor or limit, a client's key stands for another part.</summary>
@@ -52,6 +55,15 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>The one of <see cref="BulkOperation.FinalChanges"/> that ended the attempt; null if none did.</summary>
     public Change? FailedFinalChange { get; private set; }
 
+    /// <summary>The refusal of the step or final change before which the attempt has ended; null if there was none.</summary>
+    public WriteResult? Obstacle { get; internal set; }
+
+    /// <summary>The position of the first step that no resume point covers; null if there is none.</summary>
+    internal Position? FirstStepSinceResumePoint { get; private set; }
+
+    /// <summary>The key of the resume points; null if the client continues with a cursor, or has no key.</summary>
+    internal IdempotencyKey? ResumeKey => bulkChange.MustFinish && HasKeyOfClient ? _partKey : null;
+
     /// <summary>The position of the first step with this cursor and limit; null if there is none.</summary>
     internal Position? FirstStep { get; private set; }
 
@@ -66,7 +78,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>
     /// The key of the next step. The first step has the request's own key, which tells other nodes whether anything was written.
     /// </summary>
-    internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : Derive(_partKey, $" {Steps}");
+    internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : _partKey.Derive($"{Steps}");
 
     private string CursorPart => bulkChange.Query.After is { } after ? $" after {after.Id}" : "";
 
@@ -79,7 +91,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     }
 
     /// <summary>Counts a step that this attempt has computed.</summary>
-    internal void Add(BulkChangeStep step, WriteResult.Applied result)
+    internal void Add(BulkChangeStep step, WriteResult result, Position written)
     {
         var changed = step.Changes.Count;
         _unstored = _unstored.Add(step.Tally);
@@ -88,7 +100,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         if (changed > 0)
         {
             _stored = Tally;
-            CountStep(result, result.Position, changed);
+            CountStep(result, written, changed);
         }
     }
 
@@ -135,7 +147,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
             return true;
         }
 
-        _stored = stored.Tally;
+        _stored = stored.Tally with { Unfit = _stored.Unfit };
         _unstored = Tally.None;
         _position = new QueryPosition([], stored.Next ?? "");
         _isComplete = stored.Next is null;
@@ -143,8 +155,9 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     }
 
     /// <summary>Leaves a final change to the request that continues this one, which will find no more documents.</summary>
-    internal void FailAt(Change finalChange)
+    internal void FailAt(Change finalChange, WriteResult refusal)
     {
+        Obstacle = refusal;
         FailedFinalChange = finalChange;
         _isComplete = false;
         if (_position.Id.Length == 0)
@@ -155,12 +168,31 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
 
     internal StoredProgress ToStored() => new(bulkChange.MaxDocuments, Tally, Next?.Id);
 
-    /// <summary>Each suffix contains a space, so no client can use the same key.</summary>
-    private static IdempotencyKey Derive(IdempotencyKey key, string suffix) => new(key.Owner, key.Value + suffix, () => key.Fingerprint);
+    internal BulkResumePoint ToResumePoint()
+    {
+        var tally = Tally with { Unfit = [.. Tally.Unfit.Select(unfit => unfit with { Reason = "" })] };
+        return new(_position.Id, Steps, Changed, FirstStep?.ToString(), Ended?.ToString(), tally);
+    }
+
+    /// <param name="replay">The result of reading the point, which stands for that of its latest step.</param>
+    internal void ResumeAt(BulkResumePoint point, WriteResult replay)
+    {
+        _position = new QueryPosition([], point.After);
+        _stored = point.Tally with { Unfit = [.. point.Tally.Unfit.Select(unfit => unfit with { Reason = EarlierReason })] };
+        Steps = point.Steps;
+        Changed = point.Changed;
+        if (point is { First: { } first, Last: { } last })
+        {
+            FirstStep = Position.Parse(first);
+            Began ??= FirstStep;
+            Ended = Position.Parse(last);
+            LatestStep = replay;
+        }
+    }
 
     private void BeginPart(string suffix)
     {
-        _partKey = HasKeyOfClient && suffix.Length > 0 ? Derive(_requestKey!, suffix) : _requestKey;
+        _partKey = HasKeyOfClient && suffix.Length > 0 ? _requestKey!.Derive(suffix.TrimStart()) : _requestKey;
         _position = bulkChange.Start;
         _isComplete = false;
         Steps = 0;
@@ -168,6 +200,8 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         _stored = Tally.None;
         _unstored = Tally.None;
         FirstStep = null;
+        FirstStepSinceResumePoint = null;
+        Obstacle = null;
         LatestStep = null;
         FailedFinalChange = null;
     }
@@ -178,6 +212,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         Began ??= written;
         Ended = written;
         FirstStep ??= written;
+        FirstStepSinceResumePoint ??= written;
         LatestStep = result;
         Steps++;
         Changed += documents;

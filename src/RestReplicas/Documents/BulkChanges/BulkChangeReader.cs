@@ -6,7 +6,6 @@ using RestReplicas.Scheduling;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 
@@ -30,7 +29,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             {
                 var matches = await queries.RunOnce(
                     client, bounds.Deadline, pause => FindMatches(client, bulkChange, bounds, builder, pause));
-                if ((await Judge(client, bulkChange, bounds, matches.Page) ?? matches.Refusal) is { } refusal)
+                if ((await Judge(client, bulkChange, bounds, WithoutUnknown(matches.Page)) ?? matches.Refusal) is { } refusal)
                 {
                     return (null, refusal);
                 }
@@ -48,55 +47,33 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
     }
 
     /// <summary>
-    /// Lists the documents that would be changed, as they were read: as many as the bulk change allows, as fit into a size, or as are found
-    /// in time. Returns the reason instead if there is no list.
+    /// Lists the documents that would be changed, as they were read, and those that would be skipped: as many as the bulk change allows, as
+    /// fit into a size, or as are found in time. Returns the reason instead if there is no list.
     /// </summary>
     public async ValueTask<(BulkChangePreview? Preview, WriteResult? Refusal)> Preview(
         ClientId client, BulkChange bulkChange, long maxBytes, Deadline deadline)
     {
-        var found = new List<StoredDocument>();
-        var tally = Tally.None;
-        var bytes = 0L;
-        var start = bulkChange.Start;
-        var bounds = new StepBounds(start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), deadline);
-        QueryPosition? next = start;
+        var preview = new BulkChangePreview(bulkChange, maxBytes);
+        var bounds = new StepBounds(bulkChange.Start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), deadline)
+        {
+            Search = preview.Search,
+        };
         do
         {
-            var isFirst = found.Count == 0 && bulkChange.Query.After is null;
-            var missing = bulkChange.MaxDocuments - found.Count;
-            var (step, refusal) = await Read(client, bulkChange, bounds with { After = next, MaxDocuments = missing, IsFirst = isFirst });
+            var isFirst = preview.Missing == bulkChange.MaxDocuments && bulkChange.Query.After is null;
+            var ofStep = bounds with { After = preview.Next!, MaxDocuments = preview.Missing, IsFirst = isFirst };
+            var (step, refusal) = await Read(client, bulkChange, ofStep);
             if (step is null)
             {
-                return refusal is WriteResult.TooSlow && next != start ? (Page(next), null) : (null, refusal);
+                return refusal is WriteResult.TooSlow && preview.HasAdvanced ? (preview, null) : (null, refusal);
             }
 
-            foreach (var document in step.Documents)
-            {
-                bytes += document.Body.Length;
-                if (found.Count > 0 && bytes > maxBytes)
-                {
-                    // The next page begins after all that was counted.
-                    var last = string.CompareOrdinal(found[^1].Id, next.Id) > 0 ? new QueryPosition([], found[^1].Id) : next;
-                    tally = tally.Add(step.TallyThrough(last.Id));
-                    return (Page(last), null);
-                }
-
-                found.Add(document);
-            }
-
-            tally = tally.Add(step.TallyThrough(step.End.Id));
+            preview.Add(step);
             step.IndexedDocuments.ForEach(indexed => bounds.Assumed[indexed.Id] = indexed);
-            next = step.IsLast ? null : step.End;
         }
-        while (next is not null && found.Count < bulkChange.MaxDocuments && !deadline.IsOver);
+        while (!preview.IsFull && !deadline.IsOver);
 
-        return (Page(next), null);
-
-        BulkChangePreview Page(QueryPosition? end)
-        {
-            var count = new MatchCount(found.Count, IsExact: end is null && bulkChange.Query.After is null);
-            return new(new QueryResult.Page(found, end, bounds.Search.Cost) { Count = count }, tally, bounds.Search.Time);
-        }
+        return (preview, null);
     }
 
     /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
@@ -110,14 +87,17 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
             Time = bounds.Deadline.AtMost(MaxPageTime * PagesInTimeout) / PagesInTimeout,
-            WholeTime = bounds.Deadline.Remaining,
             Pause = pause,
             Helpers = queries.HelpersOf(client),
         };
-        var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
+        var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits, ListsUnknown = true };
         var page = bounds.Search.Read(reader, query);
-        return new Matches(page, page.Items.Count > 0 ? bulkChange.CheckFilters(page.Items) : null);
+        return new Matches(page, WithoutUnknown(page).Items is [_, ..] selected ? bulkChange.CheckFilters(selected) : null);
     }
+
+    /// <summary>The guard must see only documents that the filters have selected.</summary>
+    private static QueryResult.Page WithoutUnknown(QueryResult.Page page) =>
+        page.Gap is null ? page : page with { Items = [.. page.Items.Where(document => !document.IsUnknown)] };
 }
 
 /// <summary>Where a step begins, and what it may do. The steps of an attempt use copies of one instance.</summary>
@@ -141,9 +121,6 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
     /// <summary>The ids of documents whose values earlier steps could not free, so that nobody searches their holders again.</summary>
     internal HashSet<string> Blocked { get; } = [];
 }
-
-/// <summary>The documents that would be changed, and what would be counted among those that were read for them.</summary>
-public sealed record BulkChangePreview(QueryResult.Page Page, Tally Tally, TimeSpan SearchTime);
 
 /// <summary>A page of a bulk change's documents.</summary>
 /// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>

@@ -49,12 +49,14 @@ public sealed class BulkChangeStep(QueryPosition after)
         var items = ItemsThrough(id).ToList();
         var conflicts = _conflicts.FindAll(conflict => IsBetween(conflict.Id, id));
         var invalid = items.Count(item => item.IsInvalid);
-        var unfit = items.Where(item => item.Reason is not null).Select(item => new UnfitDocument(item.Document.Id, item.Reason!));
         return new(items.Count(item => item.IsSkipped), invalid, conflicts.Count, [.. conflicts.Take(Tally.MaxNamed)])
         {
-            Unfit = [.. unfit.Take(Tally.MaxExplained)],
+            Unfit = [.. UnfitThrough(id).Take(Tally.MaxNamed)],
         };
     }
+
+    internal IEnumerable<UnfitDocument> UnfitThrough(string id) =>
+        ItemsThrough(id).Where(item => item.Reason is not null).Select(item => new UnfitDocument(item.Document.Id, item.Reason!));
 
     internal bool Contains(string id) => _items.ContainsKey(id);
 

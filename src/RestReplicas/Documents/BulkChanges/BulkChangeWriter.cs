@@ -33,7 +33,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
 
         if (await WriteSteps(attempt, progress, reserve) is { } endedEarly)
         {
-            return endedEarly;
+            return await StoreResumePoint(attempt, progress, endedEarly);
         }
 
         if (await WriteFinalChanges(attempt, progress) is { } failed)
@@ -41,17 +41,10 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             return failed;
         }
 
-        return await StoreProgress(attempt, progress) ?? ResultSoFar(progress);
-    }
-
-    /// <summary>
-    /// Returns a check that reveals what is stored under a key. A known key replays its outcome. With a new key, the check fails as
-    /// stale, which is not stored, so the key stays unused.
-    /// </summary>
-    private static Change.Check Probe(BulkChange bulkChange)
-    {
-        var anyVersion = new Position(new Term(1), 1);
-        return new Change.Check(bulkChange.Query.Collection, StoredProgress.Prefix, new Condition.Unchanged(anyVersion));
+        // A stored end would be replayed, and so keep a retry from finishing.
+        return progress is { BulkChange.MustFinish: true, Next: not null }
+            ? await StoreResumePoint(attempt, progress, ResultSoFar(progress))
+            : await StoreProgress(attempt, progress) ?? ResultSoFar(progress);
     }
 
     /// <summary>
@@ -65,7 +58,12 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
     {
         while (progress.HasKeyOfClient)
         {
-            var result = await WriteAlone(attempt, progress.StepKey, Probe(progress.BulkChange));
+            if (progress.Steps == 0 && await Resume(attempt, progress) is { } failed)
+            {
+                return failed;
+            }
+
+            var result = await WriteAlone(attempt, progress.StepKey, StoredProgress.Probe(progress.BulkChange.Query.Collection));
             if (result is WriteResult.Applied { Outcome: Outcome.Stale })
             {
                 break;
@@ -80,6 +78,33 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         return null;
     }
 
+    /// <summary>Continues where the latest unfinished attempt has ended. Returns null unless the log could not be asked.</summary>
+    private async ValueTask<WriteResult?> Resume(WriteAttempt attempt, BulkChangeProgress progress)
+    {
+        var (point, result) = ResumePointsOf(progress) is { } points ? await points.ReadLatest(attempt) : default;
+        if (point is null)
+        {
+            return result;
+        }
+
+        progress.ResumeAt(point, result!);
+        return null;
+    }
+
+    /// <summary>Stores where the attempt has ended, if it has ended between two steps. Returns its result.</summary>
+    private async ValueTask<WriteResult> StoreResumePoint(WriteAttempt attempt, BulkChangeProgress progress, WriteResult result)
+    {
+        if (result is WriteResult.Applied { Outcome: Outcome.Done or Outcome.Replayed } && ResumePointsOf(progress) is { } points)
+        {
+            await points.Add(attempt, progress.ToResumePoint());
+        }
+
+        return result;
+    }
+
+    private ResumePoints<BulkResumePoint>? ResumePointsOf(BulkChangeProgress progress) =>
+        progress.ResumeKey is { } key ? new(node, writer, progress.BulkChange.Query.Collection, key) : null;
+
     private async ValueTask<WriteResult?> WriteSteps(WriteAttempt attempt, BulkChangeProgress progress, MemoryReserver reserve)
     {
         var bulkChange = progress.BulkChange;
@@ -89,8 +114,8 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
         var bounds = new StepBounds(bulkChange.Start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), attempt.Deadline)
         {
-            // A DELETE or PATCH that a client repeats leaves alone what was written after its first step, however often it is repeated.
-            SkipWrittenAfter = progress.FirstStep,
+            // The retry of an interrupted attempt leaves alone what was written after that attempt's first step.
+            SkipWrittenAfter = progress.FirstStepSinceResumePoint,
             Search = progress.Search,
         };
         await using var steps = new StepPrefetcher(reader, bulkChange);
@@ -104,14 +129,20 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             var result = await writer.ComputeAndWrite(stepAttempt, write, reserve);
             if (result is WriteResult.Refused or WriteResult.Applied { Outcome: Outcome.Stale })
             {
+                progress.Obstacle = result;
                 var hasAdvanced = progress.LatestStep is not null || next != start;
                 return hasAdvanced && !IsForNextLeader(result, progress) ? ResultSoFar(progress) : result;
             }
 
             if (result is WriteResult.Applied { Outcome: Outcome.Done } applied)
             {
-                progress.Add(write.Step!, applied);
+                progress.Add(write.Step!, applied, applied.Position);
                 steps.Written.Record(applied.Position);
+            }
+            else if (result is WriteResult.AcksIncomplete { Outcome: Outcome.Done } committed)
+            {
+                progress.Add(write.Step!, committed, committed.Position);
+                return result;
             }
             else if (!progress.TryContinueAfter(result))
             {
@@ -144,7 +175,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             var result = await WriteAlone(attempt, key: null, change);
             if (result is not WriteResult.Applied { Outcome: Outcome.Done })
             {
-                progress.FailAt(change);
+                progress.FailAt(change, result);
                 return hasWritten && !IsForNextLeader(result, progress) ? null : result;
             }
 
@@ -208,7 +239,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             if (!_hasProbed && progress.StepKey is { } key && node.Knows(key))
             {
                 _hasProbed = true;
-                return Computation.Of([Probe(_bulkChange)]);
+                return Computation.Of([StoredProgress.Probe(_bulkChange.Query.Collection)]);
             }
 
             var (step, refusal) = await steps.Read(client, bounds);

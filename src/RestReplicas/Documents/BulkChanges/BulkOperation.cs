@@ -30,21 +30,18 @@ public abstract class BulkOperation
 
     /// <summary>What happens to one document.</summary>
     /// <param name="Change">Null if the document stays as it is.</param>
-    /// <param name="IsSkipped">
-    /// Whether the document stays although it is not as the client wants it. The response counts such documents.
-    /// </param>
-    public readonly record struct Decision(Change? Change, bool IsSkipped)
+    public readonly record struct Decision(Change? Change)
     {
         /// <summary>The stored row that the change replaces or deletes, even if it is hidden; null if there is none.</summary>
         public StoredDocument? Replaced { get; private init; }
 
-        /// <summary>Why the document is skipped, for the client; null if the response omits it.</summary>
-        public string? Reason { get; init; }
+        /// <summary>Why the document stays although it is not as the client wants it; null unless it is skipped.</summary>
+        public string? Reason { get; private init; }
 
-        public static Decision NothingToDo => new(Change: null, IsSkipped: false);
+        public static Decision NothingToDo => new(Change: null);
 
-        public static Decision Skip => new(Change: null, IsSkipped: true);
+        public static Decision Skip(string reason) => new(Change: null) { Reason = reason };
 
-        public static Decision Write(Change change, StoredDocument? replaced) => new(change, IsSkipped: false) { Replaced = replaced };
+        public static Decision Write(Change change, StoredDocument? replaced) => new(change) { Replaced = replaced };
     }
 }

@@ -33,7 +33,7 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
         if (fault is not null)
         {
             var place = fault is { Operator: null, Target: not "" } ? $"At {fault.Target}: " : "";
-            return Decision.Skip with { Reason = place + PatchErrorText.Of(fault) };
+            return Decision.Skip(place + PatchErrorText.Of(fault));
         }
 
         var unchanged = new Condition.Unchanged(document.Version);

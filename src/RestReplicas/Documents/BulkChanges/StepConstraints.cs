@@ -20,11 +20,11 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
     public StepItem Decide(StoredDocument document)
     {
         var decision = document.Version > bounds.SkipWrittenAfter
-            ? BulkOperation.Decision.Skip with { Reason = "The document was written after the first attempt of this request began." }
+            ? BulkOperation.Decision.Skip("The document was written after an interrupted attempt of this request began.")
             : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
         if (decision.Change is null)
         {
-            return new StepItem(document, Change: null) { IsSkipped = decision.IsSkipped, Reason = decision.Reason };
+            return new StepItem(document, Change: null) { IsSkipped = decision.Reason is not null, Reason = decision.Reason };
         }
 
         var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
@@ -87,10 +87,10 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
 /// <param name="Change">Null if the document stays as it is.</param>
 internal sealed record StepItem(StoredDocument Document, Change? Change)
 {
-    /// <inheritdoc cref="BulkOperation.Decision.IsSkipped"/>
+    /// <summary>Whether the operation has skipped the document.</summary>
     public bool IsSkipped { get; init; }
 
-    /// <inheritdoc cref="BulkOperation.Decision.Reason"/>
+    /// <summary>Why the document is skipped, or is left out as invalid; otherwise null.</summary>
     public string? Reason { get; init; }
 
     /// <summary>Whether the new document does not fit the schema.</summary>

@@ -15,6 +15,16 @@ public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)
     /// <summary>No client can use this character in an id. It sorts last, so that earlier releases find no documents after it.</summary>
     public const string Prefix = "\u007f";
 
+    /// <summary>
+    /// Returns a check that reveals what is stored under a key. A known key replays its outcome. With a new key, the check fails as
+    /// stale, which is not stored, so the key stays unused.
+    /// </summary>
+    public static Change.Check Probe(string collection)
+    {
+        var anyVersion = new Position(new Term(1), 1);
+        return new Change.Check(collection, Prefix, new Condition.Unchanged(anyVersion));
+    }
+
     /// <summary>Returns null for the id of a document.</summary>
     public static StoredProgress? Parse(string id)
     {

@@ -11,15 +11,15 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
 {
     public const int MaxNamed = 100;
 
-    public const int MaxExplained = 10;
-
     public static readonly Tally None = new(0, 0, 0, []);
 
-    /// <summary>The first skipped or invalid documents. The log does not store them.</summary>
+    /// <summary>The first documents that are skipped, or left out as invalid. Steps do not store them in the log.</summary>
     public IReadOnlyList<UnfitDocument> Unfit { get; init; } = [];
 
+    [JsonIgnore]
     public bool IsEmpty => this is { Skipped: 0, ConcernsConstraints: false };
 
+    [JsonIgnore]
     public bool ConcernsConstraints => Invalid > 0 || Conflicts > 0;
 
     public Tally Add(Tally more) => new(
@@ -28,11 +28,11 @@ public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyLis
         Conflicts + more.Conflicts,
         [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)])
     {
-        Unfit = [.. Unfit.Concat(more.Unfit).Take(MaxExplained)],
+        Unfit = [.. Unfit.Concat(more.Unfit).Take(MaxNamed)],
     };
 }
 
-/// <summary>A document that a bulk patch has left unchanged.</summary>
+/// <summary>A document that a bulk change or a restore has left unchanged.</summary>
 /// <param name="Id">The document's id.</param>
-/// <param name="Reason">Why the patch does not fit the document.</param>
+/// <param name="Reason">Why the document was left unchanged.</param>
 public sealed record UnfitDocument(string Id, string Reason);

@@ -8,6 +8,8 @@ public sealed class Erasure
     private const int MaxPreviewed = 1000;
     private const int MaxErased = 100_000;
 
+    private int _erasedEarlier;
+
     public required GuardedQuery Search { get; init; }
 
     public string Collection => Search.Query.Collection;
@@ -16,6 +18,9 @@ public sealed class Erasure
     public required ReadOnlyMemory<byte> Text { get; init; }
 
     public required bool IsPreview { get; init; }
+
+    /// <summary>The key under which a retry finds where this request has ended; null if it begins again.</summary>
+    public IdempotencyKey? ResumeKey { get; init; }
 
     /// <summary>Whether a match was erased, also before the cursor. The filters are then judged no more.</summary>
     public required bool HasMatched { get; set; }
@@ -32,13 +37,33 @@ public sealed class Erasure
     /// <summary>The documents whose history is erased, or would be.</summary>
     public SortedSet<string> Ids { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The number of documents whose history is erased, also by earlier attempts.</summary>
+    public int Erased => IsPreview ? 0 : _erasedEarlier + Ids.Count;
+
     /// <summary>The number of these documents whose current version matches, and stays.</summary>
     public int Current { get; set; }
 
     public bool IsComplete => Position == VersionPosition.End;
 
-    internal bool IsFull => Ids.Count >= (IsPreview ? MaxPreviewed : MaxErased);
+    public bool IsFull => Ids.Count >= (IsPreview ? MaxPreviewed : MaxErased);
 
     /// <summary>The result of the latest step; null if there was none.</summary>
     internal WriteResult? LatestStep { get; set; }
+
+    /// <summary>After the end, a retry begins again, because it is meant to search the nodes that were missed.</summary>
+    internal ErasureResumePoint ToResumePoint() => IsComplete
+        ? new(VersionPosition.Start, HasMatched, Unsearched: [], Erased: 0, Current: 0)
+        : new(Position, HasMatched, [.. Unsearched], Erased, Current);
+
+    internal void ResumeAt(ErasureResumePoint point)
+    {
+        Position = point.Position;
+        HasMatched = point.HasMatched;
+        Unsearched.UnionWith(point.Unsearched);
+        _erasedEarlier = point.Erased;
+        Current = point.Current;
+    }
 }
+
+/// <summary>Where an unfinished attempt of an erasure has ended.</summary>
+internal sealed record ErasureResumePoint(VersionPosition Position, bool HasMatched, string[] Unsearched, int Erased, int Current);

@@ -1,4 +1,5 @@
 using RestReplicas.Common;
+using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Scheduling;
@@ -18,6 +19,29 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
             return new WriteResult.NeedsLevel(ClusterLevel.ErasureByFilter);
         }
 
+        if (erasure.ResumeKey is not { } key || !writer.CanWrite)
+        {
+            return await WriteSteps(attempt, erasure);
+        }
+
+        var points = new ResumePoints<ErasureResumePoint>(node, writer, erasure.Collection, key);
+        var (point, _) = await points.ReadLatest(attempt);
+        if (point is not null && erasure.Position == VersionPosition.Start)
+        {
+            erasure.ResumeAt(point);
+        }
+
+        var result = await WriteSteps(attempt, erasure);
+        if (result is WriteResult.Applied && (point is not null || !erasure.IsComplete))
+        {
+            await points.Add(attempt, erasure.ToResumePoint());
+        }
+
+        return result;
+    }
+
+    private async ValueTask<WriteResult> WriteSteps(WriteAttempt attempt, Erasure erasure)
+    {
         var start = erasure.Position;
         var lastStart = Deadline.After(attempt.Deadline.Remaining / 2); // leaves time for a slow node, and for the last step
         WriteResult? failure;

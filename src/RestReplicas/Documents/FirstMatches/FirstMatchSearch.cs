@@ -126,7 +126,7 @@ internal sealed class FirstMatchSearch(
     private QueryResult List(IReadOnlyList<Filter> filters, int candidates, QueryPause pause)
     {
         var time = deadline.RemainingOf(deadline.Limit * TimeShare);
-        var timed = Query.Limits with { Documents = candidates, PageBytes = CandidateBytes, Time = time, WholeTime = time, Pause = pause };
+        var timed = Query.Limits with { Documents = candidates, PageBytes = CandidateBytes, Time = time, Pause = pause };
         var started = Stopwatch.GetTimestamp();
         var result = reader.List(Query with { Filters = filters, Limits = timed }, CancellationToken.None).Result;
         update.CountSearch(result.Cost, Stopwatch.GetElapsedTime(started));

@@ -10,9 +10,18 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.History;
 
-/// <summary>Writes documents of the history again, and skips those that exist with other content or would expire immediately.</summary>
+/// <summary>Writes documents of the history again. It reverts no write from outside its scope, and says why it skips a document.</summary>
 public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
 {
+    private static readonly Decision WrittenAgain = Decision.Skip("The document has other content, from a write that is not undone.");
+    private static readonly Decision Expired = Decision.Skip("The expiry time of the earlier version has passed.");
+
+    private static readonly Decision ExpiredAfterChange = Decision.Skip(
+        "The document was changed again, and has expired since. To bring it back, undo a period that includes that change.");
+
+    private static readonly Decision NotStored = Decision.Skip(
+        "The document was written between two restore points, so its content at that time is not stored. See its _versions.");
+
     /// <summary>Null if there is no period.</summary>
     private UndonePeriod? _period;
 
@@ -27,10 +36,8 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     /// <summary>If only deletions are undone, that is of no use: a holder exists, and so is not changed.</summary>
     public override bool CanChangeInAnyOrder => scope.UndoesWrites;
 
-    /// <summary>The first document that was skipped because it was changed again, and has expired since; null if there is none.</summary>
-    public string? ExpiredAfterChange { get; private set; }
-
-    public PointInTime At => scope.At;
+    /// <summary>Whether the restore begins between two restore points, so that it misses documents that lived only there.</summary>
+    public bool MayBeIncomplete { get; private set; }
 
     private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
 
@@ -58,7 +65,8 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
             _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
             var point = reader.FindRestorePoint(collection: "", at);
-            return request is null ? RefuseBackwards(point) ?? RefuseOtherRestorePoint(point) : RefuseUnrecorded(request);
+            MayBeIncomplete = request is null && reader.FindGap(at, point) is not null;
+            return request is null ? RefuseBackwards(point) : RefuseUnrecorded(request);
         }
         catch (HistoryGoneException e)
         {
@@ -69,7 +77,13 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     /// <param name="document">The document as it was.</param>
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
     {
-        if (reader.Get(collection, document.Id).Document is not { } present)
+        var present = reader.Get(collection, document.Id).Document;
+        if (document.IsUnknown && (present is null || scope.UndoesWrites))
+        {
+            return NotStored;
+        }
+
+        if (present is null)
         {
             return DecideAboutMissing(collection, document);
         }
@@ -80,12 +94,18 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             return Decision.NothingToDo;
         }
 
-        if (Undoes(new LastChange(present.Version.Index, present.UpdatedAt), document) && !HasExpired(document))
+        var isUndone = Undoes(new LastChange(present.Version.Index, present.UpdatedAt), document);
+        if (isUndone && !HasExpired(document))
         {
             return Decision.Write(PutOf(collection, document, present.Version), present);
         }
 
-        return hasSameBody ? Decision.NothingToDo : Decision.Skip;
+        if (hasSameBody)
+        {
+            return Decision.NothingToDo;
+        }
+
+        return isUndone ? Expired : WrittenAgain;
     }
 
     /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>
@@ -133,7 +153,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
 
         if (HasExpired(former))
         {
-            return Decision.Skip;
+            return Expired;
         }
 
         var undoesExpiry = end is { HasExpired: true } && node.Status.View.Level >= ClusterLevel.Lives;
@@ -142,16 +162,8 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     }
 
     /// <summary>Counts a document as skipped if nobody has deleted it, and its former version would not have expired yet.</summary>
-    private Decision DecideAboutChangedAgain(StoredDocument former, DocumentEnd end)
-    {
-        if (!end.HasExpired || HasExpired(former))
-        {
-            return Decision.NothingToDo;
-        }
-
-        ExpiredAfterChange ??= former.Id;
-        return Decision.Skip;
-    }
+    private Decision DecideAboutChangedAgain(StoredDocument former, DocumentEnd end) =>
+        end.HasExpired && !HasExpired(former) ? ExpiredAfterChange : Decision.NothingToDo;
 
     /// <summary>Refuses a bulk change that began before the cluster recorded steps, because only a part of it would be undone.</summary>
     private DocumentRefusal.Unclear? RefuseUnrecorded(RequestName request) => reader.IsStepOf(request, request.First.Index)
@@ -171,23 +183,6 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
 
     public static string ExplainBackwards(PointInTime at, PointInTime until) =>
         $"'{until.Parameter}' ends the period to undo, so it must be later than '{at.Parameter}'.";
-
-    /// <summary>
-    /// If a position has no restore point of its own, an earlier one would be restored, and more undone than the client means.
-    /// </summary>
-    private DocumentRefusal.Unclear? RefuseOtherRestorePoint(RestorePoint point)
-    {
-        var at = scope.At;
-        if (!IsExact || at.Position is not { } position || position.Index == point.Before.Index)
-        {
-            return null;
-        }
-
-        return new DocumentRefusal.Unclear(
-            at.Parameter,
-            $"The state just before {position} is not stored. The last point in time before it is {at.Parameter}={point.Before}, "
-            + $"of {Rfc3339.Of(point.Time)}. Restoring that one also undoes the changes between the two.");
-    }
 
     private static Change.Put PutOf(string collection, StoredDocument former, Position? present) =>
         new(collection, former.Id, new Condition.Unchanged(present), former.Body, Expiry.At(former.ExpiresAt));

@@ -31,7 +31,7 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Whether all documents that match are counted, too.</summary>
     public bool IsCounted { get; init; }
 
-    /// <summary>Whether a part of an aggregation is useless, so that it needs no cursor and no order.</summary>
+    /// <summary>Whether a part of the answer is useless, so that no time is kept for one, and an aggregation needs no order.</summary>
     public bool MustBeWhole { get; init; }
 
     /// <summary>The number of matches to skip.</summary>
@@ -42,6 +42,15 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
 
     /// <summary>The point in time to read; null for the present.</summary>
     public PointInTime? At { get; init; }
+
+    /// <summary>
+    /// Whether each document is read as it was exactly at <see cref="At"/>, or left out if that version is not stored. Otherwise, a time
+    /// stands for the last restore point before it, and a position must have a restore point.
+    /// </summary>
+    public bool ReadsExactVersions { get; init; }
+
+    /// <summary>Whether the documents that <see cref="ReadsExactVersions"/> leaves out are listed, as far as their ids match.</summary>
+    public bool ListsUnknown { get; init; }
 
     /// <summary>If not null, the versions that this request has ended are listed. <see cref="At"/> is then its first entry.</summary>
     public RequestName? EndedBy { get; init; }

@@ -12,11 +12,8 @@ public sealed record QueryLimits(int Documents, long? Rows, long? Bytes, long Pa
     /// <summary>The maximum number of index entries that are counted or searched for one plan, on a thread that takes no turns.</summary>
     public long Keys { get; init; } = long.MaxValue;
 
-    /// <summary>The time after which a page ends with a cursor, or a count with what it has.</summary>
+    /// <summary>The time after which the query stops.</summary>
     public TimeSpan Time { get; init; } = TimeSpan.MaxValue;
-
-    /// <summary>The time after which a query is refused that cannot answer in part, such as a sort without an index.</summary>
-    public TimeSpan WholeTime { get; init; } = TimeSpan.MaxValue;
 
     /// <summary>Lets other work run during the query; null if the query takes no turns.</summary>
     public QueryPause? Pause { get; init; }

@@ -44,6 +44,9 @@ public sealed class IdempotencyKey
 
     public KeyHash Hash { get; }
 
+    /// <summary>Returns the key of a part of the same request. It has a space, so no client can use it.</summary>
+    public IdempotencyKey Derive(string part) => new(Owner, $"{Value} {part}", _fingerprint);
+
     public static string ForRelay(long madeAt) => $"{RelayPrefix}{madeAt}-{Guid.NewGuid():N}";
 
     /// <summary>Returns the time when a relay made the key; null for a client's own key.</summary>

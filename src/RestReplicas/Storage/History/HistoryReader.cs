@@ -49,6 +49,7 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
             {
                 null => _rows.Read(address),
                 { } last when view.Steps is { } steps => SeekEnded(last, steps),
+                { } last when view.Gap is { } gap => SeekExact(last, gap),
                 { } last => Seek(last, view.RestorePoint!.Before.Index),
             };
         }
@@ -153,6 +154,25 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         }
 
         return row;
+    }
+
+    /// <summary>Returns the exact version at a gap's bound. If none is stored, prefers a version that leaves the bound open.</summary>
+    private DocumentRow SeekExact(DocumentRow last, HistoryGap gap)
+    {
+        var row = gap.Next is { } next ? Seek(last, next.Before.Index) : last;
+        RowAddress? later = null;
+        while (!gap.FollowsWriteOf(row))
+        {
+            later = row.Address;
+            if (Previous(row) is not { } older)
+            {
+                return _rows.Read(later.Value);
+            }
+
+            row = older;
+        }
+
+        return later is null || gap.IsExact(row) || gap.LeavesBoundOpen(row) ? row : _rows.Read(later.Value);
     }
 
     /// <summary>Follows the trail from a version to the one that existed before an entry. If there was none, returns a later one.</summary>

@@ -4,16 +4,21 @@ namespace RestReplicas.Storage.History;
 
 /// <summary>Decides which stored versions a read of the history shows.</summary>
 /// <param name="RestorePoint">The restore point that is read; null to read all versions of a document.</param>
-/// <param name="Now">The timestamp of the last applied entry.</param>
+/// <param name="Now">The time by which documents have expired.</param>
 /// <param name="Expiry">Which versions are hidden because of an expiry.</param>
 internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryRule Expiry)
 {
     /// <summary>If not null, the view shows the versions that these entries have ended, in place of the restore point.</summary>
     public RequestSteps? Steps { get; private init; }
 
+    /// <summary>If not null, the view shows the exact versions at this gap's bound, in place of the restore point.</summary>
+    public HistoryGap? Gap { get; private init; }
+
     /// <summary>Returns the view for a query; null if it reads only present documents.</summary>
+    /// <param name="applied">The last applied entry.</param>
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
-    public static HistoryView? Of(SqliteConnection connection, DocumentQuery query, long now)
+    /// <exception cref="HistoryGapException">The query needs the whole state at a position that has no restore point.</exception>
+    public static HistoryView? Of(SqliteConnection connection, DocumentQuery query, LogPoint applied, long now)
     {
         if (query is { At: null, VersionsOf: null })
         {
@@ -21,14 +26,22 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
         }
 
         var point = query.At is { } at ? RestorePoint.Find(connection, at, query.Collection) : null;
+        var mustBeExact = query is { EndedBy: null } and ({ At.Position: not null } or { ReadsExactVersions: true });
+        var gap = mustBeExact ? HistoryGap.Find(connection, query.At!, point!, applied) : null;
+        if (gap is not null && !query.ReadsExactVersions)
+        {
+            throw new HistoryGapException(gap);
+        }
+
         if (!FileFormat.Of(connection).HasExactUndo)
         {
-            return new(point, now, ExpiryRule.HideExpiredVersions);
+            return new(point, now, ExpiryRule.HideExpiredVersions) { Gap = gap };
         }
 
         return new(point, now, query.IncludesExpired ? ExpiryRule.HideNothing : ExpiryRule.HideExpiredDocuments)
         {
             Steps = query.EndedBy is { } request ? new RequestSteps(connection, request) : null,
+            Gap = gap,
         };
     }
 
@@ -42,9 +55,14 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
             return Steps.HaveEnded(row);
         }
 
-        var isHidden = Expiry == ExpiryRule.HideExpiredVersions ? row.Meta.ExpiresAt <= Now : HidesLife(row);
-        return !isHidden && (RestorePoint is null || row.ExistedBefore(RestorePoint.Before.Index));
+        var existed = Gap?.IsExact(row) ?? (RestorePoint is null || row.ExistedBefore(RestorePoint.Before.Index));
+        return existed && !IsHidden(row);
     }
+
+    /// <summary>Whether a row stands for a document whose content at the bound is unknown.</summary>
+    public bool IsUnknown(DocumentRow row) => Gap?.LeavesBoundOpen(row) == true && !IsHidden(row);
+
+    private bool IsHidden(DocumentRow row) => Expiry == ExpiryRule.HideExpiredVersions ? row.Meta.ExpiresAt <= Now : HidesLife(row);
 }
 
 internal enum ExpiryRule

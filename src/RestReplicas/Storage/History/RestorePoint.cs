@@ -27,6 +27,10 @@ public sealed record RestorePoint(Position Before, long Time)
         return last?.Before.Index >= FirstIndex(connection, collection) ? last : null;
     }
 
+    /// <summary>Returns the following restore point; null if there is none yet.</summary>
+    internal RestorePoint? FindNext(SqliteConnection connection) =>
+        ReadOfEachTable(connection, "WHERE idx > @Index ORDER BY idx", new { Before.Index }).MinBy(point => point.Before.Index);
+
     private static RestorePoint? First(SqliteConnection connection, string collection)
     {
         var first = Math.Max(FirstIndex(connection, collection), connection.QuerySingle<long>("SELECT ifnull(min(idx), 0) FROM moments"));

@@ -1,9 +1,10 @@
+using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>Takes the matches of a query in their order: it skips those of the offset, and keeps a page of the others.</summary>
-internal sealed class PageBuilder(DocumentQuery query, long maxBytes)
+internal sealed class PageBuilder(DocumentQuery query, HistoryView? view, long maxBytes)
 {
     private long _bytes;
 
@@ -43,7 +44,8 @@ internal sealed class PageBuilder(DocumentQuery query, long maxBytes)
             return false;
         }
 
-        Items.Add(row.ToDocument(document));
+        var stored = row.ToDocument(document);
+        Items.Add(view?.IsUnknown(row) == true ? stored with { IsUnknown = true } : stored);
         Matches++;
         return true;
     }

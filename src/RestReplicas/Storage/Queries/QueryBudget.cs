@@ -32,7 +32,7 @@ internal sealed class QueryBudget(DocumentQuery query, CancellationToken cancell
     /// <summary>The work charged for each row. It is high with a schema, because checking even a small document may take long.</summary>
     private readonly long _rowOverhead = query.UsesSchema ? MinWork : RowOverhead;
 
-    private Deadline _deadline = Deadline.After(query.Limits.WholeTime);
+    private Deadline _deadline = Deadline.After(query.Limits.Time);
     private long _rowsLeft = long.MaxValue;
     private long _bytesLeft = long.MaxValue;
     private long _keysLeft;

@@ -18,7 +18,7 @@ internal sealed partial class QueryExecutor
     }
 
     private bool ReadForAggregation(Func<IEnumerable<DocumentRow>, bool> take) =>
-        TryInTurn(_planner.PlanAggregation(), _deadline, () => _plan is QueryPlan.WholeTable ? ReadAll(take) : ReadInOrder(take));
+        TryInTurn(_planner.PlanAggregation(), () => _plan is QueryPlan.WholeTable ? ReadAll(take) : ReadInOrder(take));
 
     /// <summary>Returns false if the budget is spent, or the aggregation has no room for a document.</summary>
     private bool AddUp(IEnumerable<DocumentRow> rows, IAggregation aggregation)

@@ -42,8 +42,11 @@ internal sealed partial class QueryExecutor
     }
 
     /// <summary>Returns null unless the whole count is known without a scan.</summary>
-    private MatchCount? CountAllKeys() =>
-        _after is null && CountWithoutDocuments(reserved: _deadline.Remaining * ShareOfScan) is { IsExact: true } count ? count : null;
+    private MatchCount? CountAllKeys()
+    {
+        var forScan = _query.MustBeWhole ? TimeSpan.Zero : _deadline.Remaining * ShareOfScan;
+        return _after is null && CountWithoutDocuments(forScan) is { IsExact: true } count ? count : null;
+    }
 
     private MatchCount CountByReading()
     {

@@ -24,7 +24,6 @@ internal sealed partial class QueryExecutor : IDisposable
     private readonly RowExaminer _examiner;
     private readonly PageBuilder _page;
     private readonly Deadline _deadline;
-    private readonly Deadline _deadlineOfWhole;
 
     /// <summary>The plan that is being executed.</summary>
     private QueryPlan _plan = new QueryPlan.ByIds([KeyRange.All]);
@@ -57,15 +56,14 @@ internal sealed partial class QueryExecutor : IDisposable
         _view = view;
         _hidden = hidden;
         _after = query.After;
-        _deadline = Deadline.After(query.MustBeWhole ? query.Limits.WholeTime : query.Limits.Time);
-        _deadlineOfWhole = Deadline.After(query.Limits.WholeTime);
+        _deadline = Deadline.After(query.Limits.Time);
         _budget = new(query, cancelled);
         _scanner = new(connection, query, _budget, siblings);
         _rows = new(connection, query.Collection, view, _scanner);
         _counter = new(connection, query.Collection, _budget);
         _planner = new(query, FactsOf(query.Collection, distrusted));
         _examiner = new(query, view, hidden, _budget);
-        _page = new(query, maxPageBytes);
+        _page = new(query, view, maxPageBytes);
     }
 
     private QueryCost Cost => new(_budget.Rows, _plan.IndexNames ?? _earlierIndexes);
@@ -82,7 +80,7 @@ internal sealed partial class QueryExecutor : IDisposable
         }
 
         var plans = _query.VersionsOf is null ? _planner.PlanPage() : new QueryPlans([_plan], _plan);
-        var isWhole = TryInTurn(plans, plans.Resumable is null || _query.Offset > 0 ? _deadlineOfWhole : _deadline, FillPage);
+        var isWhole = TryInTurn(plans, FillPage);
         if (!isWhole && (plans.Resumable is null || _page.IsSkipping))
         {
             return new QueryResult.NeedsIndex(_planner.FindUnfinishedIndex(), Cost)
@@ -113,17 +111,17 @@ internal sealed partial class QueryExecutor : IDisposable
     };
 
     /// <summary>
-    /// Executes plans until one completes the answer, or the query must stop. A plan that has nothing to show until its end leaves half
-    /// of the time to the resumable one, so that each request gets further than the one before it.
+    /// Executes plans until one completes the answer, or the query must stop. If a part is of use, a plan that has nothing to show
+    /// until its end leaves half of the time to the resumable one, so that each request gets further than the one before it.
     /// </summary>
     /// <param name="execute">Executes the current plan, and returns whether the answer is complete.</param>
-    private bool TryInTurn(QueryPlans plans, Deadline deadline, Func<bool> execute)
+    private bool TryInTurn(QueryPlans plans, Func<bool> execute)
     {
-        _budget.Renew(deadline);
+        _budget.Renew(_deadline);
         foreach (var plan in plans.InTurn)
         {
             var before = _after;
-            var reserved = plans.Resumable is null ? TimeSpan.Zero : deadline.Remaining / 2;
+            var reserved = plans.Resumable is null || _query.MustBeWhole ? TimeSpan.Zero : _deadline.Remaining / 2;
             Begin(plan);
             _budget.Reserve(() => reserved);
             if (execute())
@@ -142,7 +140,7 @@ internal sealed partial class QueryExecutor : IDisposable
                 return false;
             }
 
-            _budget.Renew(deadline);
+            _budget.Renew(_deadline);
             Begin(plans.Resumable);
             return execute();
         }

@@ -3,6 +3,7 @@ using RestReplicas.Storage.History;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;
 
@@ -12,12 +13,27 @@ public sealed partial class DocumentReader
     private static readonly QueryLimits OneDocument = new(Documents: 1, Rows: 1, Bytes: 1);
     private static readonly QueryLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
 
-    /// <summary>Returns a document as it was at a restore point.</summary>
-    public (Position Applied, RestorePoint At, StoredDocument? Document) Get(
+    /// <summary>Returns a document as it was exactly at a time or position.</summary>
+    /// <returns>With the document, a position at which it was the same; null if none is known.</returns>
+    /// <exception cref="HistoryGapException">The document may have had a version that is not stored.</exception>
+    public (Position Applied, Position? At, StoredDocument? Document) Get(
         string collection, string id, PointInTime at, CancellationToken cancelled)
     {
-        var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id), cancelled);
-        return (applied, found.At!, found is QueryResult.Page { Items: [var document] } ? document : null);
+        var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id) with { ReadsExactVersions = true }, cancelled);
+        var document = found is QueryResult.Page { Items: [var only] } ? only : null;
+        if (found.Gap is not { } gap)
+        {
+            return (applied, found.At!.Before, document);
+        }
+
+        var wasGone = document is null && FindEnd(collection, id, applied) is { } end && gap.Follows(end.LastChange);
+        if (document is null && !wasGone)
+        {
+            throw new HistoryGapException(gap);
+        }
+
+        Position? sameAt = document?.Version < gap.Previous.Before ? gap.Previous.Before : null;
+        return (applied, at.Position ?? sameAt, document);
     }
 
     /// <summary>Returns the document with an id if a query has it, on any of its pages.</summary>
@@ -28,6 +44,10 @@ public sealed partial class DocumentReader
     /// <param name="collection">Empty for no collection in particular.</param>
     public RestorePoint FindRestorePoint(string collection, PointInTime at) =>
         Read((reader, _) => RestorePoint.Find(reader.Connection, at, collection));
+
+    /// <inheritdoc cref="HistoryGap.Find"/>
+    public HistoryGap? FindGap(PointInTime bound, RestorePoint previous) =>
+        Read((reader, state) => HistoryGap.Find(reader.Connection, bound, previous, LastEntryOf(state)));
 
     /// <summary>Whether this node can read a collection at a restore point.</summary>
     public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, state) =>
@@ -62,41 +82,44 @@ public sealed partial class DocumentReader
         return history.FindEnd(id, version, state.Hidden.Now);
     });
 
-    /// <summary>
-    /// Returns the collections that had documents at a restore point, ordered by name. A count is null if it is no longer known, or if
-    /// counting would exceed the limits.
-    /// </summary>
-    public (Position Applied, RestorePoint At, IReadOnlyList<(string Collection, long? Count)> Collections) Collections(
-        PointInTime at, QueryLimits limits, CancellationToken cancelled) => Read((reader, state) =>
-    {
-        var point = RestorePoint.Find(reader.Connection, at, collection: "");
-        var deadline = Deadline.After(limits.Time);
-        var rowsLeft = limits.Rows ?? long.MaxValue;
-        var found = new List<(string, long?)>();
-        foreach (var (name, first) in HistoryReader.Collections(reader.Connection))
+    /// <summary>Returns the collections that had documents at a restore point.</summary>
+    public (Position Applied, FormerCollections Result) Collections(PointInTime at, QueryLimits limits, CancellationToken cancelled) =>
+        Read((reader, state) =>
         {
-            if (first > point.Before.Index)
+            var point = RestorePoint.Find(reader.Connection, at, collection: "");
+            var hidden = HiddenIn(state);
+            var deadline = Deadline.After(limits.Time);
+            var rowsLeft = limits.Rows ?? long.MaxValue;
+            var found = new List<(string, long?)>();
+            QueryStop? firstStop = null;
+            var isCut = false;
+            foreach (var (name, first) in HistoryReader.Collections(reader.Connection))
             {
-                found.Add((name, null));
-                continue;
+                if (first > point.Before.Index)
+                {
+                    found.Add((name, null));
+                    continue;
+                }
+
+                var left = limits with { Documents = 1, Rows = Math.Max(1, rowsLeft), Time = deadline.Remaining };
+                var query = ListAt(name, at, left) with { IsCounted = true };
+                var view = HistoryView.Of(reader.Connection, query, LastEntryOf(state), hidden.Now);
+                using var executor = new QueryExecutor(
+                    reader.Connection, siblings: null, query, view, hidden, new HashSet<long>(), long.MaxValue, cancelled);
+                var page = (QueryResult.Page)executor.Read();
+                var stop = page.Stop ?? limits.Pause?.Invoke(deadline.Remaining);
+                firstStop ??= stop;
+                rowsLeft = stop is null ? rowsLeft - page.Cost.Rows - (page.Cost.OfCount?.Rows ?? 0) : 0;
+                if (page.Count is not { Documents: 0, IsExact: true })
+                {
+                    found.Add((name, page.Count is { IsExact: true } exact ? exact.Documents : null));
+                }
+
+                isCut |= page.Count is not { IsExact: true };
             }
 
-            var left = limits with { Documents = 1, Rows = Math.Max(1, rowsLeft), Time = deadline.Remaining };
-            var query = ListAt(name, at, left) with { IsCounted = true };
-            var view = HistoryView.Of(reader.Connection, query, state.Hidden.Now);
-            using var executor = new QueryExecutor(
-                reader.Connection, siblings: null, query, view, state.Hidden, new HashSet<long>(), long.MaxValue, cancelled);
-            var page = (QueryResult.Page)executor.Read();
-            var mustStop = page.Stop is not null || limits.Pause?.Invoke(deadline.Remaining) is not null;
-            rowsLeft = mustStop ? 0 : rowsLeft - page.Cost.Rows - (page.Cost.OfCount?.Rows ?? 0);
-            if (page.Count is not { Documents: 0, IsExact: true })
-            {
-                found.Add((name, page.Count is { IsExact: true } exact ? exact.Documents : null));
-            }
-        }
-
-        return (state.Position, point, found);
-    });
+            return (state.Position, new FormerCollections(point, found, isCut ? firstStop : null));
+        });
 
     /// <summary>
     /// Returns the known indexes that a collection had at a restore point and does not have at present. The id of each is its name, and its
@@ -107,7 +130,8 @@ public sealed partial class DocumentReader
         try
         {
             var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
-            var former = (QueryResult.Page)List(ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes), CancellationToken.None).Result;
+            var query = ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes) with { ReadsExactVersions = true };
+            var former = (QueryResult.Page)List(query, CancellationToken.None).Result;
             return former.Items.Where(index => !present.Contains(index.Id));
         }
         catch (HistoryGoneException)
@@ -126,6 +150,8 @@ public sealed partial class DocumentReader
             ? version with { DeletedBy = HistoryReader.EmptierAt(connection, end) }
             : version),
     ];
+
+    private static LogPoint LastEntryOf(CommittedState state) => new(state.Position.Index, state.Hidden.Now);
 
     private static DocumentQuery OnlyId(DocumentQuery query, string id) =>
         query with { Filters = [UrlFilter.Parse(".id", $"\"{id}\"", out _)!, .. query.Filters], After = null, Limits = OneDocument };

@@ -22,13 +22,13 @@ public sealed partial class DocumentReader
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
     public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled)
     {
-        var (applied, at, result) = Execute(query, executor => executor.Read(), cancelled);
+        var (applied, view, result) = Execute(query, executor => executor.Read(), cancelled);
         if (query.VersionsOf is not null && result is QueryResult.Page page)
         {
             return (applied, page with { Items = Read((reader, _) => WithEmptiers(reader.Connection, page.Items)) });
         }
 
-        return (applied, result with { At = at });
+        return (applied, result with { At = view?.RestorePoint, Gap = view?.Gap });
     }
 
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
@@ -36,21 +36,24 @@ public sealed partial class DocumentReader
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
     public (Position Applied, RestorePoint? At, AggregationPage<T> Result) Aggregate<T>(
         DocumentQuery query, Func<T> create, CancellationToken cancelled)
-        where T : IAggregation =>
-        Execute(query, executor => executor.Aggregate(create()), cancelled);
+        where T : IAggregation
+    {
+        var (applied, view, page) = Execute(query, executor => executor.Aggregate(create()), cancelled);
+        return (applied, view?.RestorePoint, page);
+    }
 
-    private (Position Applied, RestorePoint? At, T Result) Execute<T>(
+    private (Position Applied, HistoryView? View, T Result) Execute<T>(
         DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled) =>
         Read((reader, state) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
             var atLevel = comparesValues ? query.WithInstants(state.Format.Instants) : query;
             var hidden = HiddenIn(state);
-            var view = HistoryView.Of(reader.Connection, query, hidden.Now);
+            var view = HistoryView.Of(reader.Connection, query, LastEntryOf(state), hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
             using var siblings = new SiblingConnections(_pool, reader, state.Position);
             var result = AvoidDamage(reader.Connection, siblings, withSchema, view, hidden, execute, cancelled);
-            return (state.Position, view?.RestorePoint, result);
+            return (state.Position, view, result);
         });
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>

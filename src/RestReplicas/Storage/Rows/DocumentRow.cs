@@ -72,6 +72,9 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     /// <summary>The entry that replaced or removed the version, or emptied its collection; null if there is none.</summary>
     public LogPoint? End => OptionalLong(Column.EndIndex) is { } index ? new LogPoint(index, Long(Column.EndedAt)) : null;
 
+    /// <summary>Whether no stored version follows, and the document was removed or its collection emptied.</summary>
+    public bool IsLastOfGoneDocument => Address.IsFormer ? OptionalLong(Column.DeletedAt) is not null : End is not null;
+
     public bool HasId(ReadOnlySpan<byte> utf8) => statement.Blob((int)Column.Id).SequenceEqual(utf8);
 
     /// <summary>Returns whether this was the document's version just before the entry with this index was applied.</summary>

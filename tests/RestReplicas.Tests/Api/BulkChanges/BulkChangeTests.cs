@@ -6,6 +6,7 @@ using RestReplicas.Documents.Locks;
 using RestReplicas.Model.Json;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Consistency;
+using RestReplicas.Tests.Api.Queries;
 using RestReplicas.Tests.Documents.Patches;
 
 namespace RestReplicas.Tests.Api.BulkChanges;
@@ -69,12 +70,13 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_patch_by_filter_cut_short_by_the_work_limit_resumes_on_retry_without_patching_documents_created_since()
+    public async Task A_patch_by_filter_cut_short_by_the_work_limit_gets_504_and_its_retries_patch_each_document_once()
     {
         var key = ("Idempotency-Key", "once");
         var numbers = $$"""{"op":"add","path":"/log","value":[{{string.Join(',', Enumerable.Repeat(1, 8000))}}]},{"op":"remove","path":"/log/0"}""";
         var costly = $$"""[{{string.Join(',', Enumerable.Repeat(numbers, 8))}},{"op":"replace","path":"/log","value":1},{"op":"add","path":"/n","value":-1}]""";
-        var first = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
+        var first = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).IsProblem(504, "unfinished", "unknown");
+        first.AssertDetailContains("Documents:MaxPatchWork");
         Assert.InRange(int.Parse(first.Field("patched")!, CultureInfo.InvariantCulture), 1, 19); // so it takes three requests or more
         Assert.NotNull(first.Field("next"));
         (await _node.Put("/v1/books/b500", """{"n":1}""")).Is(201);
@@ -82,21 +84,21 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         var answer = first;
         for (var tries = 0; tries < 40 && answer.Field("next") is not null; tries++)
         {
-            answer = (await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key)).Is(200);
+            answer = await _node.Patch("/v1/books?n[lt]=40&n[gte]=0", costly, key);
         }
 
-        Assert.Equal("""{"patched":40,"unfit":1,"next":null}""", answer.Counts);
-        Assert.Equal("""{"n":1}""", (await _node.Get("/v1/books/b500")).Text);
+        Assert.Equal("""{"patched":41,"unfit":0,"next":null}""", answer.Is(200).Counts);
+        Assert.Equal("""{"n":-1,"log":1}""", (await _node.Get("/v1/books/b500")).Text);
 
         // Where it was in vain, too, the next part comes after what was looked at.
         var (vain, unfit, next) = ($$"""[{{numbers}},{"op":"test","path":"/n","value":-2}]""", 0, "");
         for (; next is not null; next = answer.Field("next") is { } cursor ? $"&cursor={cursor}" : null)
         {
-            answer = (await _node.Patch($"/v1/books?n[gte]=0{next}", vain)).Is(200);
+            answer = (await _node.Patch($"/v1/books?n[gte]=0{next}", vain, QuerySteps.InParts)).Is(200);
             unfit += answer.Json.GetProperty("unfit").GetInt32();
         }
 
-        Assert.Equal(461, unfit);
+        Assert.Equal(460, unfit);
     }
 
     [Theory]

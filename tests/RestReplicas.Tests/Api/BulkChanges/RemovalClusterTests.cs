@@ -62,7 +62,8 @@ public sealed class RemovalClusterTests : FolderTest
         await leader.Until(status => status.Applied.Index > before);
         (await leader.Send("POST", "/cluster/transfer")).Is(200);
 
-        var answers = new List<TestResponse> { (await patching).Is(200) };
+        var first = await patching;
+        List<TestResponse> answers = [first.Field("next") is null ? first.Is(200) : first.IsProblem(504, "unfinished", "unknown")];
         while (answers[^1].Field("next") is { } cursor)
         {
             answers.Add((await Patch(leader, $"&cursor={cursor}")).Is(200));

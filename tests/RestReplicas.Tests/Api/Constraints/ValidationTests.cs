@@ -1,4 +1,5 @@
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Tests.Api.Queries;
 using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Constraints;
@@ -33,7 +34,8 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
         await Node.FillNumbered(_collection, 1000);
         (await Node.PutN(_collection, "last", 11)).Is(201);
 
-        var first = (await Validate(UpToTen)).Is(200);
+        (await Validate(UpToTen)).IsProblem(422, "needs-index").AssertDetailContains("Prefer: partial");
+        var first = (await Node.Post($"{Url}/_validate", $$"""{"schema":{{UpToTen}}}""", QuerySteps.InParts)).Is(200);
         var second = (await Validate(UpToTen, first.Field("next"))).Is(200);
 
         Assert.Equal(("1000", "989"), (first.Field("checked"), first.Field("invalid")));
@@ -50,7 +52,7 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
             .Select(i => $$""" "{{i}}":{"allOf":[{"$ref":"#/$defs/{{i + 1}}"},{"$ref":"#/$defs/{{i + 1}}"}]} """);
 
         var schema = $$"""{"$defs":{"40":{"type":"object"},{{string.Join(',', doubling)}}},"$ref":"#/$defs/0"}""";
-        var page = (await Node.Post($"{Url}/_validate?timeout=3000", $$"""{"schema":{{schema}}}""")).Is(200);
+        var page = (await Node.Post($"{Url}/_validate?timeout=3000", $$"""{"schema":{{schema}}}""", QuerySteps.InParts)).Is(200);
 
         Assert.NotNull(page.Field("next"));
         Assert.Equal(page.Field("checked"), page.Field("invalid"));

@@ -41,9 +41,9 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
         (await leader.Post($"/v1/{_c}/_erase?timeout=60000", """{"where":{".id":{"$prefix":"o"},"author":{"$not":{"$gt":7}}}}"""))
             .IsProblem(400, "invalid-request").AssertDetailContains("'old' has a string");
         await cluster.Stop("n3");
-        var partial = (await leader.Post($"/v1/{_c}/_erase", Erasure)).Is(200);
+        var partial = (await leader.Post($"/v1/{_c}/_erase", Erasure)).IsProblem(504, "unfinished", "unknown");
         Assert.Equal("""["n3"]""", partial.Field("unsearched"));
-        Assert.Matches("repeat the request", partial.Field("hint"));
+        partial.AssertDetailContains("n3", "repeat the request");
         await (await cluster.Start("n3")).CatchesUpWith(leader);
         var complete = (await leader.Post($"/v1/{_c}/_erase?timeout=60000", Erasure)).Is(200);
 

@@ -25,7 +25,7 @@ public sealed class ExactUndoTests
         Assert.Equal((wrong["Replica-At"], wrong["Replica-Until"]), (replayed["Replica-At"], replayed["Replica-Until"]));
         Assert.Equal(
             """{"restored":446,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("rooms", wrong)).Is(200).Text);
+            (await node.Undo("rooms", wrong)).Is(200).Counts);
         Assert.Equal("""{"n":2},{"n":3},{"n":1}""", (await node.Get("/v1/rooms?limit=3")).JoinItemField("document"));
 
         Task<TestResponse> Patch() => node.Send("PATCH", "/v1/rooms?n=1", WebNode.Json("""{"n":0}"""u8.ToArray()), key);
@@ -64,7 +64,7 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task A_document_that_was_patched_before_a_wrong_expiry_time_is_skipped_and_the_hint_brings_it_back()
+    public async Task A_document_that_was_patched_before_a_wrong_expiry_time_is_named_and_the_advice_brings_it_back()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -79,7 +79,7 @@ public sealed class ExactUndoTests
 
         Assert.Equal(("1", "1"), (undo.Field("restored"), undo.Field("skipped")));
         var at = $".at={wrong["Replica-At"]}";
-        Assert.True(undo.Field("hint").ContainsAll("'d0000'", "undo a period", at), undo.Text);
+        Assert.True(undo.Field("skippedDocuments").ContainsAll("d0000", "undo a period"), undo.Text);
         var now = DateTimeOffset.FromUnixTimeMilliseconds(node.Node.Now.Wall).UtcDateTime;
         Assert.Equal("1", (await node.Send("POST", $"/v1/carts/_restore?{at}&.until={now:O}&.id=d0000")).Is(200).Field("restored"));
         Assert.Equal("d0000,d0002", (await node.Get("/v1/carts")).JoinItemField("id"));
@@ -124,28 +124,34 @@ public sealed class ExactUndoTests
 
         Assert.Equal(
             """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("passes", renewal)).Is(200).Text);
+            (await node.Undo("passes", renewal)).Is(200).Counts);
         Assert.Equal("""{"n":2}""", (await node.Get("/v1/passes/a")).Is(200).Text);
     }
 
     [Fact]
-    public async Task A_restore_to_a_position_that_the_history_did_not_keep_gets_400_naming_the_closest_earlier_one()
+    public async Task An_undo_of_a_period_in_a_busy_cluster_does_not_revert_the_deposit_that_was_made_just_before_it()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
-        var position = "";
+        var (account, mistake) = ("", "");
         await Eventually.Holds(async () =>
         {
-            await Task.WhenAll(Enumerable.Range(0, 120).Select(i => node.Put($"/v1/rooms/d{i}", "{}")));
-            position = (await node.Send("DELETE", "/v1/rooms/d0")).Is(204)["Replica-Position"];
-            return (await node.Get($"/v1/rooms/d1?.at={position}"))["Replica-At"] != position;
+            account = $"a{node.Status.Applied.Index}";
+            await node.Post("/v1/_batch", $$"""{"operations":[{"op":"put","collection":"accounts","id":"{{account}}","document":{ } }]}""");
+            await Task.WhenAll(Enumerable.Range(0, 120).Select(i => node.Put($"/v1/busy/d{i}", "{}")));
+            (await node.Put($"/v1/accounts/{account}", """{"n":500}""")).Is(200);
+            mistake = (await node.Put($"/v1/accounts/{account}", """{"n":-1}""")).Is(200)["Replica-Position"];
+            return (await node.Get($"/v1/accounts/{account}?.at={mistake}")).Field("n") != "500";
         });
-        var earlier = (await node.Get($"/v1/rooms/d1?.at={position}"))["Replica-At"];
 
-        var refusal = await node.Send("POST", $"/v1/rooms/_restore?.at={position}");
+        var refusal = (await node.Get($"/v1/accounts/{account}?.at={mistake}")).IsProblem(422, "no-restore-point");
+        (await node.Get($"/v1/accounts?.at={mistake}")).IsProblem(422, "no-restore-point");
+        (await node.Get($"/v1/accounts?.at={refusal.Field("before")}")).Is(200);
+        var until = (await node.Put("/v1/busy/last", "{}"))["Replica-Position"];
+        var undo = (await node.Send("POST", $"/v1/accounts/_restore?.at={mistake}&.until={until}&.id={account}")).Is(200);
 
-        refusal.IsProblem(400, "invalid-request").AssertDetailContains($".at={earlier}");
-        (await node.Send("POST", $"/v1/rooms/_restore?.at={earlier}")).Is(200);
+        Assert.Equal(("0", account), (undo.Field("restored"), undo.SkippedIds));
+        Assert.Equal("-1", (await node.Get($"/v1/accounts/{account}")).Field("n"));
     }
 
     [Fact]
@@ -161,7 +167,7 @@ public sealed class ExactUndoTests
         (await node.Get($"/v1/passes/a?.at={emptying["Replica-At"]}")).Is(200);
         Assert.Equal(
             """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("passes", emptying)).Is(200).Text);
+            (await node.Undo("passes", emptying)).Is(200).Counts);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using RestReplicas.Storage.Indexes;
+using RestReplicas.Tests.Api.Queries;
 using RestReplicas.Tests.Replication;
 
 namespace RestReplicas.Tests.Api.History;
@@ -39,13 +40,14 @@ public sealed class HistoryHttpTests
         var key = ("Idempotency-Key", "cure");
         Assert.Equal(
             """{"restored":39,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await leader.Send("POST", restore, key)).Is(200).Text);
+            (await leader.Send("POST", restore, key)).Is(200).Counts);
         Assert.Equal(
             """{"restored":39,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await leader.Send("POST", restore, key)).Is(200).Text);
+            (await leader.Send("POST", restore, key)).Is(200).Counts);
         Assert.Equal(
             """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await leader.Send("POST", restore)).Is(200).Text);
+            (await leader.Send("POST", restore)).Is(200).Counts);
+        Assert.Equal("b07", (await leader.Send("POST", restore)).SkippedIds);
         Assert.Equal("new", (await leader.Get("/v1/bookings/b07")).Field("guest"));
         Assert.Equal("41", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Field("count"));
     }
@@ -69,7 +71,7 @@ public sealed class HistoryHttpTests
         var restore = $"/v1/rooms/_restore?.at={wrong["Replica-At"]}&.until={until:yyyy-MM-ddTHH:mm:ss.fffZ}";
         Assert.Equal(
             """{"restored":18,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Send("POST", restore)).Is(200).Text);
+            (await node.Send("POST", restore)).Is(200).Counts);
         Assert.Equal(("33", "2"), ((await node.Get("/v1/rooms/b03")).Field("room"), (await node.Get("/v1/rooms/b02")).Field("room")));
         (await node.Get("/v1/rooms/b04")).IsProblem(404, "not-found");
 
@@ -105,14 +107,19 @@ public sealed class HistoryHttpTests
         await CreateIndexes(Enumerable.Range(0, IndexTable.MaxIndexes - freeIndexes).Select(i => $"new{i}"));
 
         var restore = $"/v1/rooms/_restore?.at={accident["Replica-At"]}";
-        (string, string)[] headers = hasKey ? [("Idempotency-Key", "cure")] : [];
-        var first = (await node.Send("POST", restore, headers)).Is(200);
+        (string, string)[] headers = hasKey ? [("Idempotency-Key", "cure"), QuerySteps.InParts] : [];
+        var first = await node.Send("POST", restore, headers);
+        if (!hasKey)
+        {
+            first.IsProblem(504, "unfinished", "unknown").AssertDetailContains($"index '{deleted[freeIndexes]}'", "16 indexes");
+        }
+
         Assert.Equal($"{documents}", first.Field("restored"));
         Assert.NotNull(first.Field("next"));
         if (hasKey)
         {
             (await node.Send("DELETE", "/v1/rooms/kept")).Is(204);
-            Assert.Equal(first.Text, (await node.Send("POST", restore, headers)).Is(200).Text);
+            Assert.Equal(first.Is(200).Counts, (await node.Send("POST", restore, headers)).Is(200).Counts);
             (await node.Get("/v1/rooms/kept")).Is(404);
         }
 
@@ -211,7 +218,7 @@ public sealed class HistoryHttpTests
         await others;
         leader = await cluster.AnyLeader();
         Assert.Null(again.Field("next"));
-        Assert.Equal(again.Text, (await leader.Send("POST", path, ("Idempotency-Key", "once"))).Is(200).Text);
+        Assert.Equal(again.Counts, (await leader.Send("POST", path, ("Idempotency-Key", "once"))).Is(200).Counts);
         Assert.Equal("3000", (await leader.Get("/v1/bookings", ("Prefer", "count=exact"))).Field("count"));
         foreach (var (id, version) in new_)
         {

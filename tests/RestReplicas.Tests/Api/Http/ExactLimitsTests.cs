@@ -1,5 +1,6 @@
 using RestReplicas.Api.Http.Headers;
 using RestReplicas.Configuration.Loading;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.Http;
 
@@ -168,7 +169,7 @@ public sealed class ExactLimitsTests(ExactLimitsTests.Small fixture) : IClassFix
         (await _node.Get("/v1/scanned?sort=-n&limit=1")).IsProblem(422, "needs-index");
 
         // The hundred and first is on the next page.
-        var first = (await _node.Get("/v1/scanned?n[exists]=false")).Is(200);
+        var first = (await _node.Get("/v1/scanned?n[exists]=false", QuerySteps.InParts)).Is(200);
         Assert.Equal(0, first.Json.GetProperty("items").GetArrayLength());
         var next = (await _node.Get(first["Link"]!.Split('<', '>')[1])).Is(200);
         Assert.Equal((1, null), (next.Json.GetProperty("items").GetArrayLength(), next.Field("next")));

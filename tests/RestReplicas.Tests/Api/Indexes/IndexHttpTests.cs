@@ -1,3 +1,5 @@
+using RestReplicas.Tests.Api.Queries;
+
 namespace RestReplicas.Tests.Api.Indexes;
 
 public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
@@ -125,7 +127,7 @@ public class IndexHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         var refused = (await leader.Get("/v1/big?sort=-n")).IsProblem(422, "needs-index")
             .AssertDetailContains("PUT /v1/big/_indexes/by-n", "Content-Type: application/json", """{"path":"n"}""");
         Assert.Equal("sort", refused.Field("parameter"));
-        var filtered = (await leader.Get("/v1/big?n[gte]=110")).Is(200);
+        var filtered = (await leader.Get("/v1/big?n[gte]=110", QuerySteps.InParts)).Is(200);
         Assert.Empty(filtered.Json.GetProperty("items").EnumerateArray());
         Assert.Equal(10, (await leader.Get(filtered["Link"]!.Split('<', '>')[1])).Json.GetProperty("items").GetArrayLength());
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Queries;
 using RestReplicas.Common;
@@ -29,15 +30,7 @@ public class WaitingForTurnsTests
     }
 
     [Fact]
-    public void A_query_without_a_timeout_answers_in_part_before_released_clients_leave()
-    {
-        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: false, new ReadOptions().TimeForPart);
-
-        Assert.True(time.TimeForPart < TimeSpan.FromSeconds(1));
-    }
-
-    [Fact]
-    public async Task A_long_query_ends_in_part_after_its_client_has_closed_its_side_of_the_connection()
+    public async Task A_long_query_ends_after_its_client_has_closed_its_side_of_the_connection()
     {
         await using var cluster = await WebCluster.Start(1);
         var node = await cluster.Leader();
@@ -47,14 +40,14 @@ public class WaitingForTurnsTests
         }
 
         var context = new DefaultHttpContext { RequestServices = node.Services, Request = { Method = "GET", QueryString = new("?n=1") } };
-        var time = new RequestDeadline(Deadline.After(Eventually.Limit), IsGiven: true, new ReadOptions().TimeForPart);
-        context.Features.Set(time);
+        var deadline = Deadline.After(Eventually.Limit);
+        context.Features.Set(new RequestDeadline(deadline));
         context.Features.Set(new ClientInput(new CancellationToken(canceled: true)));
-        await Eventually.Holds(() => time.IsPastDefault);
+        await Eventually.Holds(() => deadline.RemainingOf(TimeSpan.FromSeconds(1)) == TimeSpan.Zero);
 
         var response = await node.Services.GetRequiredService<QueryHandler>().List("things", context);
 
-        Assert.InRange(Assert.IsType<PageHttpResult>(response).Page.Cost.Rows, 1, 9);
+        Assert.Equal("needs-index", Assert.IsType<Problem>(response).Type);
     }
 
     [Fact]

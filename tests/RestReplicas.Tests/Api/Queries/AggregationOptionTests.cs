@@ -107,7 +107,7 @@ public class AggregationOptionTests(WebNodeFixture fixture) : IClassFixture<WebN
             }
 
             const string Url = "/v1/c/_summary?group=.updatedAt[year]&.avg=n";
-            var first = (await node.Get($"{Url}&.zone=UTC")).Is(200);
+            var first = (await node.Get($"{Url}&.zone=UTC", QuerySteps.InParts)).Is(200);
             List<TestResponse> pages = [first];
             while (pages[^1].Field("next") is { } next)
             {

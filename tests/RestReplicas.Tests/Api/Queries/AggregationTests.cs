@@ -92,7 +92,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
         string? next = null;
         do
         {
-            var page = (await Node.Get(next is null ? url : $"{url}&cursor={next}")).Is(200);
+            var page = (await Node.Get(next is null ? url : $"{url}&cursor={next}", QuerySteps.InParts)).Is(200);
             Assert.InRange(page.Text.Length, 0, 4 << 20);
             documents += page.Json.GetProperty("items").EnumerateArray().Sum(item => item.GetProperty("count").GetInt64());
             next = page.Json.GetProperty("next").GetString();
@@ -118,7 +118,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
     {
         await Store("zeros", Enumerable.Range(1, 100).Select(n => $$"""{"g":{{n}}.{{new string('0', 60_000)}}}"""));
 
-        var page = (await Node.Get("/v1/zeros/_summary?group=g")).Is(200);
+        var page = (await Node.Get("/v1/zeros/_summary?group=g", QuerySteps.InParts)).Is(200);
 
         Assert.InRange(page.Json.GetProperty("items").GetArrayLength(), 1, 70);
     }

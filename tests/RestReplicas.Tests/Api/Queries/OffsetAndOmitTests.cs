@@ -38,16 +38,18 @@ public class OffsetAndOmitTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Fact]
-    public async Task A_numbered_page_that_is_cut_by_its_size_says_to_follow_the_cursor()
+    public async Task A_numbered_page_that_is_too_large_gets_422_and_a_list_ends_early()
     {
         const string Query = "large?fields=n&limit=5";
         await using var cluster = await WebCluster.Start(1, ("Storage:MaxPageBytes", "4096"));
         var node = await cluster.Leader();
         await node.StoreNumbered("large", Enumerable.Range(0, 10).Select(n => $$"""{"n":{{n}},"text":"{{new string('x', 1300)}}"}"""));
 
-        var page = await node.GetQuery($"{Query}&.offset=0");
+        var refusal = await node.GetQuery($"{Query}&.offset=0");
+        var page = await node.GetQuery(Query);
 
-        Assert.True(page.Field("hint").ContainsAll("only 3 of 5 documents", "continue with 'next'"), page.Text);
+        refusal.IsProblem(422, "needs-index").AssertDetailContains("Only 3 of the page's 5 documents", "lower 'limit'");
+        Assert.Equal("0 1 2", page.IdNumbers());
         Assert.Equal("0 1 2 3 4 5 6 7 8 9", (await node.ReadToLastPage(Query, page)).IdNumbers());
         foreach (var other in new[] { Query, $"{Query}&.offset=8", "large?limit=3&.offset=3" })
         {

@@ -10,6 +10,8 @@ internal static partial class QuerySteps
 {
     public static readonly (string Name, string Value) ExactCount = ("Prefer", "count=exact");
 
+    public static readonly (string Name, string Value) InParts = ("Prefer", "partial");
+
     /// <summary>Stores documents whose ids are their numbers, from 00000.</summary>
     /// <param name="indexes">The paths of the indexes i0, i1 and so on, each separated by commas.</param>
     public static async Task StoreNumbered(this WebNode node, string name, IEnumerable<string> documents, params string[] indexes)

@@ -37,7 +37,7 @@ public sealed class SplitScanTests : FolderTest
         node.StopQueriesAfter(documentsOfPage);
         const string Query = "things/_summary?rare=false";
 
-        var groups = await node.ReadToLastPage(Query, await node.GetQuery(Query));
+        var groups = await node.ReadToLastPage(Query, await node.GetQuery(Query, QuerySteps.InParts));
 
         Assert.Equal(Documents - 5, groups.Sum(group => group.GetProperty("count").GetInt32()));
         Assert.NotEqual(0, helpers.Begun);

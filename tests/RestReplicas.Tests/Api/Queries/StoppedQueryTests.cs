@@ -6,21 +6,36 @@ public sealed class StoppedQueryTests : FolderTest
     private const string MaxScan = "Documents:MaxScan";
     private const string GroupBytes = "Reads:GroupBytes";
 
+    private static readonly (string, string)[] CountedParts = [QuerySteps.ExactCount, QuerySteps.InParts];
+
     [Fact]
-    public async Task A_stopped_query_returns_a_part_and_its_cursors_lead_to_the_rest()
+    public async Task A_stopped_query_gets_422_that_says_how_to_get_the_answer()
     {
         var node = await StartWithShortScans();
-        var page = await node.GetQuery("c?k=3");
+        foreach (var target in (string[])["c?k=3", "c/_summary?sum=n", "c/_summary?group=k"])
+        {
+            (await node.GetQuery(target)).IsProblem(422, "needs-index").AssertDetailContains(MaxScan, "Prefer: partial");
+        }
+
+        Assert.Equal("3", (await node.GetQuery("c?k=3&limit=1")).IdNumbers());
+        (await node.GetQuery("c?k=3&limit=1", QuerySteps.ExactCount)).IsProblem(422, "needs-index");
+    }
+
+    [Fact]
+    public async Task A_stopped_query_returns_a_part_on_request_and_its_cursors_lead_to_the_rest()
+    {
+        var node = await StartWithShortScans();
+        var page = await node.GetQuery("c?k=3", QuerySteps.InParts);
         Assert.Equal("3 13 23", page.IdNumbers());
         AssertHint(MaxScan, page);
         Assert.Equal("3 13 23 33 43 53 63 73 83 93", (await node.ReadToLastPage("c?k=3", page)).IdNumbers());
 
-        var counted = await node.GetQuery("c?k=3&limit=1", QuerySteps.ExactCount);
+        var counted = await node.GetQuery("c?k=3&limit=1", CountedParts);
         Assert.False(counted.CountOfMatches().IsExact);
         Assert.InRange(counted.CountOfMatches().Count, 1, 3);
         AssertHint(MaxScan, counted);
 
-        var totals = await node.GetQuery("c/_summary?sum=n");
+        var totals = await node.GetQuery("c/_summary?sum=n", QuerySteps.InParts);
         Assert.Equal(300, totals.PageItems().SumOfTotals("n"));
         AssertHint(MaxScan, totals);
         Assert.Equal(4950, (await node.ReadToLastPage("c/_summary?sum=n", totals)).SumOfTotals("n"));
@@ -32,17 +47,18 @@ public sealed class StoppedQueryTests : FolderTest
         var node = await StartWithShortScans();
         foreach (var target in (string[])["c?sort=n", "c?k=3&.offset=5", "c/_summary?group=k&.sort=-count", "c/_summary?group=k&.limit=1"])
         {
-            (await node.GetQuery(target)).IsProblem(422, "needs-index").AssertDetailContains(MaxScan);
+            (await node.GetQuery(target, QuerySteps.InParts)).IsProblem(422, "needs-index").AssertDetailContains(MaxScan);
         }
 
-        Assert.Equal("13 23", (await node.GetQuery("c?k=3&.offset=1")).IdNumbers());
+        (await node.GetQuery("c?k=3&.offset=1")).IsProblem(422, "needs-index");
+        Assert.Equal("13", (await node.GetQuery("c?k=3&.offset=1&limit=1")).IdNumbers());
     }
 
     [Fact]
     public async Task Top_groups_with_a_cursor_get_400()
     {
         var node = await StartWithShortScans();
-        var cursor = (await node.GetQuery("c/_summary?group=k")).Is(200).Field("next");
+        var cursor = (await node.GetQuery("c/_summary?group=k", QuerySteps.InParts)).Is(200).Field("next");
         Assert.NotNull(cursor);
         (await node.GetQuery($"c/_summary?group=k&cursor={cursor}&.sort=count")).IsProblem(400, "invalid-request");
         (await node.GetQuery($"c/_summary?group=k&cursor={cursor}&.limit=1")).IsProblem(400, "invalid-request");
@@ -56,20 +72,20 @@ public sealed class StoppedQueryTests : FolderTest
         var node = Own(await WebNode.StartAlone(Folder));
         await node.StoreNumbered("c", Numbers(Count));
 
-        var page = await GetWithShortTimeout(node, "c?n=34999");
+        var page = await GetWithShortTimeout(node, "c?n=34999", QuerySteps.InParts);
         Assert.Empty(page.PageItems());
         AssertHint("timeout", page);
         Assert.Equal("34999", (await node.ReadToLastPage("c?n=34999", page)).IdNumbers());
 
-        var counted = await GetWithShortTimeout(node, "c?k=3&limit=1", QuerySteps.ExactCount);
+        var counted = await GetWithShortTimeout(node, "c?k=3&limit=1", CountedParts);
         Assert.False(counted.CountOfMatches().IsExact);
         AssertHint("timeout", counted);
 
-        var totals = await GetWithShortTimeout(node, "c/_summary?sum=k");
+        var totals = await GetWithShortTimeout(node, "c/_summary?sum=k", QuerySteps.InParts);
         AssertHint("timeout", totals);
         Assert.Equal(Count / 10 * 45, (await node.ReadToLastPage("c/_summary?sum=k", totals)).SumOfTotals("k"));
 
-        foreach (var target in (string[])["c?sort=-n", "c?k=3&.offset=3499", "c/_summary?group=k&.sort=-count"])
+        foreach (var target in (string[])["c?n=34999", "c/_summary?sum=k", "c?sort=-n", "c?k=3&.offset=3499", "c/_summary?group=k&.sort=-count"])
         {
             (await GetWithShortTimeout(node, target)).IsProblem(422, "needs-index").AssertDetailContains("timeout");
             (await node.GetQuery(target)).Is(200);
@@ -80,7 +96,7 @@ public sealed class StoppedQueryTests : FolderTest
     public async Task Groups_beyond_their_memory_come_in_pages_and_have_no_top()
     {
         var node = await StartWithManyGroups(groupBytes: "1");
-        var first = await node.GetQuery("c/_summary?group=v[]");
+        var first = await node.GetQuery("c/_summary?group=v[]", QuerySteps.InParts);
         Assert.NotNull(first.Field("next"));
         AssertHint(GroupBytes, first);
         Assert.Equal(30_000, (await node.ReadToLastPage("c/_summary?group=v[]", first)).Count);

@@ -47,13 +47,13 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("GET /v1/{collection}/{id}", "collection,id,consistency,maxStaleness,minPosition,timeout,Cache-Control,If-Match,If-None-Match,Accept-Encoding,.at")]
     [InlineData("GET /v1/{collection}", "collection,limit,cursor,sort,fields,filters,Prefer,consistency,maxStaleness,minPosition,timeout,Cache-Control,Accept-Encoding,.at,.offset,.omit")]
     [InlineData("GET /v1/{collection}/_changes", "collection,since,Last-Event-ID,lastEventId,limit,include,wait,Accept,.id,.id[prefix]")]
-    [InlineData("DELETE /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,all,keep,Replica-Actor,filters")]
-    [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters")]
+    [InlineData("DELETE /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,all,keep,Replica-Actor,filters,Prefer")]
+    [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters,Prefer")]
     [InlineData(
         "POST /v1/{collection}/_restore",
-        "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters,.request")]
-    [InlineData("POST /v1/{collection}/_delete", "collection,acks,timeout,Idempotency-Key,Content-Encoding,Replica-Actor")]
-    [InlineData("POST /v1/{collection}/_summary", "collection,consistency,maxStaleness,minPosition,timeout,Cache-Control,Content-Encoding")]
+        "collection,acks,timeout,Idempotency-Key,limit,cursor,.at,.until,preview,all,Replica-Actor,filters,.request,Prefer")]
+    [InlineData("POST /v1/{collection}/_delete", "collection,acks,timeout,Idempotency-Key,Content-Encoding,Replica-Actor,Prefer")]
+    [InlineData("POST /v1/{collection}/_summary", "collection,consistency,maxStaleness,minPosition,timeout,Cache-Control,Content-Encoding,Prefer")]
     [InlineData("GET /health/follower", "maxStaleness")]
     public async Task OpenAPI_operations_list_exactly_their_expected_parameters(string route, string parameters)
     {
@@ -152,7 +152,7 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
             ["400 invalid-document", "400 invalid-request", "403 foreign-host", "403 foreign-page", "408 invalid-request", "409 not-unique", "412 precondition-failed", "413 too-large", "415 unsupported-media-type", "422 idempotency-mismatch", "422 schema-violation", "422 too-many-values", "429 overloaded", "500 internal-error", "502 outcome-unknown", "503 no-leader", "504 acks-incomplete", "504 outcome-unknown", "507 storage-full"],
             Problems(operations["PUT /v1/{collection}/{id}"]));
         Assert.Equal(
-            ["400 invalid-request", "403 foreign-host", "403 foreign-page", "404 not-found", "406 not-acceptable", "409 refused", "409 write-lost", "410 history-gone", "412 precondition-failed", "429 overloaded", "500 internal-error", "503 damaged-state", "503 no-leader", "503 no-quorum", "504 too-stale"],
+            ["400 invalid-request", "403 foreign-host", "403 foreign-page", "404 not-found", "406 not-acceptable", "409 refused", "409 write-lost", "410 history-gone", "412 precondition-failed", "422 no-restore-point", "429 overloaded", "500 internal-error", "503 damaged-state", "503 no-leader", "503 no-quorum", "504 too-stale"],
             Problems(operations["GET /v1/{collection}/{id}"]));
 
         static IEnumerable<string> Problems(JsonElement operation) => operation.GetProperty("responses").EnumerateObject()

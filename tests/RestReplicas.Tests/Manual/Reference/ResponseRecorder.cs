@@ -86,7 +86,8 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         var body = mediaType switch
         {
             null => null,
-            "application/json" or "application/problem+json" => JsonLayout.Format(await response.Content.ReadAsStringAsync(Cancelled)),
+            "application/json" or "application/problem+json" =>
+                JsonLayout.Format(RetiredFields.RemoveFrom(await response.Content.ReadAsStringAsync(Cancelled))),
             "text/event-stream" => await ReadFirstEvent(response.Content),
             "text/plain" => SelectMetrics(await response.Content.ReadAsStringAsync(Cancelled)),
             _ => "…",

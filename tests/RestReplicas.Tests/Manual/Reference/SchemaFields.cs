@@ -30,7 +30,7 @@ internal sealed class SchemaFields(JsonNode schemas)
     private IEnumerable<string[]> ListProperties(JsonObject properties, string path)
     {
         var firstArrays = new Dictionary<string, string>();
-        foreach (var (name, schema) in properties)
+        foreach (var (name, schema) in properties.Where(property => (bool?)property.Value!["deprecated"] != true))
         {
             var below = $"{path}.{name}".TrimStart('.');
             var element = (string?)Resolve(schema!)["items"]?["$ref"];

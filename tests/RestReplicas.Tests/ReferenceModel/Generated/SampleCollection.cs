@@ -117,6 +117,11 @@ internal sealed class SampleCollection(string nodeUrl, string name) : IDisposabl
             request.Headers.Add("Prefer", "count=exact");
         }
 
+        if (Stops is not null)
+        {
+            request.Headers.Add("Prefer", "partial");
+        }
+
         request.Content = json is null ? null : WebNode.Content(json);
         using var response = await _http.SendAsync(request, Cancelled);
         var whole = new TestResponse(response, await response.Content.ReadAsByteArrayAsync(Cancelled));

@@ -220,7 +220,7 @@ public sealed class HistoryProperties
             }
         }
 
-        var known = world.Reader.Collections(PointInTime.Parse($"1.{model.Moments.Keys.Max()}")!, new(1, 1000, 1 << 30), TestContext.Current.CancellationToken).Collections;
+        var known = world.Reader.Collections(PointInTime.Parse($"1.{model.Moments.Keys.Max()}")!, new(1, 1000, 1 << 30), TestContext.Current.CancellationToken).Result.Counts;
         var trimmed = known.Where(c => !isWhole && c.Count is null).Select(c => c.Collection).ToHashSet(); // where the history begins later
         Assert.Equal(
             model.Moments[model.Moments.Keys.Max()].State.Where(d => !(d.Value.Expires <= model.Time) && !trimmed.Contains(d.Key.Collection)).CountBy(d => d.Key.Collection)
@@ -263,7 +263,7 @@ public sealed class HistoryProperties
 
         public Dictionary<(string Collection, string Id), Document> Now { get; private set; } = [];
 
-        public long Time { get; set; } = 5_000;
+        public long Time { get; set; } = 10_000;
 
         private long _index = 1;
         private long _before = 1;

@@ -145,7 +145,7 @@ public sealed partial class IndexTests
         var text = new string('x', 100_000);
         await World.RunAll([.. Enumerable.Range(0, 20).Select(i => Put($"d{i:D2}", $$"""{"n":{{i}},"text":"{{text}}{{i}}"}"""))]);
         var costly = Query("", "text[contains]=19");
-        var limits = costly.Limits with { Time = TimeSpan.Zero, WholeTime = TimeSpan.Zero };
+        var limits = costly.Limits with { Time = TimeSpan.Zero };
 
         var pages = new List<QueryResult.Page>();
         do

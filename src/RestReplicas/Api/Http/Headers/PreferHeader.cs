@@ -23,6 +23,9 @@ public static class PreferHeader
     /// <summary>Whether the client wants to know how many documents match. PostgREST has the same preference.</summary>
     public static bool WantsCount(HttpRequest request) => All(request).Contains("count=exact");
 
+    /// <summary>Whether the client takes a part of the answer, and follows its cursor, if the request cannot finish.</summary>
+    public static bool AcceptsPart(HttpRequest request) => All(request).Contains("partial");
+
     /// <summary>Returns the value of Preference-Applied; null if there is none.</summary>
     /// <param name="isWhole">Whether the response contains the document.</param>
     public static string? Applied(ReturnPreference preferred, bool isWhole) => preferred switch

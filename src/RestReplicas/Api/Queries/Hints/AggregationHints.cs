@@ -21,8 +21,7 @@ internal static class AggregationHints
 
     public static string? Of(AggregationRequest request, AggregationPage<Aggregation> page, DocumentReader reader, HttpContext context)
     {
-        const string Effect = "Continue with 'next', and add up the pages. These totals cover only some documents";
-        var ofStop = page.Stop is { } stop ? StopHints.Of(Effect, stop, request.List.Query, reader) : null;
+        var ofStop = StopHints.OfPart(page.Stop, request.List.Query, reader);
         var ofMistakes = StopHints.Join(request.List.Hint, OfGroups(request, page, reader, context));
         return StopHints.Join(ofStop, ofMistakes);
     }

@@ -96,7 +96,12 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
 
     private static DocumentSample Read(DocumentReader reader, string collection, PointInTime? at, int rows)
     {
-        var all = new DocumentQuery(collection, [], new([]), null) { At = at, Limits = new(rows, rows, MaxBytes, MaxBytes) };
+        var all = new DocumentQuery(collection, [], new([]), null)
+        {
+            At = at,
+            ReadsExactVersions = at is not null, // a restore may begin between two restore points
+            Limits = new(rows, rows, MaxBytes, MaxBytes),
+        };
         return new(reader.List(all, CancellationToken.None).Result is QueryResult.Page found ? found.Items : []);
     }
 

@@ -26,7 +26,7 @@ internal static class QueryHints
 
     public static string? Of(QueryRequest list, QueryResult.Page page, DocumentReader reader, HttpContext context)
     {
-        var ofStop = page.Stop is { } stop ? StopHints.Of(EffectOfStop(list, page), stop, list.Query, reader) : OfCutPage(list, page);
+        var ofStop = StopHints.OfPart(page.Stop, list.Query, reader);
         var ofMistake = page.Items is [] ? OfEmpty(list, page, AdviseOnParameter, reader, context) : OfItems(list, page, reader);
         return StopHints.Join(ofStop, StopHints.Join(list.Hint, ofMistake));
     }
@@ -55,18 +55,6 @@ internal static class QueryHints
         var meant = Array.Find(ShortParameters, known => Spelling.DiffersByOneSlip(name, known));
         return ForeignParameters.ForList(name) ?? (meant is null ? null : $"Did you mean the parameter '{meant}'?");
     }
-
-    private static string EffectOfStop(QueryRequest list, QueryResult.Page page) =>
-        page.Next is null || page.Items.Count == list.Query.Limits.Documents
-            ? "The count may be too low"
-            : $"More documents may match: continue with 'next'. This page ends after {page.Cost.Rows} documents were read";
-
-    private static string? OfCutPage(QueryRequest list, QueryResult.Page page) =>
-        list.IsNumberedPage && page.Next is not null && page.Items.Count < list.Query.Limits.Documents
-            ? $"This page has only {page.Items.Count} of {list.Query.Limits.Documents} documents, because a page's size is limited. "
-                + "The limit counts whole documents, also with 'fields'. The next offset would skip the rest: "
-                + "continue with 'next' as 'cursor', or use a lower 'limit'."
-            : null;
 
     private static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
     {

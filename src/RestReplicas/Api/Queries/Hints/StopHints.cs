@@ -1,3 +1,4 @@
+using RestReplicas.Api.Errors;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Queries.Hints;
@@ -5,6 +6,19 @@ namespace RestReplicas.Api.Queries.Hints;
 /// <summary>Explains why a query has ended before its answer was whole, and how to get all of it.</summary>
 internal static class StopHints
 {
+    public const string InParts = "To get the answer in parts, send the header Prefer: partial, and follow 'next'.";
+
+    public const string SumsInParts = "To get the answer in parts, send the header Prefer: partial, follow 'next', and add up the parts.";
+
+    /// <summary>Returns the refusal of a query that has stopped.</summary>
+    /// <param name="otherWay">A sentence with another way to the answer; null if there is none.</param>
+    public static Problem Refuse(string effect, QueryStop stop, DocumentQuery query, DocumentReader reader, string? otherWay = null) =>
+        stop == QueryStop.Busy ? Problems.NoTurn() : Problems.NeedsIndex(Join(Of(effect, stop, query, reader), otherWay)!, stop);
+
+    /// <summary>Returns the hint of a part that the client has asked for; null if the query has not stopped.</summary>
+    public static string? OfPart(QueryStop? stop, DocumentQuery query, DocumentReader reader) =>
+        stop is null ? null : Of("This response is a part", stop.Value, query, reader);
+
     /// <param name="effect">What the response lacks, as the beginning of a sentence.</param>
     public static string Of(string effect, QueryStop stop) => effect + stop switch
     {
@@ -13,7 +27,8 @@ internal static class StopHints
             + "Without them, a query runs until its timeout.",
         QueryStop.Disk => ", because writes filled the WAL before the timeout (Storage:MaxWalBytes), or the disk is low.",
         QueryStop.Busy => ", because the query waited for other long queries. Send fewer at a time, or a longer timeout.",
-        _ => ", because the groups need more memory than is free (Reads:GroupBytes, which concurrent aggregations share).",
+        _ => ", because the groups need more memory than is free (Reads:GroupBytes, which concurrent aggregations share). "
+            + "Group by fewer values, or narrow the filters.",
     };
 
     /// <summary>Also names the indexes that would serve the query's filters.</summary>

@@ -1,9 +1,9 @@
 namespace RestReplicas.Api.Queries.Requests;
 
-/// <summary>A page of an aggregation.</summary>
+/// <summary>The result of an aggregation, or a part of it.</summary>
 /// <param name="Items">The groups, in the order of <c>sort</c>, and then of their values.</param>
 /// <param name="Next">
-/// The <c>cursor</c> for the remaining documents; null if none remain. The same groups may come again: add them up.
+/// Null, unless you have asked for parts: then the <c>cursor</c> for the remaining documents, whose groups you add to these.
 /// </param>
 /// <param name="Hint">Why a result may not be the expected one. It is text for people, and may change.</param>
 public sealed record AggregationBody(

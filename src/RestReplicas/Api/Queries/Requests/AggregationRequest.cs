@@ -26,7 +26,7 @@ public sealed partial record AggregationRequest(
     public int? Limit { get; private init; }
 
     /// <summary>Whether the request asks for the top groups, which cannot be computed from a part of the documents.</summary>
-    public bool MustBeWhole => Limit is not null || Order != GroupOrder.ByValues;
+    public bool IsOfTopGroups => Limit is not null || Order != GroupOrder.ByValues;
 
     /// <summary>Parses the parameters. Errors are recorded in <paramref name="query"/>.</summary>
     public static AggregationRequest? Read(QueryStringReader query, string collection, DocumentOptions limits, PointInTime? at)

@@ -1,4 +1,5 @@
 using RestReplicas.Api.Errors;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Configuration.Loading;
 
@@ -32,7 +33,7 @@ public sealed record QueryRequest(
     /// <summary>The members to leave out of each document; null for none.</summary>
     public Omission? Omitted { get; private init; }
 
-    /// <summary>Whether the client finds this page by an offset, even of 0, and so may not follow its cursor.</summary>
+    /// <summary>Whether the client finds this page by an offset, even of 0, and so would miss the rest of a short page.</summary>
     public bool IsNumberedPage { get; private init; }
 
     /// <summary>Whether the query has a condition. <c>"where": {}</c> is none.</summary>
@@ -41,6 +42,9 @@ public sealed record QueryRequest(
     /// <summary>The filters of both forms, each with the parameter that has it.</summary>
     public IEnumerable<(string Parameter, Filter Filter)> AllFilters =>
         Filters.Select(given => (given.Name, given.Filter)).Concat(Where is null ? [] : [(QueryField.Where.Name, Where.Filter)]);
+
+    /// <summary>Whether the client has asked for parts. Otherwise a request that cannot finish gets an error.</summary>
+    public bool AcceptsPart(HttpRequest request) => Query.After is not null || PreferHeader.AcceptsPart(request);
 
     /// <summary>Like <see cref="Read"/>, with the parameters that only a page of documents takes.</summary>
     public static QueryRequest? ReadList(QueryStringReader query, string collection, DocumentOptions options, PointInTime? at)
