@@ -124,7 +124,7 @@ public sealed partial class ReplicaCollection<T>
         var total = new BulkChangeResponse(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
         for (var next = request; next is not null; next = request.After(total.Next))
         {
-            var answer = await send(next).ConfigureAwait(false);
+            var answer = await send(next with { AcceptsPart = true }).ConfigureAwait(false);
             total = total.Add(answer.Read(WireFormat.Default.BulkChangeResponse));
             total.Request = answer.RequestName;
         }

@@ -102,7 +102,7 @@ public sealed partial class ReplicaCollection<T>
         var matches = new List<StoredMatch>();
         for (var next = request; next is not null && matches is [];)
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request, page.Hint);
             matches = [.. page.Items.Select(item => new StoredMatch(item.Id, item.Version, JsonText.Parse(item.Document.Of(answer.Body))))];

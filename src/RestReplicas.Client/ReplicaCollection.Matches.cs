@@ -80,7 +80,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     private PageReader ReaderOf(QueryParts query, long offset, CancellationToken cancelled) =>
-        new(RequestFor(query), query.Omitted, offset, request => SendQuery(request, cancelled), _store.Logger);
+        new(RequestFor(query), query.Omitted, offset, request => SendForPart(request, cancelled), _store.Logger);
 
     /// <summary>Checks a query before it is read. Returns false if it is known to select nothing.</summary>
     private async Task<bool> MayMatch(QueryParts query, CancellationToken cancelled)

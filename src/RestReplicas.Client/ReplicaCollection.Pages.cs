@@ -40,7 +40,7 @@ public sealed partial class ReplicaCollection<T>
         var groups = new List<DocumentGroup>();
         for (var next = request; next is not null;)
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.SummaryPage);
             LogHint(request, page.Hint);
             groups = DocumentGroup.Merge(groups, page.Items);
@@ -55,6 +55,10 @@ public sealed partial class ReplicaCollection<T>
     private RequestQuery Parse(ListQuery query) => WithType(query.Write(Format.Values).ToQuery());
 
     private RequestQuery WithType(RequestQuery query) => query.Where(Format.TypeFilter);
+
+    /// <summary>Sends a request whose response may be a part. The caller follows its <c>next</c>.</summary>
+    private Task<Response> SendForPart(Request request, CancellationToken cancelled) =>
+        SendQuery(request with { AcceptsPart = true }, cancelled);
 
     /// <summary>Sends a request for many documents, with its query in the body if a URL cannot have it.</summary>
     private async Task<Response> SendQuery(Request request, CancellationToken cancelled)
@@ -81,7 +85,7 @@ public sealed partial class ReplicaCollection<T>
     {
         for (var next = request; next is not null;)
         {
-            var sending = SendQuery(next, cancelled);
+            var sending = SendForPart(next, cancelled);
             var answer = id is null ? await sending.ConfigureAwait(false) : await sending.UnlessIdIsRefused().ConfigureAwait(false);
             if (answer is null)
             {

@@ -95,7 +95,7 @@ public sealed partial class ReplicaCollection<T>
         request = request with { Query = request.Query.Prepend(QueryParameter.Of("limit", 1)) };
         for (var next = request; next is not null;)
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             if (page.Items is [var found, ..])
             {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -56,6 +57,18 @@ public sealed partial class ReplicaCollection<T>
         DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
         Preview(query, Period(time, until), cancellationToken);
 
+    /// <summary>Returns all documents that <see cref="UndoAsync"/> would skip, with the reasons. Changes nothing.</summary>
+    /// <inheritdoc cref="UndoAsync"/>
+    public IAsyncEnumerable<SkippedDocument> PreviewSkippedAsync(
+        string request, ListQuery query = default, CancellationToken cancellationToken = default) =>
+        ListSkipped(PreviewRequest(query, Named(request)), cancellationToken);
+
+    /// <summary>Returns all documents that <see cref="RestoreAsync"/> would skip, with the reasons. Changes nothing.</summary>
+    /// <inheritdoc cref="PreviewRestoreAsync"/>
+    public IAsyncEnumerable<SkippedDocument> PreviewSkippedAsync(
+        DateTimeOffset time, ListQuery query = default, DateTimeOffset? until = null, CancellationToken cancellationToken = default) =>
+        ListSkipped(PreviewRequest(query, Period(time, until)), cancellationToken);
+
     private static QueryParameter?[] Named(string request) => string.IsNullOrEmpty(request)
         ? throw new ArgumentException("The request has no name: it has changed nothing, or the cluster is below level 8.", nameof(request))
         : [QueryParameter.Of(".request", request)];
@@ -66,10 +79,27 @@ public sealed partial class ReplicaCollection<T>
         until is { } end ? QueryParameter.OfTime(".until", WireFormat.Write(end)) : null,
     ];
 
-    private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled)
+    private IAsyncEnumerable<Document<T>> Preview(ListQuery query, QueryParameter?[] scope, CancellationToken cancelled) =>
+        List(PreviewRequest(query, scope), id: null, cancelled);
+
+    private Request PreviewRequest(ListQuery query, QueryParameter?[] scope) =>
+        RestoreRequest(query, [.. scope, QueryParameter.Of(ReservedParameters.Preview, "true")]) with { IsPlain = true };
+
+    private async IAsyncEnumerable<SkippedDocument> ListSkipped(Request preview, [EnumeratorCancellation] CancellationToken cancelled)
     {
-        var request = RestoreRequest(query, [.. scope, QueryParameter.Of(ReservedParameters.Preview, "true")]);
-        return List(request with { IsPlain = true }, id: null, cancelled);
+        for (var next = preview; next is not null;)
+        {
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
+            var page = answer.Read(WireFormat.Default.RestoreResponse);
+            var skipped = page.SkippedDocuments
+                ?? throw new ReplicaStoreException("The leader lists no skipped documents. Upgrade all nodes.", WriteOutcome.NotApplied);
+            foreach (var document in skipped)
+            {
+                yield return document;
+            }
+
+            next = preview.After(page.Next);
+        }
     }
 
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
@@ -78,7 +108,7 @@ public sealed partial class ReplicaCollection<T>
         var result = new RestoreResult(Restored: 0, Changed: 0);
         for (var next = first; next is not null;)
         {
-            var answer = await SendQuery(next, cancelled).ConfigureAwait(false);
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var step = answer.Read(WireFormat.Default.RestoreResponse);
             result = result.Add(step) with { Request = answer.RequestName };
             next = first.After(step.Next);

@@ -7,10 +7,16 @@ namespace RestReplicas.Client;
 /// <param name="Changed">The former name of <see cref="Skipped"/>, with the same number.</param>
 public sealed record RestoreResult(long Restored, long Changed)
 {
-    private const int MaxConflicting = 100;
+    private const int MaxNamed = 100;
 
-    /// <summary>The number of documents that stay as they are: they exist with other content, or their expiry time has passed.</summary>
+    /// <summary>The number of documents that stay as they are, although they may differ from their earlier content.</summary>
     public long Skipped => Changed;
+
+    /// <summary>The first 100 skipped documents. <c>PreviewSkippedAsync</c> lists all.</summary>
+    public IReadOnlyList<SkippedDocument> SkippedDocuments { get; init; } = [];
+
+    /// <summary>Whether the time lies between two restore points, so that documents that existed only there may be missing.</summary>
+    public bool MayBeIncomplete { get; init; }
 
     /// <summary>The number of documents that are still missing or unchanged, because they would break a unique index.</summary>
     public long Conflicts { get; init; }
@@ -24,7 +30,7 @@ public sealed record RestoreResult(long Restored, long Changed)
     /// <inheritdoc cref="PatchResult.Request"/>
     public string? Request { get; init; }
 
-    /// <summary>Compares the three outcomes. <see cref="Conflicting"/> and <see cref="Invalid"/> only describe them further.</summary>
+    /// <summary>Compares the three outcomes. The other properties only describe them further.</summary>
     /// <param name="other">Another result.</param>
     public bool Equals(RestoreResult? other) =>
         other is not null && (Restored, Changed, Conflicts) == (other.Restored, other.Changed, other.Conflicts);
@@ -35,11 +41,18 @@ public sealed record RestoreResult(long Restored, long Changed)
     /// <summary>Returns the result after one more request of the same restore.</summary>
     internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + (step.Skipped ?? step.Changed))
     {
+        SkippedDocuments = [.. SkippedDocuments.Concat(step.SkippedDocuments ?? []).Take(MaxNamed)],
+        MayBeIncomplete = MayBeIncomplete || step.MayBeIncomplete,
         Conflicts = Conflicts + step.Conflicts,
-        Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxConflicting)],
+        Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxNamed)],
         Invalid = Invalid + step.Invalid,
     };
 }
+
+/// <summary>A document that a restore leaves as it is.</summary>
+/// <param name="Id">The document's id.</param>
+/// <param name="Reason">A sentence for people. Its wording may change.</param>
+public sealed record SkippedDocument(string Id, string Reason);
 
 /// <summary>A document that was not restored, because it would break a unique index.</summary>
 /// <param name="Id">The document's id.</param>

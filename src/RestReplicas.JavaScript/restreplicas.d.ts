@@ -256,7 +256,7 @@ export interface Page<T> {
   next: string | null;
   /** With the option count: the number of matching documents on all pages. */
   count?: number;
-  /** False if there may be more than `count`, because the node has stopped counting. Never false with offset. */
+  /** With the option count: always true. If a node cannot count all matches in time, the call fails. */
   countIsExact?: boolean;
   /** Why the page may be empty or in an unexpected order. */
   hint?: string;
@@ -299,8 +299,12 @@ export interface Undo extends NamedRequest {
 
 export interface RestoreResult extends NamedRequest {
   restored: number;
-  /** The number of documents that were left as they are: they exist with other content, or their expiry time has passed. */
+  /** The number of documents that were left as they are, although they may differ from their earlier content. */
   skipped?: number;
+  /** The first 100 skipped documents; a preview lists all. Missing if there are none. */
+  skippedDocuments?: SkippedDocument[];
+  /** True if the time lies between two restore points, so that documents that existed only there may be missing. */
+  mayBeIncomplete?: boolean;
   /** The former name of `skipped`, with the same number. */
   changed: number;
   /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
@@ -311,7 +315,13 @@ export interface RestoreResult extends NamedRequest {
   invalid?: number;
 }
 
-export interface RestorePreview<T> extends Page<T>, Pick<RestoreResult, 'conflicts' | 'conflicting' | 'invalid'> {}
+export interface RestorePreview<T> extends Page<T>, Omit<RestoreResult, 'restored' | 'changed' | 'request'> {}
+
+export interface SkippedDocument {
+  id: string;
+  /** A sentence for people. Its wording may change. */
+  reason: string;
+}
 
 export interface Conflict {
   id: string;
@@ -444,9 +454,10 @@ export type ProblemType =
   | 'acks-incomplete' | 'damaged-state' | 'foreign-host' | 'foreign-page' | 'history-gone' | 'idempotency-mismatch'
   | 'internal-error' | 'invalid-batch' | 'invalid-document' | 'invalid-patch' | 'invalid-request' | 'invalid-schema'
   | 'key-refused' | 'key-required' | 'method-not-allowed' | 'moving' | 'needs-index' | 'no-leader' | 'no-quorum'
-  | 'not-acceptable' | 'not-found' | 'not-ready' | 'not-unique' | 'outcome-unknown' | 'overloaded' | 'patch-conflict'
-  | 'patch-unprocessable' | 'precondition-failed' | 'read-only' | 'refused' | 'schema-violation' | 'storage-full'
-  | 'too-large' | 'too-many-values' | 'too-stale' | 'unsupported-media-type' | 'write-lost';
+  | 'no-restore-point' | 'not-acceptable' | 'not-found' | 'not-ready' | 'not-unique' | 'outcome-unknown' | 'overloaded'
+  | 'patch-conflict' | 'patch-unprocessable' | 'precondition-failed' | 'read-only' | 'refused' | 'schema-violation'
+  | 'storage-full' | 'too-large' | 'too-many-values' | 'too-stale' | 'unfinished' | 'unsupported-media-type'
+  | 'write-lost';
 
 /** Whether a node has refused a call with one of these problems: `if (!isProblem(error, 'not-unique')) throw error`. */
 export function isProblem<P extends ProblemType>(
@@ -552,7 +563,7 @@ export interface ReplicaCollection<T> {
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore<Q extends object>(at: string | Date | NamedRequest, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
-   * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'changed' counts those that differ.
+   * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'skipped' counts those that differ.
    * @param query filters that select documents by their content at that time; by default all
    */
   restore<Q extends object>(at: string | Date | NamedRequest, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;

@@ -72,7 +72,15 @@ internal sealed record ListItem(
 /// <param name="Next">The cursor of the next page or step; null after the last.</param>
 /// <param name="Skipped">Null from nodes of earlier releases, which call it <paramref name="Changed"/>.</param>
 internal sealed record RestoreResponse(
-    long Restored, long? Skipped, long Changed, long Conflicts, IReadOnlyList<RestoreConflict>? Conflicting, long Invalid, string? Next);
+    long Restored,
+    long? Skipped,
+    long Changed,
+    IReadOnlyList<SkippedDocument>? SkippedDocuments,
+    long Conflicts,
+    IReadOnlyList<RestoreConflict>? Conflicting,
+    long Invalid,
+    bool MayBeIncomplete,
+    string? Next);
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
 internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next, string? Hint = null);

@@ -61,8 +61,11 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>Whether the request continues a query that has just needed more time, so that its first attempt is long.</summary>
     public bool BeginsLong { get; init; }
 
-    /// <summary>Whether the response to a list must have the number of all matches.</summary>
+    /// <summary>Whether a list that <see cref="AcceptsPart"/> also needs the number of all matches.</summary>
     public bool WantsCount { get; init; }
+
+    /// <summary>Whether the caller follows <c>next</c>, so that a node may respond with a part if it cannot finish.</summary>
+    public bool AcceptsPart { get; init; }
 
     /// <summary>Whether the program has written a timeout into its query string.</summary>
     public bool HasOwnTimeout => Has("timeout");
@@ -99,9 +102,9 @@ internal sealed record Request(HttpMethod Method, string Path)
             message.Headers.TryAddWithoutValidation(ApiKeyHeader, apiKey);
         }
 
-        if (WantsCount)
+        if (AcceptsPart)
         {
-            message.Headers.TryAddWithoutValidation("Prefer", "count=exact");
+            message.Headers.TryAddWithoutValidation("Prefer", WantsCount ? "count=exact, partial" : "partial");
         }
 
         if (IsWrite || !Body.IsEmpty)

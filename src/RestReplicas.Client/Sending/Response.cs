@@ -23,6 +23,7 @@ internal sealed class Response
         Status = response.StatusCode;
         Position = Header(response, "Replica-Position");
         Cluster = Header(response, ClusterHeader);
+        RestorePoint = Header(response, "Replica-At");
         RequestName = Header(response, "Replica-Request");
         Location = response.Headers.Location;
         RetryAfter = RetryAfterOf(response);
@@ -51,6 +52,9 @@ internal sealed class Response
 
     /// <summary>The cluster of <see cref="Position"/>, if a load balancer has several clusters behind it.</summary>
     public string? Cluster { get; }
+
+    /// <summary>The position of the earlier state that was read.</summary>
+    public string? RestorePoint { get; }
 
     /// <summary>The name by which a change of many documents is undone.</summary>
     public string? RequestName { get; }

@@ -17,6 +17,7 @@ internal sealed class SubscriptionSource(ReplicaStore store, string collection, 
         {
             Query = lastId is null ? RequestQuery.Empty : new RequestQuery(QueryParameter.Of(".id[gt]", $"\"{lastId}\"")),
             Consistency = ReadConsistency.Linearizable, // the state must include every change that was handled
+            AcceptsPart = true,
         };
         var answer = await store.Send(request, cancelled).ConfigureAwait(false);
         var position = answer.Position

@@ -29,6 +29,9 @@ internal sealed class StateReader(
     /// <summary>The number of documents at the beginning.</summary>
     public long Expected { get; private set; }
 
+    /// <summary>The position of the restore point that is read; null for the present.</summary>
+    public string? RestorePoint { get; private set; }
+
     /// <returns>The position of the state.</returns>
     public async Task<string> ReadAll()
     {
@@ -100,7 +103,12 @@ internal sealed class StateReader(
     /// <summary>Returns the number of documents in each collection.</summary>
     public async Task<SortedDictionary<string, long>> CountDocuments()
     {
-        using var json = await Get("/v1", at);
+        // A part has all collections, and lacks only some of their counts.
+        var consistency = at is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(at);
+        var request = new Request(HttpMethod.Get, "/v1") { Consistency = consistency, AcceptsPart = true };
+        var answer = await store.Send(request, CancellationToken.None);
+        RestorePoint = answer.RestorePoint;
+        using var json = JsonDocument.Parse(answer.Body);
         var counts = json.RootElement.GetProperty("collections").EnumerateArray().ToDictionary(NameOf, CountOf);
         return new(counts.Where(count => collection is null || count.Key == collection).ToDictionary(), StringComparer.Ordinal);
 
@@ -108,13 +116,6 @@ internal sealed class StateReader(
 
         static long CountOf(JsonElement item) =>
             item.GetProperty("count") is { ValueKind: JsonValueKind.Number } count ? count.GetInt64() : 0;
-    }
-
-    private async Task<JsonDocument> Get(string path, string? restorePoint = null)
-    {
-        var consistency = restorePoint is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(restorePoint);
-        var answer = await store.Send(new Request(HttpMethod.Get, path) { Consistency = consistency }, CancellationToken.None);
-        return JsonDocument.Parse(answer.Body);
     }
 
     /// <returns>The cursor of the next page; null after the last.</returns>
@@ -140,7 +141,7 @@ internal sealed class StateReader(
     {
         var consistency = at is null ? ReadConsistency.Session : ReadConsistency.AsOf(at);
         var first = new Request(HttpMethod.Get, $"/v1/{name}") { Query = $"limit={PageSize}", Consistency = consistency };
-        return await store.Send((first.After(cursor) ?? first) with { IsQuery = true }, CancellationToken.None);
+        return await store.Send((first.After(cursor) ?? first) with { IsQuery = true, AcceptsPart = true }, CancellationToken.None);
     }
 
     private async Task<Response> Find(string name, byte[] query)
@@ -148,7 +149,7 @@ internal sealed class StateReader(
         try
         {
             var request = new Request(HttpMethod.Post, $"/v1/{name}/_find") { Body = query, Consistency = ReadConsistency.Session };
-            return await store.Send(request with { IsQuery = true }, CancellationToken.None);
+            return await store.Send(request with { IsQuery = true, AcceptsPart = true }, CancellationToken.None);
         }
         catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.MethodNotAllowed)
         {

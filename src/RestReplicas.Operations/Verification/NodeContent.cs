@@ -55,7 +55,10 @@ internal static class NodeContent
         var content = new Dictionary<string, StoredDocument>();
         for (var cursor = ""; cursor is not null;)
         {
-            var body = await node.Http.GetByteArrayAsync($"v1/{collection}?limit=1000&timeout={PageTimeout}{cursor}");
+            using var request = new HttpRequestMessage(HttpMethod.Get, $"v1/{collection}?limit=1000&timeout={PageTimeout}{cursor}");
+            request.Headers.Add("Prefer", "partial");
+            using var response = await node.Http.SendAsync(request);
+            var body = await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync();
             var page = JsonSerializer.Deserialize(body, WireFormat.Default.ListPage)!;
             foreach (var item in page.Items)
             {

@@ -105,6 +105,8 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
     {
         var counters = _store.Collection<Counter>("dotnet-past");
         await _store.CreateBatch().Put(counters, "a", new("one", 1)).Put(counters, "b", new("one", 2)).Put(counters, "c", new("two", 3)).ExecuteAsync(cancellationToken: Cancelled);
+        await _store.CreateBatch().Put(counters, "d", new("two", 5)).ExecuteAsync(cancellationToken: Cancelled);
+        await _store.CreateBatch().Delete(counters, "d").ExecuteAsync(cancellationToken: Cancelled);
         var before = (await _store.CreateRestorePoint()).ToLocalTime();
         await _store.CreateBatch().Delete(counters, "a").Delete(counters, "b").Delete(counters, "c").ExecuteAsync(cancellationToken: Cancelled);
         await counters.PutAsync("b", new("later", 4), cancellationToken: Cancelled);
@@ -115,7 +117,12 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
         Assert.Equal(["b", "a"], await counters.ListAsync("owner=one&sort=-count&limit=1", then, Cancelled).Select(counter => counter.Id).ToListAsync(Cancelled));
         Assert.Equal(["a"], await counters.PreviewRestoreAsync(before, $"owner={"one"}", cancellationToken: Cancelled).Select(counter => counter.Id).ToListAsync(Cancelled));
 
-        Assert.Equal(new(Restored: 1, Changed: 1), await counters.RestoreAsync(before, $"owner={"one"}", cancellationToken: Cancelled));
+        var skipped = await counters.PreviewSkippedAsync(before, cancellationToken: Cancelled).SingleAsync(Cancelled);
+        Assert.Equal("b", skipped.Id);
+
+        var result = await counters.RestoreAsync(before, $"owner={"one"}", cancellationToken: Cancelled);
+        Assert.Equal((1, 1), (result.Restored, result.Skipped));
+        Assert.Equal([skipped], result.SkippedDocuments);
         Assert.Equal(new("later", 4), (await counters.GetAsync("b", cancellationToken: Cancelled))!.Value);
         var versions = await counters.VersionsAsync("a", Cancelled).ToListAsync(Cancelled);
         Assert.Equal(["a now", "a before"], versions.Select(version => $"{version.Id} {(version.Until is null ? "now" : "before")}"));

@@ -19,7 +19,7 @@ const LONG_NODE_SHARE = 0.95;
  */
 export function needsMoreTime(request, reply) {
   if (reply.ok) {
-    const isCounted = request.isQuery && request.headers?.prefer === 'count=exact' && !reply.isHtml;
+    const isCounted = request.isQuery && request.headers?.prefer?.includes('count=exact') && !reply.isHtml;
     return isCounted && choosesTimeout(request) && reply.json().countIsExact === false;
   }
 

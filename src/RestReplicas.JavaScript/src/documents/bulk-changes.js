@@ -4,7 +4,7 @@ import { createName, nameText } from '../arguments/names.js';
 import { changeQuery, replaceParameter, valueOf, withParameters } from '../arguments/query.js';
 import { isRecord } from '../arguments/values.js';
 import { ReplicaStoreError } from '../shared/errors.js';
-import { PAGE_WORK } from './pages.js';
+import { inParts, PAGE_WORK } from './pages.js';
 import { documentOfItem, readDocument } from './reading.js';
 import { urlRoute } from './routes.js';
 import { restoreTarget, withRequest } from './undo.js';
@@ -14,7 +14,7 @@ import { restoreTarget, withRequest } from './undo.js';
 /** @import { Options, Parameter, QueryRoute } from '../types.js' */
 
 /** As many as a node names in one response. */
-const MAX_CONFLICTING = 100;
+const MAX_NAMED = 100;
 
 /** A node would take filters with these names for parameters, and change more documents. */
 const SELECTION_PARAMETERS = ['timeout', 'acks', 'all'];
@@ -133,7 +133,7 @@ export async function changeSelection(connection, route, parameters, options) {
   for (;;) {
     let reply;
     try {
-      reply = await connection.send(route.request(query, keyed));
+      reply = await connection.send(inParts(route.request(query, keyed)));
     } catch (error) {
       throw progress.explain(error, keyed.idempotencyKey);
     }
@@ -186,7 +186,7 @@ export async function deleteUndoably(connection, collectionPath, id, { ifVersion
  */
 export async function previewRestore(connection, route, parameters, options) {
   const request = route.request([...parameters, ['preview', 'true']], options);
-  const page = await connection.read({ ...request, readsFromLeader: true, wait: PAGE_WORK });
+  const page = await connection.read({ ...request, readsFromLeader: true, wait: PAGE_WORK, isQuery: true });
   return { ...page, items: page.items.map(documentOfItem) };
 }
 
@@ -196,6 +196,11 @@ class SelectionProgress {
 
   /** @type {api.Conflict[]} */
   conflicting = [];
+
+  /** @type {api.SkippedDocument[]} */
+  skippedDocuments = [];
+
+  mayBeIncomplete = false;
 
   /** @type {api.Undo} */
   undo = {};
@@ -213,7 +218,9 @@ class SelectionProgress {
       this.counts[name] += counts[name] ?? 0;
     }
 
-    this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_CONFLICTING);
+    this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_NAMED);
+    this.skippedDocuments = [...this.skippedDocuments, ...step.skippedDocuments ?? []].slice(0, MAX_NAMED);
+    this.mayBeIncomplete ||= step.mayBeIncomplete === true;
     if (at !== undefined) {
       this.undo.at ??= at;
     }
@@ -238,6 +245,8 @@ class SelectionProgress {
       restored,
       skipped,
       changed: skipped,
+      ...this.skippedDocuments.length > 0 && { skippedDocuments: this.skippedDocuments },
+      ...this.mayBeIncomplete && { mayBeIncomplete: true },
       ...conflicts > 0 && { conflicts, conflicting: this.conflicting },
       ...invalid > 0 && { invalid },
     };

@@ -1,7 +1,6 @@
 import { replaceParameter, valueOf } from '../arguments/query.js';
-import { ReplicaStoreError } from '../shared/errors.js';
 import { Deadline } from '../shared/waiting.js';
-import { MAX_PAGE_SIZE, pageRequest } from './pages.js';
+import { inParts, MAX_PAGE_SIZE, pageRequest, requireExactCount } from './pages.js';
 import { documentOfItem } from './reading.js';
 
 /** @import * as api from '../../restreplicas.js' */
@@ -44,7 +43,7 @@ export async function readNumberedPage(connection, route, parameters, options) {
       ? withLimit(withOnlyIds(parameters), Math.min(toSkip, MAX_PAGE_SIZE))
       : withLimit(parameters, size - items.length);
     const request = pageRequest(route, [...query, start], { ...options, count, timeout: deadline.left });
-    const part = await connection.read(request);
+    const part = await connection.read(inParts(request));
     if (toSkip > 0) {
       toSkip -= part.items.length;
     } else {
@@ -55,11 +54,7 @@ export async function readNumberedPage(connection, route, parameters, options) {
   }
 
   const first = await readFrom(['.offset', String(nodeOffset)], options.count);
-  if (first.countIsExact === false) {
-    const advice = first.hint ?? 'Create an index for the filter, or raise timeout.';
-    const message = `The node has stopped before it counted all matches of ${route.path}. ${advice}`;
-    throw new ReplicaStoreError(message, { statusCode: 422, problem: 'needs-index' });
-  }
+  requireExactCount(first, route);
 
   let { next } = first;
   while (next && items.length < size) {

@@ -1,6 +1,6 @@
 import { withQuery } from '../arguments/query.js';
 import { readEvents, readPosition } from '../documents/feed.js';
-import { PAGE_WORK } from '../documents/pages.js';
+import { inParts, PAGE_WORK } from '../documents/pages.js';
 import { logIndexOf } from './progress.js';
 
 /** @import { Connection } from '../cluster/connection.js' */
@@ -42,7 +42,7 @@ export class SubscriptionSource {
 
     // The state must include every change that was handled.
     const options = { signal: this.#signal, consistency: 'linearizable' };
-    const reply = await this.#connection.send({ method: 'GET', path, options, wait: PAGE_WORK });
+    const reply = await this.#connection.send(inParts({ method: 'GET', path, options, wait: PAGE_WORK }));
     if (reply.position === undefined) {
       throw new Error(`The response to GET ${this.#path} lacks the header Replica-Position. Let the proxy pass it on.`);
     }

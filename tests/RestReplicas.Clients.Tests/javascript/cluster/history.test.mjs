@@ -35,8 +35,8 @@ test('A deleted document is read at an earlier time, is restored once, and then 
   const before = await createRestorePoint(store);
   await store.batch().delete(bookings, 'a').delete(bookings, 'b').execute();
   same([await bookings.get('a'), (await bookings.get('a', { '.at': before }))?.value], [null, { n: 1 }]);
-  same(await bookings.restore(before, { n: 1 }), { restored: 1, skipped: 0, changed: 0 });
-  same(await bookings.restore(before, 'n=1'), { restored: 0, skipped: 0, changed: 0 });
+  const results = [await bookings.restore(before, { n: 1 }), await bookings.restore(before, 'n=1')];
+  same(results.map(({ restored, skipped }) => [restored, skipped]), [[1, 0], [0, 0]]);
   const versions = await toArray(bookings.versions('a'));
   same(versions.map(({ value, until }) => [value, until === null]), [[{ n: 1 }, true], [{ n: 1 }, false]]);
 });

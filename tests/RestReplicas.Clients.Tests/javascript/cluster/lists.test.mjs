@@ -25,8 +25,10 @@ test('page and list pass the hint about a misspelled field to onHint', async () 
 test('get passes the hint about a version in .at to onHint', async () => {
   /** @type {string[]} */
   const hints = [];
-  const bookings = await tenBookings(connect({ onHint: hints.push.bind(hints) }));
-  const { version } = await bookings.put('new', {});
+  const store = connect({ onHint: hints.push.bind(hints) });
+  const bookings = await tenBookings(store);
+  await store.batch().put(bookings, 'new', {}).execute(); // the state before a batch is always a restore point
+  const version = (await bookings.get('new'))?.version;
   same(await bookings.get('new', { '.at': version }), null);
   same(hints.map(hint => hint.includes('_versions')), [true]);
 });

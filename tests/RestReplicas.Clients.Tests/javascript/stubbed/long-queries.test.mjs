@@ -74,9 +74,9 @@ test('A node that is behind the session gets no long attempt', async () => {
   same([sent[2].target, sent[2].timeout], ['?minPosition=1.9', 16_000]);
 });
 
-test('An inexact count gets a long attempt, and then fails only a numbered page', async () => {
+test('An inexact count gets a long attempt, and then fails', async () => {
   const { books, sent } = stubbed(() => page({ count: 7, countIsExact: false }), UNPROBED);
-  same((await books.page({}, { count: true })).countIsExact, false);
+  same((await refused(books.page({}, { count: true }))).problem, 'needs-index');
   same((await refused(books.page({}, { count: true, offset: 0 }))).problem, 'needs-index');
   same(timeoutsOf(sent), [16_000, 57_000, 16_000, 57_000]);
 });

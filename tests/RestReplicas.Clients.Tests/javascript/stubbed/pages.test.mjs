@@ -136,3 +136,21 @@ test('A change has the position before its batch, unless it is the last change o
 
   same(changes, ['a 1.1', 'b 1.2', 'c 1.2', 'd 1.3', 'e 1.4', 'f 1.5']);
 });
+
+test('restore names the skipped documents of all steps, and says if documents may be missing', async () => {
+  const skippedDocuments = ['a', 'b'].map(id => ({ id, reason: 'Why.' }));
+  const { books } = stubbed(inTurn(
+    json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[0]], mayBeIncomplete: true, next: 'c1' }),
+    json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[1]], next: null })));
+  same(await books.restore('2026'), { restored: 0, skipped: 2, changed: 2, skippedDocuments, mayBeIncomplete: true });
+});
+
+test('Only the calls that follow next ask for parts', async () => {
+  const { books, sent } = stubbed(() => json(200, { items: [], deleted: 0, next: null }));
+  await toArray(books.list());
+  await books.summarize({}, { sum: 'p' });
+  await books.deleteWhere({ n: 1 });
+  await books.page({ limit: 2 }, { count: true });
+  await books.page();
+  same(sent.map(({ headers }) => headers.prefer), ['partial', 'partial', 'partial', 'count=exact, partial', undefined]);
+});
