@@ -29,9 +29,10 @@ public sealed class DashboardHistoryTests(ServedCluster served) : DashboardTest(
             Assert.Equal(sums, await Curl(node, "GET", $"bookings/_summary?{Sums}&{then}"));
         }
 
-        Assert.Equal(
-            """{"restored":154,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            await Curl(follower, "POST", $"bookings/_restore?{then}"));
+        Assert.StartsWith(
+            """{"restored":154,"skipped":1,"skippedDocuments":[{"id":"b000",""",
+            await Curl(follower, "POST", $"bookings/_restore?{then}"),
+            StringComparison.Ordinal);
         Assert.EndsWith("\"count\":403,\"countIsExact\":true}", await Curl(leader, "GET", "bookings?limit=1"), StringComparison.Ordinal);
 
         // The same mistake again. Somebody in Tokyo looks at it.
@@ -88,6 +89,24 @@ public sealed class DashboardHistoryTests(ServedCluster served) : DashboardTest(
             await Curl(leader, "DELETE", "rates/1");
             await Page.ReloadAsync();
         }
+    }
+
+    [Fact]
+    public async Task A_content_that_a_busy_cluster_has_not_kept_is_not_replaced_by_an_earlier_one()
+    {
+        await Store("balances", [("ann", """{"sum":0}""")]);
+        var stored = await TimeOf(() => Send("DELETE", "balances?sum=0"), "balances/ann");
+        var refusal = $$"""{"type":"no-restore-point","status":422,"detail":"Not stored.","before":"{{stored:yyyy-MM-ddTHH:mm:ss.fffZ}}"}""";
+        await Page.RouteAsync(
+            "**/v1/balances/ann?*at=2020*",
+            route => route.FulfillAsync(new() { Status = 422, ContentType = "application/problem+json", Body = refusal }));
+
+        await Open("data/balances/ann?.at=2020-01-01T00:00:00.000Z");
+
+        await Expect(Page.GetByText("The content at that time is not stored.")).ToBeVisibleAsync();
+        await Browser.SaveScreenshot(Page, "not-stored");
+        await Link("Show the last stored state before it").ClickAsync();
+        await Expect(Json).ToContainTextAsync("sum");
     }
 
     private static string Put(string id, int month, string guest) =>

@@ -1,7 +1,7 @@
 // @ts-check
 // Asks a node how many stored documents would not fit a schema.
 
-import { call, JSON_BODY, LIST_TIMES, pathTo, QUERY_TIMEOUT } from '../data/api.js';
+import { call, IN_PARTS, JSON_BODY, LIST_TIMES, pathTo, QUERY_TIMEOUT } from '../data/api.js';
 import { linkInNewTab } from '../data/parts.js';
 import { count, documents } from '../data/formatting.js';
 import { placeOf } from '../documents/mistakes.js';
@@ -27,7 +27,7 @@ const MAX_EXAMPLES = 8;
  * @param {(misfits: Misfits) => void} showProgress
  */
 export async function findMisfits(collection, schema, signal, showProgress) {
-  const options = { method: 'POST', headers: JSON_BODY, signal, ...LIST_TIMES };
+  const options = { method: 'POST', headers: { ...JSON_BODY, ...IN_PARTS }, signal, ...LIST_TIMES };
   /** @type {Misfits} */
   const misfits = { checked: 0, number: 0, examples: [] };
   /** @type {string | null} */

@@ -26,6 +26,7 @@ import { parse } from './json.js';
  * @property {string} detail
  * @property {string} [type]
  * @property {string} [parameter]
+ * @property {string} [before] the restore point before a state that is not stored
  * @property {string} [index] the unique index that refuses a document
  * @property {string} [holder] the document that has the unique value
  * @property {string[]} [ids] stored documents that break a new unique index
@@ -40,7 +41,10 @@ export const MAX_PAGES = 10;
 
 export const JSON_BODY = { 'Content-Type': 'application/json' };
 
-/** How long a node may work on a query, in milliseconds. Without a timeout, it responds in part within a second. */
+/** Lets a node respond with a part if it cannot finish. The caller follows `next`. */
+export const IN_PARTS = { Prefer: 'partial' };
+
+/** How long a node may work on a query, in milliseconds. */
 export const QUERY_TIMEOUT = 10_000;
 
 /** A node that is silent for longer than a query may take is frozen, and another one is asked. In milliseconds. */
@@ -119,7 +123,8 @@ export function callWithQuery(path, query, options) {
   const action = options.method === 'DELETE' ? '_delete' : '_find';
   const route = path.includes('/_') ? path : `${path}/${action}`;
   const target = query.has('timeout') ? `${route}?timeout=${Number(query.get('timeout'))}` : route;
-  return call(target, { ...options, method: 'POST', headers: JSON_BODY, body: bodyOf(query) });
+  const headers = { ...options.headers, ...JSON_BODY };
+  return call(target, { ...options, method: 'POST', headers, body: bodyOf(query) });
 }
 
 /** @param {URLSearchParams} query */
@@ -212,7 +217,7 @@ export class PageReader {
     this.#path = path;
     this.#query = new URLSearchParams(query);
     this.#query.set('timeout', String(QUERY_TIMEOUT));
-    this.#options = { ...options, ...LIST_TIMES };
+    this.#options = { headers: IN_PARTS, ...options, ...LIST_TIMES };
     this.#parse = parsePage;
     this.next = query.get('cursor');
   }
@@ -263,7 +268,7 @@ export class PageReader {
  */
 export async function countDocuments(collection, selection, signal) {
   if (!selection.size) { // nodes maintain this number
-    const options = { signal, headers: { Prefer: 'count=exact' } };
+    const options = { signal, headers: { Prefer: 'count=exact, partial' } };
     const { count, countIsExact } = await new PageReader(pathTo(collection), selection, options).read(1);
     return { number: count, isExact: countIsExact, rows: 0 };
   }

@@ -76,12 +76,30 @@ class DocumentView {
       await loadMembers(this.#page).catch(asRefusal); // without other documents, the id stays the title
     }
 
-    await attempt(this.#body, () => this.#load());
+    await attempt(this.#body, () => this.#load().catch(error => this.#offerEarlierState(error)));
     while (moment === undefined && !signal.aborted) {
       await pause(POLL, signal);
       await whenVisible();
       await this.#poll();
     }
+  }
+
+  /**
+   * Throws the error again, unless it says that the document's content at that time is not stored.
+   * @param {unknown} error
+   */
+  async #offerEarlierState(error) {
+    const { before } = asRefusal(error).problem;
+    if (before === undefined) {
+      throw error;
+    }
+
+    const href = linkTo([this.#page.collection, this.#page.id], momentQuery({ moment: before }));
+    replace(this.#body, notice(
+      'The content at that time is not stored.',
+      'The cluster was busy then, and has not kept every version.',
+      make('a', { class: 'button', href }, 'Show the last stored state before it')));
+    await this.#timeline.update(undefined);
   }
 
   async #poll() {

@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes or restores all documents that filters select.
 
-import { asRefusal, callWithQuery, pathTo } from '../data/api.js';
+import { asRefusal, callWithQuery, IN_PARTS, pathTo } from '../data/api.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
 import { count, documents } from '../data/formatting.js';
@@ -50,7 +50,7 @@ export async function changeAll(kind, collection, selection, show) {
     let next;
     do {
       show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
-      const response = await callWithQuery(pathTo(collection, ...route), query, { method });
+      const response = await callWithQuery(pathTo(collection, ...route), query, { method, headers: IN_PARTS });
       const answer = await response.json();
       const { before, until, request } = periodOf(response);
       result.request = request;
