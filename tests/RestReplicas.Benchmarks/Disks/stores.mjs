@@ -51,7 +51,7 @@ export function ourStore(nodes) {
   async function scan(node) {
     const url = new URL('/v1/orders?name=nobody&timeout=60000', node);
     for (let next = ''; next !== null; url.searchParams.set('cursor', next)) {
-      const response = await fetch(url);
+      const response = await fetch(url, { headers: { prefer: 'partial' } });
       if (!response.ok) {
         throw new Error(await response.text());
       }
