@@ -96,7 +96,7 @@ public sealed class DashboardHistoryTests(ServedCluster served) : DashboardTest(
     {
         await Store("balances", [("ann", """{"sum":0}""")]);
         var stored = await TimeOf(() => Send("DELETE", "balances?sum=0"), "balances/ann");
-        var refusal = $$"""{"type":"no-restore-point","status":422,"detail":"Not stored.","before":"{{stored:yyyy-MM-ddTHH:mm:ss.fffZ}}"}""";
+        var refusal = $$"""{"type":"no-restore-point","detail":"Not stored.","before":"{{stored:yyyy-MM-ddTHH:mm:ss.fffZ}}"}""";
         await Page.RouteAsync(
             "**/v1/balances/ann?*at=2020*",
             route => route.FulfillAsync(new() { Status = 422, ContentType = "application/problem+json", Body = refusal }));

@@ -5,6 +5,8 @@ namespace RestReplicas.Tests.Harness;
 /// <summary>An HTTP answer, whole.</summary>
 internal sealed class TestResponse
 {
+    private static readonly string[] Advice = ["hint", "unfitDocuments", "skippedDocuments"];
+
     private readonly Dictionary<string, string> _headers;
 
     public TestResponse(HttpResponseMessage response, byte[] body)
@@ -24,11 +26,11 @@ internal sealed class TestResponse
     public JsonElement Json => JsonDocument.Parse(Bytes, new() { MaxDepth = 1000 }).RootElement;
 
     /// <summary>The response to a bulk change without its advice, which a retry may lack.</summary>
-    public string Counts =>
-        $"{{{string.Join(',', Json.EnumerateObject().Where(each => each.Name is not ("hint" or "unfitDocuments" or "skippedDocuments")))}}}";
+    public string Counts => $"{{{string.Join(',', Json.EnumerateObject().Where(each => !Advice.Contains(each.Name)))}}}";
 
     /// <summary>The ids that a restore names as skipped, separated by commas.</summary>
-    public string SkippedIds => string.Join(',', Json.GetProperty("skippedDocuments").EnumerateArray().Select(each => each.GetProperty("id")));
+    public string SkippedIds =>
+        string.Join(',', Json.GetProperty("skippedDocuments").EnumerateArray().Select(each => each.GetProperty("id")));
 
     public IEnumerable<string> Headers => _headers.Keys;
 

@@ -67,7 +67,8 @@ internal sealed class Paging(World world, Reading reading)
         var level = walk.Url!.Contains("cursor=", StringComparison.Ordinal) ? Level.Unstated : step.Level;
         var inParts = step.Limit % 2 == 0;
         (string, string)[] counting = step.IsCounted ? [QuerySteps.ExactCount] : [];
-        var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, inParts ? [.. counting, QuerySteps.InParts] : counting);
+        (string, string)[] preferences = inParts ? [.. counting, QuerySteps.InParts] : counting;
+        var answer = await reading.Ask("GET", walk.Url, level, step.Accepted, step.InSession, preferences);
         if (answer.Status == 409)
         {
             Assert.True(world.Nodes.IsLost(answer.IsProblem(409, "write-lost").Field("position")!), answer.Text); // its link names a position from before a restore

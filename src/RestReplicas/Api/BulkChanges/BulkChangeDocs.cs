@@ -78,7 +78,8 @@ public static class BulkChangeDocs
         + "refused, unless the patch sets that field or `all=true` is also given.")
     {
         Scope = SharedDocs.ReadAndWrite,
-        Parameters = [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange, SharedDocs.PreferPartial],
+        Parameters =
+            [.. Parameters, SharedDocs.BodyCoding, AllowsAll, SharedDocs.Actor, QueryDocs.FiltersOfChange, SharedDocs.PreferPartial],
         Bodies = DocumentDocs.Patch.Bodies,
         Responses =
         [

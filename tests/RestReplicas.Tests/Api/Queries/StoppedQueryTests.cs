@@ -85,7 +85,8 @@ public sealed class StoppedQueryTests : FolderTest
         AssertHint("timeout", totals);
         Assert.Equal(Count / 10 * 45, (await node.ReadToLastPage("c/_summary?sum=k", totals)).SumOfTotals("k"));
 
-        foreach (var target in (string[])["c?n=34999", "c/_summary?sum=k", "c?sort=-n", "c?k=3&.offset=3499", "c/_summary?group=k&.sort=-count"])
+        string[] targets = ["c?n=34999", "c/_summary?sum=k", "c?sort=-n", "c?k=3&.offset=3499", "c/_summary?group=k&.sort=-count"];
+        foreach (var target in targets)
         {
             (await GetWithShortTimeout(node, target)).IsProblem(422, "needs-index").AssertDetailContains("timeout");
             (await node.GetQuery(target)).Is(200);
