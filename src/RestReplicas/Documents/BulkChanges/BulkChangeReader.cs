@@ -76,6 +76,8 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         return (preview, null);
     }
 
+    internal static TimeSpan TimeToRead(Deadline deadline, TimeSpan most) => deadline.AtMost(most * PagesInTimeout) / PagesInTimeout;
+
     /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
     private ValueTask<DocumentRefusal.Unclear?> Judge(ClientId client, BulkChange bulkChange, StepBounds bounds, QueryResult.Page page) =>
         bounds.IsFirst && page is not { Items: [], Next: null }
@@ -86,7 +88,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
     {
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
-            Time = bounds.Deadline.AtMost(MaxPageTime * PagesInTimeout) / PagesInTimeout,
+            Time = TimeToRead(bounds.Deadline, MaxPageTime),
             Pause = pause,
             Helpers = queries.HelpersOf(client),
         };

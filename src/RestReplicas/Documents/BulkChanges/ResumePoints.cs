@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 
@@ -12,6 +13,9 @@ namespace RestReplicas.Documents.BulkChanges;
 internal sealed class ResumePoints<T>(Node node, DocumentWriter writer, string collection, IdempotencyKey key)
     where T : class
 {
+    /// <summary>A point has its own time, because the attempt may have used up the request's.</summary>
+    private static TimeSpan TimeToAdd => TimeSpan.FromMilliseconds(500);
+
     /// <summary>Returns the latest point, or else null. The result is that of asking the log; null if the log has no point.</summary>
     public async ValueTask<(T? Point, WriteResult? Result)> ReadLatest(WriteAttempt attempt)
     {
@@ -35,7 +39,7 @@ internal sealed class ResumePoints<T>(Node node, DocumentWriter writer, string c
     public async ValueTask Add(WriteAttempt attempt, T point)
     {
         var id = StoredProgress.Prefix + JsonSerializer.Serialize(point);
-        await Write(attempt, Count(), new Change.Check(collection, id, new Condition.Absent()));
+        await Write(attempt with { Deadline = Deadline.After(TimeToAdd) }, Count(), new Change.Check(collection, id, new Condition.Absent()));
     }
 
     private int Count()

@@ -16,7 +16,7 @@ internal sealed class StepBuilder
     /// <summary>The time to decide about the documents of a page, and the time within which another page is begun.</summary>
     private static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(100);
 
-    private readonly Deadline _lastPage = Deadline.After(MaxTime);
+    private readonly Deadline _lastPage;
     private readonly StepBounds _bounds;
     private readonly StepSize _limit;
     private readonly StepConstraints _constraints;
@@ -27,6 +27,7 @@ internal sealed class StepBuilder
         var limit = StepSize.OfStep(limits);
         _limit = limit with { Documents = Math.Min(limit.Documents, bounds.MaxDocuments) };
         _bounds = bounds;
+        _lastPage = Deadline.After(BulkChangeReader.TimeToRead(bounds.Deadline, MaxTime));
         _constraints = new StepConstraints(reader, bulkChange, bounds);
         _holders = new HolderSearch(reader, bulkChange, _constraints, bounds.Blocked, StepSize.OfBatch(limits));
         Step = new BulkChangeStep(bounds.After);
