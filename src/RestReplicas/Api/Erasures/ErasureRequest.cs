@@ -66,8 +66,11 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
         { IsPreview: false, IsComplete: false } => Unfinished($"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}"),
         { IsPreview: false, Unsearched.Count: > 0 } => Unfinished(AdviseOnUnsearched()),
         { Unsearched.Count: > 0 } =>
-            Unfinished($"{AdviseOnUnsearched()} For a preview of the other nodes, send the header Prefer: partial.") with
+            Unfinished(why: "") with
             {
+                Title = "The preview is not finished.",
+                Detail = $"{string.Join(", ", Erasure.Unsearched)} could not be searched. Repeat the request when all nodes are up to "
+                    + "date. For a preview of the other nodes, send the header Prefer: partial.",
                 Outcome = Problems.Outcomes.None,
             },
         _ => null,

@@ -45,6 +45,9 @@ public sealed class Erasure
 
     public bool IsComplete => Position == VersionPosition.End;
 
+    /// <summary>Whether all nodes were searched to the end.</summary>
+    public bool IsWhole => IsComplete && Unsearched.Count == 0;
+
     public bool IsFull => Ids.Count >= (IsPreview ? MaxPreviewed : MaxErased);
 
     /// <summary>The result of the latest step; null if there was none.</summary>
@@ -52,7 +55,7 @@ public sealed class Erasure
 
     /// <summary>After the end, a retry begins again, because it is meant to search the nodes that were missed.</summary>
     internal ErasureResumePoint ToResumePoint() => IsComplete
-        ? new(VersionPosition.Start, HasMatched, Unsearched: [], Erased: 0, Current: 0)
+        ? new(VersionPosition.Start, HasMatched, Unsearched: [], IsWhole ? 0 : Erased, Current: 0)
         : new(Position, HasMatched, [.. Unsearched], Erased, Current);
 
     internal void ResumeAt(ErasureResumePoint point)

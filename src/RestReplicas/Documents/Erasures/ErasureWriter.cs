@@ -32,7 +32,7 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
         }
 
         var result = await WriteSteps(attempt, erasure);
-        if (result is WriteResult.Applied && (point is not null || !erasure.IsComplete))
+        if (result is WriteResult.Applied && (point is not null || !erasure.IsWhole))
         {
             await points.Add(attempt, erasure.ToResumePoint());
         }

@@ -41,6 +41,8 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
         (await leader.Post($"/v1/{_c}/_erase?timeout=60000", """{"where":{".id":{"$prefix":"o"},"author":{"$not":{"$gt":7}}}}"""))
             .IsProblem(400, "invalid-request").AssertDetailContains("'old' has a string");
         await cluster.Stop("n3");
+        (await leader.Post($"/v1/{_c}/_erase", """{"where":{"author":"ann"},"preview":true}"""))
+            .IsProblem(504, "unfinished").AssertDetailContains("n3 could not be searched");
         var partial = (await leader.Post($"/v1/{_c}/_erase", Erasure)).IsProblem(504, "unfinished", "unknown");
         Assert.Equal("""["n3"]""", partial.Field("unsearched"));
         partial.AssertDetailContains("n3", "repeat the request");
