@@ -123,7 +123,8 @@ internal sealed class StateReader(
     {
         var answer = filter is null ? await List(name, cursor) : await Find(name, filter.QueryOf(PageSize, cursor, at));
         var page = answer.Read(WireFormat.Default.ListPage);
-        if (filter is not null && page.Hint is { } hint)
+        var isPart = page.Next is not null && page.Items.Count < PageSize; // its hint would make the export look incomplete
+        if (filter is not null && !isPart && page.Hint is { } hint)
         {
             ProgressBar.Say($"{name}: {hint}");
         }
