@@ -187,7 +187,8 @@ public static partial class Problems
             422,
             "That state is not stored.",
             $"The state at {bound.Text} lies between two restore points, where a busy cluster does not keep every version. "
-            + $"The last one before it is {bound.Parameter}={previous.Before}, with the writes up to {Rfc3339.Of(previous.Time)}. {later}")
+            + $"The last one before it is {bound.Parameter}={previous.Before}, with the writes up to {Rfc3339.Of(previous.Time)}. "
+            + $"It lacks the writes since then, also the good ones. {later}")
         {
             Parameter = bound.Parameter,
             Before = previous.Before,

@@ -20,7 +20,8 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         "The document was changed again, and has expired since. To bring it back, undo a period that includes that change.");
 
     private static readonly Decision NotStored = Decision.Skip(
-        "The document was written between two restore points, so its content at that time is not stored. See its _versions.");
+        "The document was written between two restore points, so its content at that time is not stored. "
+        + "Correct it by hand: its earlier _versions may lack good writes.");
 
     /// <summary>Null if there is no period.</summary>
     private UndonePeriod? _period;
