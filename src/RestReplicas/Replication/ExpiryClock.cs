@@ -27,7 +27,10 @@ internal sealed class ExpiryClock
 
         var ofLog = status.View.Time;
         var known = _ofHeartbeat?.Time is { } heard && heard.Clock > ofLog.Clock ? heard : ofLog;
-        return known.Milliseconds + (long)(now.Clock - known.Clock).TotalMilliseconds;
+        var runOn = known.Milliseconds + (long)(now.Clock - known.Clock).TotalMilliseconds;
+
+        // The monotonic clock does not tell how long the node was down.
+        return status.LeaderKnownAt is null ? Math.Max(runOn, now.Wall) : runOn;
     }
 
     private sealed record Reading(ClusterTime Time);

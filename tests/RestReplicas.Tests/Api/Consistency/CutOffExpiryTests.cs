@@ -62,6 +62,24 @@ public sealed class CutOffExpiryTests
         Assert.Equal("unknown", (await follower.Get("/v1/sessions/s")).Is(200)["Replica-Staleness"]);
     }
 
+    [Fact]
+    public async Task A_restart_does_not_bring_an_expired_document_back()
+    {
+        await using var cluster = await WebCluster.Start(3);
+        var leader = await cluster.Leader();
+        var follower = await cluster.Follower();
+        (await leader.Put("/v1/sessions/long?acks=all&expires=1h", "{}")).Is(201);
+        (await leader.Put("/v1/sessions/short?acks=all&expires=5s", "{}")).Is(201);
+        await follower.CatchesUpWith(leader);
+        await Isolate(cluster, follower);
+        await Eventually.Holds(async () => (await follower.Get("/v1/sessions/short")).Status == 404);
+
+        await cluster.Stop(follower.Name);
+        var restarted = await cluster.Start(follower.Name);
+
+        Assert.Equal("long", (await restarted.Get("/v1/sessions")).JoinItemField("id"));
+    }
+
     private static Task Isolate(WebCluster cluster, WebNode node) =>
         Task.WhenAll(cluster.Voters.Keys.Where(name => name != node.Name).Select(cluster.Kill));
 }
