@@ -21,6 +21,10 @@ public sealed record BulkChangeRequest(
 
     private const int MaxUnfitDocuments = 10;
 
+    private const string ContinuedByCursor =
+        "An earlier attempt has ended with these counts, and was continued with its cursor, so nothing more was changed. "
+        + "To continue, send 'next' as cursor, with the same Idempotency-Key.";
+
     private const string NothingUndone =
         "Nothing was left to undo. The request may be undone already, may have changed another collection, or may only have created "
         + "documents, which an undo does not delete. Filters test the documents as they were before the request, and erased versions "
@@ -91,7 +95,9 @@ public sealed record BulkChangeRequest(
         Request = Progress.Name,
     };
 
-    private Problem Unfinished(string why) => Unfinished(why, ToBody());
+    private Problem Unfinished(string why) => Progress.WasContinuedByCursor
+        ? Problems.Unfinished(ContinuedByCursor, WriteResponse.Json(ToBody()))
+        : Unfinished(why, ToBody());
 
     private string ExplainEnd() => Progress switch
     {

@@ -164,7 +164,7 @@ public sealed record PageHttpResult(QueryResult.Page Page, string? Next, Project
 /// <param name="Items">The matching documents of this page.</param>
 /// <param name="Next">The <c>cursor</c> of the next page; null after the last.</param>
 /// <param name="Count">With <c>Prefer: count=exact</c>: how many documents match, on all pages.</param>
-/// <param name="CountIsExact">False only with <c>Prefer: partial</c>, if the counting has stopped early.</param>
+/// <param name="CountIsExact">False only in a preview of several pages, or if a count with <c>Prefer: partial</c> has stopped.</param>
 /// <param name="Hint">Why the page may be empty or in an unexpected order, and what to write instead.</param>
 public sealed record PageBody(IReadOnlyList<PageItem> Items, string? Next, long? Count, bool? CountIsExact, string? Hint);
 

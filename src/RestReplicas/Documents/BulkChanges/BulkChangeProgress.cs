@@ -58,8 +58,11 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>The refusal of the step or final change before which the attempt has ended; null if there was none.</summary>
     public WriteResult? Obstacle { get; internal set; }
 
-    /// <summary>The position of the first step that no resume point covers; null if there is none.</summary>
-    internal Position? FirstStepSinceResumePoint { get; private set; }
+    /// <summary>Whether the client has continued an earlier attempt with its cursor, so that a retry must not continue it again.</summary>
+    public bool WasContinuedByCursor { get; internal set; }
+
+    /// <summary>The key of the request that continues this one with its cursor; null without a <see cref="ResumeKey"/>.</summary>
+    internal IdempotencyKey? KeyOfContinuation => ResumeKey?.Derive(PartAfter(_position));
 
     /// <summary>The key of the resume points; null if the client continues with a cursor, or has no key.</summary>
     internal IdempotencyKey? ResumeKey => bulkChange.MustFinish && HasKeyOfClient ? _partKey : null;
@@ -80,7 +83,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// </summary>
     internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : _partKey.Derive($"{Steps}");
 
-    private string CursorPart => bulkChange.Query.After is { } after ? $" after {after.Id}" : "";
+    private string CursorPart => bulkChange.Query.After is { } after ? $" {PartAfter(after)}" : "";
 
     /// <summary>Begins an attempt, which knows no step yet.</summary>
     internal void Begin(IdempotencyKey? requestKey)
@@ -190,6 +193,8 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         }
     }
 
+    private static string PartAfter(QueryPosition position) => $"after {position.Id}";
+
     private void BeginPart(string suffix)
     {
         _partKey = HasKeyOfClient && suffix.Length > 0 ? _requestKey!.Derive(suffix.TrimStart()) : _requestKey;
@@ -200,7 +205,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         _stored = Tally.None;
         _unstored = Tally.None;
         FirstStep = null;
-        FirstStepSinceResumePoint = null;
+        WasContinuedByCursor = false;
         Obstacle = null;
         LatestStep = null;
         FailedFinalChange = null;
@@ -212,7 +217,6 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         Began ??= written;
         Ended = written;
         FirstStep ??= written;
-        FirstStepSinceResumePoint ??= written;
         LatestStep = result;
         Steps++;
         Changed += documents;

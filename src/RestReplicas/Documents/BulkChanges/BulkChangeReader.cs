@@ -76,6 +76,9 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         return (preview, null);
     }
 
+    /// <inheritdoc cref="DocumentReader.FindLastStep"/>
+    internal long FindLastStep(RequestName request) => reader.FindLastStep(request);
+
     internal static TimeSpan TimeToRead(Deadline deadline, TimeSpan most) => deadline.AtMost(most * PagesInTimeout) / PagesInTimeout;
 
     /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>

@@ -31,6 +31,12 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
             return replayed;
         }
 
+        if (progress.KeyOfContinuation is { } continuation && node.Knows(continuation))
+        {
+            progress.WasContinuedByCursor = true;
+            return ResultSoFar(progress);
+        }
+
         if (await WriteSteps(attempt, progress, reserve) is { } endedEarly)
         {
             return await StoreResumePoint(attempt, progress, endedEarly);
@@ -102,6 +108,13 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         return result;
     }
 
+    /// <summary>
+    /// Whether the request has no step beyond those of this key. Otherwise a cursor may have continued it, and a retry leaves alone what
+    /// was written since its first step, so that no document is changed twice.
+    /// </summary>
+    private bool KnowsAllSteps(BulkChangeProgress progress) =>
+        NamesRequests && progress is { Name: { } name, Ended: { } last } && reader.FindLastStep(name) == last.Index;
+
     private ResumePoints<BulkResumePoint>? ResumePointsOf(BulkChangeProgress progress) =>
         progress.ResumeKey is { } key ? new(node, writer, progress.BulkChange.Query.Collection, key) : null;
 
@@ -114,8 +127,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
         var bounds = new StepBounds(bulkChange.Start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork), attempt.Deadline)
         {
-            // The retry of an interrupted attempt leaves alone what was written after that attempt's first step.
-            SkipWrittenAfter = progress.FirstStepSinceResumePoint,
+            SkipWrittenAfter = bulkChange.MustFinish && KnowsAllSteps(progress) ? null : progress.FirstStep,
             Search = progress.Search,
         };
         await using var steps = new StepPrefetcher(reader, bulkChange);

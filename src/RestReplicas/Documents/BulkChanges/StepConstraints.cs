@@ -20,7 +20,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
     public StepItem Decide(StoredDocument document)
     {
         var decision = document.Version > bounds.SkipWrittenAfter
-            ? BulkOperation.Decision.Skip("The document was written after an interrupted attempt of this request began.")
+            ? BulkOperation.Decision.Skip("The document was written after the first attempt of this request began.")
             : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
         if (decision.Change is null)
         {
