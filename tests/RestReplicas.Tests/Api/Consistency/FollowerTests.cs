@@ -54,7 +54,10 @@ public sealed class FollowerTests(WebClusterFixture fixture) : IClassFixture<Web
             $"{atLeader.Json.GetProperty("detail")} This node is not the leader, so it may be behind. "
             + "To be sure, read with consistency=linearizable, or pass the Replica-Position of your write as minPosition.",
             atFollower.Json.GetProperty("detail").GetString());
-        Assert.Equal(atFollower["Content-Length"], (await _follower.Send("HEAD", path)).Is(404)["Content-Length"]);
+
+        // A problem omits the leader while heartbeats are overdue, as on a busy machine.
+        await Eventually.Holds(async () =>
+            (await _follower.Get(path))["Content-Length"] == (await _follower.Send("HEAD", path)).Is(404)["Content-Length"]);
     }
 
     [Theory]
