@@ -24,7 +24,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
         if (decision.Change is null)
         {
-            return new StepItem(document, Change: null) { IsSkipped = decision.Reason is not null, Reason = decision.Reason };
+            return new StepItem(document, Change: null) { Reason = decision.Reason };
         }
 
         var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
@@ -88,7 +88,7 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
 internal sealed record StepItem(StoredDocument Document, Change? Change)
 {
     /// <summary>Whether the operation has skipped the document.</summary>
-    public bool IsSkipped { get; init; }
+    public bool IsSkipped => Reason is not null && !IsInvalid;
 
     /// <summary>Why the document is skipped, or is left out as invalid; otherwise null.</summary>
     public string? Reason { get; init; }
