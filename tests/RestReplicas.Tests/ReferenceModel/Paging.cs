@@ -105,7 +105,8 @@ internal sealed class Paging(World world, Reading reading)
         if (step.IsCounted)
         {
             var (count, isExact) = (page.RootElement.GetProperty("count").GetInt32(), page.RootElement.GetProperty("countIsExact").GetBoolean());
-            Assert.True(isExact ? count == current.Count : inParts && mayEndEarly && count <= current.Count, $"{count} of {current.Count}, {isExact}");
+            var isAllowedPart = inParts && mayEndEarly && count <= current.Count;
+            Assert.True(isExact ? count == current.Count : isAllowedPart, $"{count} of {current.Count}, {isExact}");
         }
 
         var next = page.RootElement.GetProperty("next").GetString();

@@ -15,7 +15,7 @@ public sealed class BulkChangePreview(BulkChange bulkChange, long maxBytes)
 
     public MatchSearch Search { get; } = new();
 
-    /// <summary>What the change would count among the documents of this page.</summary>
+    /// <summary>The counts that the change would have for the documents of this page.</summary>
     public Tally Tally { get; private set; } = Tally.None;
 
     /// <summary>All documents of this page that would be skipped.</summary>

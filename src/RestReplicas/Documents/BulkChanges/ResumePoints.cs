@@ -39,7 +39,8 @@ internal sealed class ResumePoints<T>(Node node, DocumentWriter writer, string c
     public async ValueTask Add(WriteAttempt attempt, T point)
     {
         var id = StoredProgress.Prefix + JsonSerializer.Serialize(point);
-        await Write(attempt with { Deadline = Deadline.After(TimeToAdd) }, Count(), new Change.Check(collection, id, new Condition.Absent()));
+        var check = new Change.Check(collection, id, new Condition.Absent());
+        await Write(attempt with { Deadline = Deadline.After(TimeToAdd) }, Count(), check);
     }
 
     private int Count()

@@ -163,7 +163,9 @@ public sealed class BusyUndoProperties : FolderTest
         var later = _writes.FindAll(write => !IsBefore(write, at) && write.Position.Index > (at.Position?.Index ?? 0));
         var until = later is [] || _dice.Chance(30) ? null : PointInTime.Parse($"{_dice.Pick(later).Position}");
         var onlyEven = _dice.Chance(30);
-        var url = $"/v1/things/_restore?.at={at.Text}{(until is null ? "" : $"&.until={until.Text}")}{(onlyEven ? "&isEven=true" : "")}";
+        var end = until is null ? "" : $"&.until={until.Text}";
+        var filter = onlyEven ? "&isEven=true" : "";
+        var url = $"/v1/things/_restore?.at={at.Text}{end}{filter}";
 
         var preview = (await _node.Send("POST", $"{url}&preview=true")).Is(200);
         var undo = (await _node.Send("POST", url)).Is(200);

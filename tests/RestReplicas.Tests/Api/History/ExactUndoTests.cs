@@ -133,7 +133,8 @@ public sealed class ExactUndoTests
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
-        var (account, mistake) = ("", "");
+        var account = "";
+        var mistake = "";
         await Eventually.Holds(async () =>
         {
             account = $"a{node.Status.Applied.Index}";

@@ -220,7 +220,8 @@ public sealed class HistoryProperties
             }
         }
 
-        var known = world.Reader.Collections(PointInTime.Parse($"1.{model.Moments.Keys.Max()}")!, new(1, 1000, 1 << 30), TestContext.Current.CancellationToken).Result.Counts;
+        var latest = PointInTime.Parse($"1.{model.Moments.Keys.Max()}")!;
+        var known = world.Reader.Collections(latest, new(1, 1000, 1 << 30), Cancelled).Result.Counts;
         var trimmed = known.Where(c => !isWhole && c.Count is null).Select(c => c.Collection).ToHashSet(); // where the history begins later
         Assert.Equal(
             model.Moments[model.Moments.Keys.Max()].State.Where(d => !(d.Value.Expires <= model.Time) && !trimmed.Contains(d.Key.Collection)).CountBy(d => d.Key.Collection)
