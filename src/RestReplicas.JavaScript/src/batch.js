@@ -146,9 +146,7 @@ export class ReplicaBatch {
     try {
       const request = writeRequest('POST', '/v1/_batch', body, checked);
       const reply = await this.#connection.send({ ...request, explain: problem => explainBatchRefusal(own, problem) });
-      const result = reply.json();
-      this.#connection.reportHint(result);
-      const { position } = result;
+      const { position } = reply.json();
       return checked.undoable ? withRequest({ position, ...reply.undo }, reply.request) : position;
     } catch (error) {
       nameRefusedDocument(error, own);

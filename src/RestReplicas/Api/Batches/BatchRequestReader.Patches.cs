@@ -59,9 +59,9 @@ public sealed partial class BatchRequestReader
             return Refuse<TargetedPatch>(NeedsPatch, operation["patch"] ?? Whole(operation), $"{at}/patch");
         }
 
-        if (MistakenPatches.ExplainCertain(value.Text) is { } advice)
+        if (MistakenPatches.Explain(value.Text, "the field 'update'") is { } advice)
         {
-            return Refuse<TargetedPatch>($"{advice} To store these fields, use a JSON Patch with an 'add' for each.", value, $"{at}/patch");
+            return Refuse<TargetedPatch>($"{advice} {MistakenPatches.InOperations}", value, $"{at}/patch");
         }
 
         var (patch, fault) = Patch.Read(value.Text, $"{at}/patch", limits);

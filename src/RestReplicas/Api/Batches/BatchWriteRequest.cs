@@ -2,7 +2,6 @@ using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
-using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Batches;
 using RestReplicas.Documents.Patches;
@@ -29,7 +28,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
             Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
             Request = result.Done is null ? null : RequestName.OfEntry(result.At),
-            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results, FindHint())),
+            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results)),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };
     }
@@ -80,17 +79,6 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         _ => "To create the document, leave 'ifMatch' out.",
     };
 
-    private static string? HintOf(BatchOperation operation) => operation switch
-    {
-        { Patch.Patch: { } patch } => OperatorHint.Of(patch),
-        { Change: Change.Put put } => OperatorHint.Of(put.Body.Span),
-        _ => null,
-    };
-
-    private string? FindHint() => Batch.Operations
-        .Select((operation, number) => HintOf(operation) is { } hint ? $"In operation {number}, {hint}" : null)
-        .FirstOrDefault(hint => hint is not null);
-
     private BatchResultBody Result(BatchOperation operation, int number, WriteResponse result)
     {
         var (collection, id) = operation.Name;
@@ -113,11 +101,7 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 /// <summary>The response to a batch.</summary>
 /// <param name="Position">The batch's position, which is also the version of every document that it wrote.</param>
 /// <param name="Results">A result for each operation, in their order.</param>
-/// <param name="Hint">A possible mistake in an operation; left out if there is none.</param>
-public sealed record BatchBody(
-    string Position,
-    IReadOnlyList<BatchResultBody> Results,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);
+public sealed record BatchBody(string Position, IReadOnlyList<BatchResultBody> Results);
 
 /// <param name="Status">The status that the operation would have had as a single request.</param>
 /// <param name="Collection">The document's collection.</param>

@@ -194,7 +194,6 @@ public sealed class BulkChangeHandler(
     private async ValueTask<string?> FindHint(WriteResponse done, QueryRequest list, BulkChangeProgress progress, HttpContext context) =>
         progress switch
         {
-            { Changed: > 0, BulkChange.Operation: BulkPatch bulk } => OperatorHint.Of(bulk.Patch),
             { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null =>
                 await hints.OfNoMatch(done, list, progress.Search.Cost, context),
             _ => null,

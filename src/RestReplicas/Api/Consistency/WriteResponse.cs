@@ -53,9 +53,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
     /// <summary>The value of Preference-Applied; null if the client has no preference, or it was not followed.</summary>
     public string? Preference { get; init; }
 
-    /// <summary>A hint that has no place in the body, because the body is a document.</summary>
-    public string? HintHeader { get; init; }
-
     /// <summary>Maps the result of every write to its response.</summary>
     public static IResult Of(WriteRequest write, WriteResult result)
     {
@@ -179,7 +176,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         Status == StatusCodes.Status204NoContent ? this : this with
         {
             Body = document ?? Json(new WrittenBody(id, At.ToString(), hint)),
-            HintHeader = document is null ? null : hint,
             Location = Status == StatusCodes.Status201Created ? new PathString($"/v1/{collection}/{id}").ToUriComponent() : null,
             ETag = Status == StatusCodes.Status202Accepted ? null : EntityTags.Of(At),
             Preference = PreferHeader.Applied(conditions.Return, isWhole: document is not null),
@@ -193,7 +189,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         response.Headers.Location = Location ?? (Status == StatusCodes.Status202Accepted ? $"/v1/_positions/{At}" : null);
         response.Headers.ETag = ETag;
         response.Headers["Preference-Applied"] = Preference;
-        response.Headers[ReplicaHeaders.Hint] = HintHeader;
         if (Entries is var (first, last))
         {
             response.Headers[ReplicaHeaders.At] = Level >= ClusterLevel.History ? first.ToString() : null;

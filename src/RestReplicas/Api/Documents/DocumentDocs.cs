@@ -65,9 +65,6 @@ public static class DocumentDocs
         IsOutOfSession = true,
     };
 
-    private static readonly HeaderDocs Hint = new(
-        ReplicaHeaders.Hint, "The field 'hint', if the body is the document.", "$set was stored as the name of a field, and not applied.");
-
     public static readonly RouteDocs Post = new(
         "createDocument",
         "Store a document under a new id",
@@ -75,7 +72,7 @@ public static class DocumentDocs
     {
         Parameters = [Collection, .. WriteParameters, Expires, BodyCoding, Actor],
         Bodies = [DocumentToSend],
-        Responses = [Written(201, "Stored.", CreatedExample, Location, ETag, Preference, Hint), Accepted(CreatedExample, Preference)],
+        Responses = [Written(201, "Stored.", CreatedExample, Location, ETag, Preference), Accepted(CreatedExample, Preference)],
         Problems = [.. UnconditionalProblems, .. BodyProblems, .. ConstraintProblems],
     };
 
@@ -128,8 +125,8 @@ public static class DocumentDocs
         Bodies = [DocumentToSend],
         Responses =
         [
-            Written(200, "Replaced.", WrittenExample, ETag, Preference, Hint),
-            Written(201, "Created.", WrittenExample, Location, ETag, Preference, Hint),
+            Written(200, "Replaced.", WrittenExample, ETag, Preference),
+            Written(201, "Created.", WrittenExample, Location, ETag, Preference),
             Accepted(WrittenExample, Preference),
         ],
         Problems = [.. WriteProblems, .. BodyProblems, .. ConstraintProblems],
@@ -160,7 +157,7 @@ public static class DocumentDocs
                 typeof(IReadOnlyList<object>),
                 limits => limits.Documents.MaxPatchOperations),
         ],
-        Responses = [Written(200, "Changed.", WrittenExample, ETag, Preference, Hint)],
+        Responses = [Written(200, "Changed.", WrittenExample, ETag, Preference)],
         Headers =
         [
             new(

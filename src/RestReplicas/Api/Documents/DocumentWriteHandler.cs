@@ -18,7 +18,6 @@ public sealed class DocumentWriteHandler(
     PatchBodyReader patches,
     QueryBodyReader queries,
     DocumentPatcher patcher,
-    ExtendedIds extendedIds,
     RequestWork work,
     DocumentOptions limits,
     WriteOptions options)
@@ -53,7 +52,7 @@ public sealed class DocumentWriteHandler(
 
         var put = new Change.Put(collection, id, conditions.Condition, Body: default, conditions.Expiry);
         var write = new DocumentPatch(new TargetedPatch(put, patch!), patcher);
-        return await coordinator.Execute(context, new PatchWriteRequest(write, conditions, OperatorHint.Of(patch!)));
+        return await coordinator.Execute(context, new PatchWriteRequest(write, conditions));
     }
 
     public async Task<IResult> Delete(string collection, string id, HttpContext context)
@@ -89,6 +88,13 @@ public sealed class DocumentWriteHandler(
             return bodyProblem;
         }
 
+        if (await work.Run(context, body.Bytes.Length, () => UpdateOperators.FindAtTop(body.Bytes)) is { } name)
+        {
+            var detail = $"The body would be stored as the whole document, with {name} as a field. To apply the operator, send the body "
+                + "with PATCH. To store such a field, use a 'put' in a batch.";
+            return Problems.InvalidDocument(new(detail, 0, $"/{name}"));
+        }
+
         var (problem, conditions) = await WriteConditions.Read(context.Request, path, body.Bytes, options, work);
         if (problem is not null)
         {
@@ -96,8 +102,7 @@ public sealed class DocumentWriteHandler(
         }
 
         var put = new Change.Put(collection, id, conditions.Condition, body.Bytes, Expiry.Resolve(conditions.Expiry));
-        var hint = HttpMethods.IsPost(context.Request.Method) ? OwnIdHint.Of(collection, body.Bytes, extendedIds) : null;
-        return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions, OperatorHint.Of(body.Bytes) ?? hint));
+        return await coordinator.Execute(context, new DocumentWriteRequest(put, conditions));
     }
 }
 
@@ -119,7 +124,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
 }
 
 /// <summary>A patch of one document. Its change is computed again for every attempt.</summary>
-public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Conditions, string? Hint) : WriteRequest(Conditions)
+public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Conditions) : WriteRequest(Conditions)
 {
     public override bool HasPatches => true;
 
@@ -129,7 +134,7 @@ public sealed record PatchWriteRequest(DocumentPatch Patch, WriteConditions Cond
     public override WriteResponse Answer(WriteResponse result)
     {
         var document = Conditions.WantsDocument ? Patch.WrittenDocument(result.At, result.Replayed) : null;
-        return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document, Hint);
+        return result.ForDocument(Patch.Name.Collection, Patch.Name.Id, Conditions, document);
     }
 
     public override Problem Refuse(Problem problem, int change)

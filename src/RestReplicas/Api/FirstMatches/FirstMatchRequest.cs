@@ -1,7 +1,6 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
-using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;
 using RestReplicas.Documents.FirstMatches;
@@ -28,7 +27,6 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
 
     public WriteResponse Answer(WriteResponse result, string? sortHint)
     {
-        var requestHint = StopHints.Join(OperatorHint.Of(Update.Template.Patch), FilterHint);
         var collection = Update.Query.Collection;
         var id = result.Id!;
         var body = new UpdatedBody(id, result.At.ToString());
@@ -38,7 +36,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             UpdatedBy = written.UpdatedBy,
             ExpiresAt = written.ExpiresAt is { } time ? Rfc3339.Of(time) : null,
             Document = new RawJson(written.Body),
-            Hint = StopHints.Join(requestHint, sortHint),
+            Hint = StopHints.Join(FilterHint, sortHint),
         };
         return result.ForDocument(collection, id, Conditions, WriteResponse.Json(body));
     }

@@ -6,25 +6,42 @@ namespace RestReplicas.Api.Patches;
 /// <summary>Recognizes objects that were meant as instructions. A merge patch would store them as fields of each document.</summary>
 internal static class MistakenPatches
 {
+    public const string InOperations = "To store such a field, use a JSON Patch with an 'add' for it.";
+
     private const string NeedsArray =
         """A JSON Patch is an array, even with one operation: [{"op": "increment", "path": "/total", "value": 1}]. """
         + "An object would be stored as fields.";
 
+    private const string Nameless =
+        "The patch would store a field without a name. In double quotes, a shell replaces an operator such as $inc with nothing, "
+        + "so put the JSON in single quotes.";
+
     private static readonly string[] OperationFields = ["op", "path", "from", "value"];
 
-    /// <summary>
-    /// The names of update operators. Other names that begin with $, such as <c>$type</c> and <c>$schema</c>, are ordinary fields.
-    /// </summary>
-    public static readonly string[] UpdateOperators =
-    [
-        "$set", "$unset", "$inc", "$mul", "$min", "$max", "$rename", "$currentDate", "$setOnInsert", "$push", "$pop", "$pull", "$pullAll",
-        "$addToSet", "$bit",
-    ];
+    /// <summary>Names of objects in JSON Schema and in Extended JSON, which are no misspelt operators.</summary>
+    private static readonly string[] DataNames =
+        ["$defs", "$vocabulary", "$binary", "$date", "$dbPointer", "$regularExpression", "$timestamp"];
 
     /// <summary>
-    /// Returns what to write in place of exactly one valid operation, or of an object with only update operators; null for other JSON.
+    /// Whether an object is an update. A null does not count: it removes the field, which repairs a document that has stored an operator.
+    /// Beside an operator with an object, other names with $ are misspelt operators.
     /// </summary>
-    public static string? ExplainCertain(ReadOnlyMemory<byte> json)
+    public static bool IsUpdate(ReadOnlyMemory<byte> json)
+    {
+        using var patch = ParseFirstFields(json);
+        var names = NamesOf(patch);
+        if (names.TrueForAll(UpdateOperators.Names.Contains))
+        {
+            return names.Exists(name => patch[name]?.Kind != JsonValueKind.Null);
+        }
+
+        return names.TrueForAll(name => name.StartsWith('$'))
+            && names.Exists(name => UpdateOperators.Names.Contains(name) && patch[name]?.Kind == JsonValueKind.Object);
+    }
+
+    /// <summary>Returns why an object is refused as a merge patch; null if it is accepted, or the JSON is not an object.</summary>
+    /// <param name="placeOfUpdate">The place of an update in the request, such as "the body".</param>
+    public static string? Explain(ReadOnlyMemory<byte> json, string placeOfUpdate)
     {
         if (JsonSlice.KindOf(json.Span) != JsonValueKind.Object)
         {
@@ -32,62 +49,57 @@ internal static class MistakenPatches
         }
 
         using var patch = ParseFirstFields(json);
-        var names = NamesOf(patch);
-        if (FindOperator(patch, names) is { } stored)
+        if (NamesOf(patch).TrueForAll(OperationFields.Contains) && JsonPatch.IsOperation(patch.SliceOf(JsonTree.Root)))
         {
-            return HasNoOperators(stored);
+            return NeedsArray;
         }
 
-        var isOperation = names.TrueForAll(OperationFields.Contains) && JsonPatch.IsOperation(patch.SliceOf(JsonTree.Root));
-        return isOperation ? NeedsArray : null;
-    }
-
-    /// <summary>Whether an object has only update operators, supported or not.</summary>
-    public static bool IsUpdate(ReadOnlyMemory<byte> json)
-    {
-        using var patch = ParseFirstFields(json);
-        return FindOperator(patch, NamesOf(patch)) is not null;
-    }
-
-    /// <summary>
-    /// Also explains an object that only resembles instructions. This is for <c>_patch</c>, where no released program sends one as data.
-    /// </summary>
-    public static string? ExplainLikely(EditableValue merge)
-    {
-        var stored = merge.Members.Where(member => member.Value.Kind != JsonValueKind.Null).Select(member => member.Name);
-        if (stored.FirstOrDefault(UpdateOperators.Contains) is { } name)
+        return FindInstruction(json.Span) switch
         {
-            return HasNoOperators(name);
-        }
-
-        var isOperation = merge["op"] is { Kind: JsonValueKind.String } && merge["path"]?.Text.Span.StartsWith("\"/"u8) == true;
-        return isOperation ? NeedsArray : null;
+            null => null,
+            "" => Nameless,
+            var name when UpdateOperators.Names.Contains(name) =>
+                $"The patch would store {name} as a field, and not apply it. In an update, {placeOfUpdate} has only operators, with the "
+                + """fields inside them: {"$inc": {"points": 5}, "$set": {"status": "paid"}}.""",
+            var name => $"The patch would store {Wording.Shorten(Encoding.UTF8.GetBytes(name))} as a field. No operator has that name.",
+        };
     }
 
-    /// <summary>
-    /// Parses one field more than there are operators. No name occurs twice, so that is enough to find an ordinary field.
-    /// </summary>
-    private static JsonTree ParseFirstFields(ReadOnlyMemory<byte> json) => JsonTree.ParseTop(json, UpdateOperators.Length + 1);
+    /// <summary>Explains an object that only resembles an operation of a JSON Patch. This is for <c>_patch</c>.</summary>
+    public static string? ExplainLikelyOperation(EditableValue merge) =>
+        merge["op"] is { Kind: JsonValueKind.String } && merge["path"]?.Text.Span.StartsWith("\"/"u8) == true ? NeedsArray : null;
+
+    /// <summary>Parses one field more than there are operators. No name occurs twice, so that finds any ordinary field.</summary>
+    private static JsonTree ParseFirstFields(ReadOnlyMemory<byte> json) => JsonTree.ParseTop(json, UpdateOperators.Names.Length + 1);
 
     private static List<string> NamesOf(JsonTree patch) => patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
 
-    /// <summary>
-    /// Finds an update operator in a merge patch. Skips nulls: a null removes the field, which repairs a document that has stored an
-    /// operator. Beside an operator with an object, other names with $ are misspelt operators.
-    /// </summary>
-    private static string? FindOperator(JsonTree patch, List<string> names)
+    /// <summary>Returns the name of a stored field that is an operator or empty, at any depth, or a misspelt operator at the top.</summary>
+    private static string? FindInstruction(ReadOnlySpan<byte> json)
     {
-        if (names.TrueForAll(UpdateOperators.Contains))
+        if (!UpdateOperators.MayBeIn(json) && json.IndexOf("\"\""u8) < 0)
         {
-            return names.Find(name => patch[name]?.Kind != JsonValueKind.Null);
+            return null;
         }
 
-        return names.TrueForAll(name => name.StartsWith('$'))
-            ? names.Find(name => UpdateOperators.Contains(name) && patch[name]?.Kind == JsonValueKind.Object)
-            : null;
-    }
+        var reader = new Utf8JsonReader(json, ValueKey.Deep);
+        while (reader.Read())
+        {
+            if (reader is not { TokenType: JsonTokenType.PropertyName, ValueSpan: [] or [(byte)'$' or (byte)'\\', ..] })
+            {
+                continue;
+            }
 
-    private static string HasNoOperators(string name) =>
-        $"An object in 'patch' is a merge patch, which would store {name} as a field. "
-        + """Send operators in 'update' instead: "update": {"$set": {"status": "paid"}}.""";
+            var name = reader.GetString()!;
+            reader.Read();
+            var isPlaceOfOperator = reader is { CurrentDepth: 1, TokenType: JsonTokenType.StartObject };
+            var isMisspelt = isPlaceOfOperator && name.StartsWith('$') && !DataNames.Contains(name);
+            if (reader.TokenType != JsonTokenType.Null && (name is "" || UpdateOperators.Names.Contains(name) || isMisspelt))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
 }

@@ -47,9 +47,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
     }
 
     /// <summary>Whether parsing may compile a pattern. Some serializers escape every accent, which alone is no sign of a pattern.</summary>
-    internal static bool MayCompile(ReadOnlySpan<byte> body) => JsonFilter.MayHavePattern(body) && MayHaveOperator(body);
-
-    private static bool MayHaveOperator(ReadOnlySpan<byte> json) => json.IndexOf("\"$"u8) >= 0 || json.IndexOf(@"\u0024"u8) >= 0;
+    internal static bool MayCompile(ReadOnlySpan<byte> body) => JsonFilter.MayHavePattern(body) && UpdateOperators.MayBeIn(body);
 
     /// <summary>Parses a patch, and reserves the memory of its filters until the response is sent.</summary>
     private async ValueTask<ReceivedPatch> Parse(HttpRequest request, int length, bool mayCompile, long heldBytes, Func<ReceivedPatch> read)
@@ -98,13 +96,16 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return Problems.InvalidPatch(new(tooDeep, value, path));
         }
 
-        var received = query.Update is null ? ReadPatch(value.Text, path) : ReadUpdate(value.Text, path, where, query.ArrayFilters);
-        if (received.Patch is Patch.Merge merge && MistakenPatches.ExplainLikely(merge.Value) is { } advice)
+        if (query.Update is not null)
         {
-            return Problems.InvalidPatch(new(advice, value, path));
+            return ReadUpdate(value.Text, path, where, query.ArrayFilters);
         }
 
-        return received;
+        var received = ReadPatch(value.Text, path);
+        var advice = received.Patch is Patch.Merge merge
+            ? MistakenPatches.Explain(value.Text, "the field 'update'") ?? MistakenPatches.ExplainLikelyOperation(merge.Value)
+            : null;
+        return advice is null ? received : Problems.InvalidPatch(new($"{advice} {MistakenPatches.InOperations}", value, path));
     }
 
     private ReceivedPatch ReadBody(HttpRequest request, byte[] body, IReadOnlyList<Filter> where)
@@ -129,16 +130,14 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return Problems.InvalidPatch(new(detail, 0, ""));
         }
 
-        if (isPlainJson && MistakenPatches.ExplainCertain(body) is { } advice)
+        if (isPlainJson && isObject && MistakenPatches.IsUpdate(body))
         {
-            return MistakenPatches.IsUpdate(body)
-                ? ReadUpdate(body, "", where, arrayFilters: null)
-                : Problems.InvalidPatch(new($"{advice} To store these fields, send Content-Type: {MergePatchType}.", 0, ""));
+            return ReadUpdate(body, "", where, arrayFilters: null);
         }
 
-        if (isPlainJson && isObject && MayHaveOperator(body) && MixedUpdate.Explain(body) is { } correction)
+        if (isPlainJson && MistakenPatches.Explain(body, "the body") is { } advice)
         {
-            return Problems.InvalidPatch(new($"{correction} To store it as a field, send Content-Type: {MergePatchType}.", 0, ""));
+            return Problems.InvalidPatch(new($"{advice} To store such a field, send Content-Type: {MergePatchType}.", 0, ""));
         }
 
         return ReadPatch(body, "");

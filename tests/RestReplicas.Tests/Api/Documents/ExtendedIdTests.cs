@@ -16,7 +16,6 @@ public sealed class ExtendedIdTests(WebNodeFixture fixture) : FolderTest, IClass
         await AssertCreationsAreRefused(Node, "Documents:ExtendedIds", "clients", "tool", "after 1.0.2089");
 
         (await Node.Send("DELETE", Ann)).IsProblem(404, "not-found");
-        Assert.Null((await Node.Post("/v1/own", """{"id":"a@b"}""")).Is(201).Field("hint"));
     }
 
     [Fact, Tier(Tier.Full)]

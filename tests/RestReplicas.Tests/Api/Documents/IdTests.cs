@@ -54,23 +54,6 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
     public async Task A_batch_refuses_ids_that_are_reserved_for_routes(string id) => (await Node.Post(
         "/v1/_batch", $$$"""{"operations":[{"op":"put","collection":"routed","id":"{{{id}}}","document":{}}]}""")).IsProblem(400, "invalid-batch");
 
-    [Theory]
-    [InlineData("""{"id":"njala"}""", "PUT /v1/own/njala ")]
-    [InlineData("""{"a":{"id":"x"},"b":[1],"id":17}""", "PUT /v1/own/17 ")]
-    [InlineData("""{"_id":"64b0f1"}""", "PUT /v1/own/64b0f1 ")]
-    [InlineData("""{"id":"no id"}""", null)]
-    [InlineData("""{"id":null}""", null)]
-    [InlineData("""{"a":{"id":"x"}}""", null)]
-    [InlineData("{}", null)]
-    public async Task POST_of_a_document_with_an_id_field_returns_a_hint_to_use_PUT(string document, string? hint)
-    {
-        var answer = (await Node.Post("/v1/own", document)).Is(201);
-
-        Assert.Equal($"/v1/own/{answer.Field("id")}", answer["Location"]);
-        Assert.True(hint is null ? answer.Field("hint") is null : answer.Field("hint")!.Contains(hint, StringComparison.Ordinal), answer.Text);
-        Assert.Null((await Node.Put("/v1/own/put", document)).Field("hint"));
-    }
-
     [Fact, Tier(Tier.Full)]
     public async Task POST_accepts_a_document_nested_up_to_MaxDepth_and_refuses_a_deeper_document()
     {
@@ -79,14 +62,9 @@ public class IdTests(WebNodeFixture fixture) : FolderTest, IClassFixture<WebNode
         var stored = (await node.Post("/v1/deep", Nested(levels: 200))).Is(201);
 
         Assert.Equal(Nested(levels: 200), (await node.Get(stored["Location"]!)).Is(200).Text);
-        Assert.Contains("PUT /v1/deep/njala ", stored.Field("hint"), StringComparison.Ordinal);
         (await node.Post("/v1/deep", Nested(levels: 201))).Is(400).AssertDetailContains("more than 200 levels");
 
-        // The object is the first level. Its id comes last, so the search for it passes all levels.
+        // The object is the first level.
         static string Nested(int levels) => $$"""{"a":{{new string('[', levels - 1)}}{{new string(']', levels - 1)}},"id":"njala"}""";
     }
-
-    [Fact]
-    public async Task POST_gives_no_hint_about_an_id_field_if_the_document_is_large() => Assert.Null(
-        (await Node.Send("POST", "/v1/own", WebNode.Json(Encoding.UTF8.GetBytes($$"""{"text":"{{new string('x', 20_000)}}","id":"njala"}""")))).Is(201).Field("hint"));
 }

@@ -74,18 +74,6 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
         Assert.Equal(first.Field("hint"), retry.Field("hint"));
     }
 
-    [Fact]
-    public async Task A_hint_about_the_sort_does_not_hide_a_stored_operator()
-    {
-        const string Mistaken = """{"where":{},"sort":"priorty","update":{"$set":{"stats":{"n":{"$inc":1}}}}}""";
-        await Node.Fill(_c, 2, UpdateRequests.Job(1));
-
-        var hint = (await Node.Update(_c, Mistaken)).Is(200).Field("hint");
-
-        Assert.StartsWith("$inc was stored as the name of a field", hint, StringComparison.Ordinal);
-        Assert.EndsWith("They have 'priority'.", hint, StringComparison.Ordinal);
-    }
-
     [Fact, Tier(Tier.Full)]
     public async Task Only_an_array_that_could_match_stops_an_upsert_and_the_refusal_names_its_document()
     {

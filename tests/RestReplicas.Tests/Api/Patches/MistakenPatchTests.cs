@@ -37,7 +37,7 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("""{"op":"add","path":"/tmp/a","size":1}""")]
     [InlineData("""{"op":"add","path":"tmp","value":1}""")]
     [InlineData("""{"op":1,"path":"/a","value":1}""")]
-    [InlineData("""{"$max":9,"unit":"kg"}""")]
+    [InlineData("""{"$defs":{"a":1},"b":"$inc","c":"\"$set\":1","d":{"$ref":{"$oid":""}}}""")]
     [InlineData("""{"$type":"book"}""")]
     public async Task Fields_that_only_resemble_instructions_are_merged(string patch)
     {
@@ -48,19 +48,71 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
         await AssertMerged(patch);
     }
 
-    [Fact]
-    public async Task Operators_are_refused_in_the_field_patch_and_merged_as_a_merge_patch()
+    [Theory]
+    [InlineData("""{"m":{"$inc":5}}""", "store $inc")]
+    [InlineData("""{"m":[{"\u0024inc":5}]}""", "store $inc")]
+    [InlineData("""{"$inc":{"n":1},"note":"sold"}""", "store $inc")]
+    [InlineData("""{"a":1,"$incr":{"n":5}}""", "store $incr")]
+    [InlineData("""{"":{"n":5}}""", "single quotes")]
+    [InlineData("""{"m":{"":5}}""", "single quotes")]
+    public async Task A_misplaced_operator_is_refused_by_every_route_and_stored_by_a_merge_patch(string patch, string advice)
     {
-        const string Update = """{"$inc":{"n":1}}""";
         (await Node.Put(Url, Stored)).Is(201);
 
-        (await Node.Post($"/v1/{_collection}/_patch", $$"""{"all":true,"patch":{{Update}}}"""))
-            .IsProblem(400, "invalid-patch").AssertDetailContains("store $inc", "in 'update'");
-        (await Node.Batch($$"""{"op":"patch","collection":"{{_collection}}","id":"a","patch":{{Update}}}"""))
-            .IsProblem(400, "invalid-batch").AssertDetailContains("store $inc", "in 'update'");
+        (await PatchAsJson(Url, patch)).IsProblem(400, "invalid-patch").AssertDetailContains(advice, "merge-patch+json");
+        (await PatchAsJson($"/v1/{_collection}?n=1", patch)).IsProblem(400, "invalid-patch").AssertDetailContains(advice);
+        (await Node.Post($"/v1/{_collection}/_patch", $$"""{"all":true,"patch":{{patch}}}"""))
+            .IsProblem(400, "invalid-patch").AssertDetailContains(advice, "JSON Patch");
+        (await Node.Batch($$"""{"op":"patch","collection":"{{_collection}}","id":"a","patch":{{patch}}}"""))
+            .IsProblem(400, "invalid-batch").AssertDetailContains(advice, "JSON Patch");
+        Assert.Equal(Stored, (await Node.Get(Url)).Text);
 
-        (await Node.Merge(Url, Update)).Is(200);
-        await AssertMerged(Update);
+        (await Node.Merge(Url, patch)).Is(200);
+        await AssertMerged(patch);
+    }
+
+    [Fact]
+    public async Task An_update_is_refused_in_the_field_patch() =>
+        (await Node.Post($"/v1/{_collection}/_patch", """{"all":true,"patch":{"$inc":{"n":1}}}"""))
+            .IsProblem(400, "invalid-patch").AssertDetailContains("store $inc", "the field 'update'");
+
+    [Theory]
+    [InlineData("""{"$set":{"n":{"$inc":5}}}""")]
+    [InlineData("""[{"op":"add","path":"/n","value":{"$inc":5}}]""")]
+    public async Task The_value_of_an_instruction_is_data(string patch)
+    {
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await PatchAsJson(Url, patch)).Is(200);
+
+        Assert.Equal("""{"n":{"$inc":5}}""", (await Node.Get(Url)).Text);
+    }
+
+    [Theory]
+    [InlineData("""{"$set":{"n":2}}""")]
+    [InlineData("""{"a":1,"\u0024unset":"n"}""")]
+    public async Task A_document_with_an_operator_at_the_top_is_stored_only_by_a_batch(string json)
+    {
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await Node.Put(Url, json)).IsProblem(400, "invalid-document").AssertDetailContains("PATCH", "batch");
+        (await Node.Post($"/v1/{_collection}", json)).IsProblem(400, "invalid-document");
+        Assert.Equal(Stored, (await Node.Get(Url)).Text);
+
+        await PutInBatch(json);
+        Assert.Equal(json, (await Node.Get(Url)).Text);
+    }
+
+    [Theory]
+    [InlineData("""{"rule":{"$set":{"n":2}},"":[{"$inc":1}]}""")]
+    [InlineData("""{"$schema":"a","$ref":"b","$type":"c","$other":{},"id":"own"}""")]
+    public async Task Other_names_in_a_document_are_data(string json)
+    {
+        var put = (await Node.Put(Url, json)).Is(201);
+        var post = (await Node.Post($"/v1/{_collection}", json)).Is(201);
+
+        Assert.Equal((json, json), ((await Node.Get(Url)).Text, (await Node.Get(post["Location"]!)).Text));
+        Assert.Equal((null, null), (put.Field("hint"), post.Field("hint")));
     }
 
     [Fact]
@@ -70,7 +122,7 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
     [Fact]
     public async Task A_stored_operator_is_removed_with_null()
     {
-        (await Node.Put(Url, """{"n":1,"$inc":{"n":1},"$set":{"n":2}}""")).Is(201);
+        await PutInBatch("""{"n":1,"$inc":{"n":1},"$set":{"n":2}}""");
 
         (await PatchAsJson(Url, """{"$inc":null}""")).Is(200);
         (await Node.Post($"/v1/{_collection}/_patch", """{"where":{"n":1},"patch":{"$set":null}}""")).Is(200);
@@ -78,54 +130,16 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
         Assert.Equal(Stored, (await Node.Get(Url)).Text);
     }
 
-    [Theory]
-    [InlineData("""{"$inc":{"n":1},"upsert":true}""", "the collection's _update")]
-    [InlineData("""{"$inc":{"n":1},"$sett":{"a":1},"b":1}""", "spelling")]
-    public async Task No_corrected_body_stores_an_option_or_a_misspelt_operator(string json, string advice) =>
-        (await PatchAsJson(Url, json)).IsProblem(400, "invalid-patch").AssertDetailContains(advice);
-
     [Fact]
-    public async Task An_operator_beside_plain_fields_is_refused_with_a_body_that_does_both()
-    {
-        const string Corrected = """{"$inc":{"n":-1},"$set":{"note":"sold","to.city":"Oslo"},"$unset":{"draft":""}}""";
-        (await Node.Put(Url, """{"n":1,"to":{"zip":1},"draft":true}""")).Is(201);
-
-        (await PatchAsJson(Url, """{"$inc":{"n":-1},"note":"sold","to":{"city":"Oslo"},"draft":null}"""))
-            .IsProblem(400, "invalid-patch").AssertDetailContains(Corrected);
-        Assert.Null((await PatchAsJson(Url, Corrected)).Is(200).Field("hint"));
-
-        Assert.Equal("""{"n":0,"to":{"zip":1,"city":"Oslo"},"note":"sold"}""", (await Node.Get(Url)).Text);
-    }
-
-    [Theory]
-    [InlineData("""{"points": {"$inc" : 5}}""", "$inc")]
-    [InlineData("""{ "$sett":{"a":1}}""", "$sett")]
-    [InlineData("""{"$type":"book","a":"$inc","b":"\"$set\":1","c":{"$ref":{}}}""", null)]
-    public async Task Each_write_that_stores_an_operator_says_so(string json, string? name)
-    {
-        string?[] hints =
-        [
-            (await Node.Put(Url, json)).Is(201).Field("hint"),
-            (await Node.Put(Url, json, ("Prefer", "return=representation")))["Replica-Hint"],
-            (await Node.Post($"/v1/{_collection}", json)).Field("hint"),
-            (await PatchAsJson(Url, json)).Is(200).Field("hint"),
-            (await PatchAsJson(Url, $$$"""{"$set":{"inner":{{{json}}}}}""")).Is(200).Field("hint"),
-            (await Node.Merge($"/v1/{_collection}?.id=a", json)).Field("hint"),
-            (await Node.Batch($$"""{"op":"put","collection":"{{_collection}}","id":"a","document":{{json}}}""")).Field("hint"),
-            (await Node.Batch($$"""{"op":"patch","collection":"{{_collection}}","id":"a","patch":{{json}}}""")).Field("hint"),
-        ];
-
-        Assert.All(hints, hint => Assert.True(name is null ? hint is null : hint.ContainsAll($"{name} was stored"), hint));
-    }
-
-    [Fact]
-    public async Task An_update_of_a_missing_document_names_the_upsert_and_a_PUT_of_it_gets_a_hint()
+    public async Task An_update_of_a_missing_document_names_the_upsert()
     {
         const string Update = """{"$set":{"n":1}}""";
         (await PatchAsJson(Url, Update)).IsProblem(404, "not-found").AssertDetailContains("\"upsert\": true", $"{_collection}/_update");
         (await PatchAsJson(Url, Stored)).AssertDetailContains("PUT");
-        Assert.StartsWith("$set was stored", (await Node.Put(Url, Update)).Is(201).Field("hint"), StringComparison.Ordinal);
     }
+
+    private async Task PutInBatch(string json) =>
+        (await Node.Batch($$"""{"op":"put","collection":"{{_collection}}","id":"a","document":{{json}}}""")).Is(200);
 
     private Task<TestResponse> PatchAsJson(string url, string patch) => Node.Send("PATCH", url, WebNode.Content(patch, "application/json"));
 

@@ -32,7 +32,6 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
     [Theory]
     [InlineData("""{"$type":"order"}""")]
     [InlineData("""{"op":"add","path":"docs/a.md"}""")]
-    [InlineData("""{"last":{"$set":1,"op":"add","path":"/a"}}""")]
     [InlineData("""[{"op":"add","path":"/$set","value":1}]""")]
     public async Task A_patch_can_store_fields_that_resemble_instructions(string patch) =>
         Assert.Equal("1", (await Node.Post($"{_orders}/_patch", $$"""{"all":true,"patch":{{patch}}}""")).Is(200).Field("patched"));

@@ -57,7 +57,7 @@ function offerToPutBack(page, stored, deletion) {
 }
 
 /**
- * Stores the text again, which needs no history. Only a restore brings back a document that does not fit the schema.
+ * Stores the text again, which needs no history. Only a restore brings back a document that a PUT refuses.
  * @param {Page} page
  * @param {Stored} stored
  * @param {Period} deletion
@@ -67,7 +67,7 @@ async function putBack(page, { text, expires }, deletion) {
   try {
     await call(path, { method: 'PUT', headers: { ...JSON_BODY, 'If-None-Match': '*' }, body: text });
   } catch (error) {
-    const isUnfit = asRefusal(error).problem.type === 'schema-violation';
+    const isUnfit = [400, 422].includes(asRefusal(error).status);
     if (!isUnfit || !await restore(page, deletion)) {
       throw error;
     }
