@@ -17,8 +17,4 @@ step "The world begins with the files of 6a089ff, and ends the upgrade on its wa
 SEED=3 RESTREPLICAS_EARLIER=$(program 6a089ff) \
     tests_pass dotnet run --configuration Release --project tests/RestReplicas.Tests -- -method '*WorldTests.A_single_node_matches*'
 
-step "Generated filters in URLs get the same responses as from bbcd822e"
-RESTREPLICAS_EARLIER=$(program bbcd822e) tests_pass \
-    command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.ReleasedUrlFilterTests'
-
 for released in 6a089ff a5aa2d1 bbcd822e 9bc78a8d 5edd1175 1b186caa 8ca6f05b 5bef82d0; do hand_over_backups $released; done

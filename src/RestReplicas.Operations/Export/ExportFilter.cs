@@ -37,7 +37,7 @@ internal sealed class ExportFilter
                 $$"""--where takes a filter in JSON, quoted for the shell: --where '{"status":"open"}'. {{malformed.Detail}}""");
         }
 
-        if (JsonFilter.Parse(json, JsonFilterRules.OfQuery, out var error) is not { } parsed)
+        if (JsonFilter.Parse(json, FilterRules.OfQuery, out var error) is not { } parsed)
         {
             var place = error!.Place.Length == 0 ? "" : $" at {error.Place}";
             throw new UserErrorException($"The filter of --where is not valid{place}. {error.Detail}");
@@ -72,6 +72,13 @@ internal sealed class ExportFilter
         {
             Author = Encoding.UTF8.GetBytes(change.UpdatedBy ?? ""),
         };
-        return FilterEvaluator.Holds([_filter], document);
+        try
+        {
+            return FilterEvaluator.Holds([_filter], document);
+        }
+        catch (RefusedQueryException e)
+        {
+            throw new UserErrorException($"The filter of --where does not fit the document '{change.Id}'. {e.Message}");
+        }
     }
 }

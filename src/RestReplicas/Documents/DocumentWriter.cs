@@ -229,7 +229,7 @@ public sealed class DocumentWriter(
         {
             return Computation.Of(new DocumentRefusal.HistoryGone(e.First));
         }
-        catch (CostlyDocumentException e)
+        catch (RefusedQueryException e)
         {
             return Computation.Of(new DocumentRefusal.Unclear(e.Parameter, e.Message));
         }

@@ -148,6 +148,6 @@ public sealed partial class BatchRequestReader
     }
 
     private JsonFilter? ReadFilter(JsonSlice where, string at) =>
-        JsonFilter.Parse(where.Text.Span, JsonFilterRules.OfQuery, out var error)
+        JsonFilter.Parse(where.Text.Span, FilterRules.OfQuery, out var error)
         ?? Refuse<JsonFilter>(error!.Detail, where, $"{at}/where{error.Place}");
 }

@@ -21,7 +21,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     private bool _hasAccepted;
 
     /// <inheritdoc cref="BulkChange.CheckFilters"/>
-    public DocumentRefusal.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall() ?? FindExcludedValue(found);
+    public DocumentRefusal.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall();
 
     /// <inheritdoc cref="BulkChange.JudgeFilters"/>
     public async ValueTask<DocumentRefusal.Unclear?> Judge(GuardSample sample)
@@ -33,9 +33,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
 
         var refusal = FindCatchall()
             ?? await FindUnfitCondition(sample)
-            ?? await FindZonedBound(sample)
-            ?? await FindForeignList(sample)
-            ?? await FindExcludedValueAhead(sample);
+            ?? await FindForeignList(sample);
         _hasAccepted = refusal is null;
         return refusal;
     }
@@ -52,20 +50,6 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
             if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } detail)
             {
                 return new(parameter, detail);
-            }
-        }
-
-        return null;
-    }
-
-    private async ValueTask<DocumentRefusal.Unclear?> FindZonedBound(GuardSample sample)
-    {
-        foreach (var (parameter, bound) in meansAll ? [] : await sample.InTurn(ListZonedBounds))
-        {
-            if (await sample.Find(bound.Misjudged) is { } other)
-            {
-                var confirmation = $"If you mean to compare text, {HowToConfirm(isNegated: false)}.";
-                return new(parameter, $"{bound.Explain(other.Id)}, so nothing was changed. {bound.Advice} {confirmation}");
             }
         }
 
@@ -91,13 +75,6 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     /// <summary>Whether a document shows that the brackets belong to the value, as in <c>[deleted]</c>.</summary>
     private static async ValueTask<bool> IsStoredAsWritten(GivenFilter given, GuardSample sample) =>
         ForeignList.LiterallyExcluded(given) is { } literal && await sample.Find(literal) is not null;
-
-    private List<(string Parameter, ZonedBound Bound)> ListZonedBounds() =>
-    [
-        .. from given in list.AllFilters
-           from bound in ZonedBound.In(given.Filter, reader.Level)
-           select (given.Parameter, bound),
-    ];
 
     private List<(string Parameter, GuardedCondition Condition)> ListConditions(PatchedValues patched)
     {
@@ -184,21 +161,4 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         (_, true) => "add all=true",
         _ => """POST the filters in a body to _delete, _patch or _restore, with "filters": "…" and "all": true""",
     };
-
-    private DocumentRefusal.Unclear? FindExcludedValue(IReadOnlyList<StoredDocument> documents) =>
-        ExcludedValues.Find(list.Filters, new DocumentSample(documents)) is var (given, hint)
-            ? new(given.Name, $"{hint} This request has changed nothing.")
-            : null;
-
-    /// <summary>Looks beyond the first page, so that a change is seldom stopped halfway.</summary>
-    private async ValueTask<DocumentRefusal.Unclear?> FindExcludedValueAhead(GuardSample sample)
-    {
-        var inArrays = list.Filters.SelectMany(ExcludedValues.InArrays).ToList();
-        if (sample.HasAllMatches || inArrays is [] || await sample.FindEarlyMatch(Filter.Any(inArrays)) is not { } found)
-        {
-            return null;
-        }
-
-        return await sample.InTurn(() => FindExcludedValue([found]));
-    }
 }

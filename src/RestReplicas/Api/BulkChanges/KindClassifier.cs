@@ -19,6 +19,8 @@ internal static class KindClassifier
 
     public static ValueKinds Of(ValueTest test) => test switch
     {
+        ValueTest.InRanges { Time: LocalTimeBound } => ValueKinds.Time,
+
         // In a URL, null also stands for the string "null", which says nothing about the intended kind.
         ValueTest.InRanges ranges => Union(
             ranges.Ranges.Where(range => ranges.IsFromUrl || !IsNoValue(range)).Select(range => Of(range, ranges.IsComparison))),

@@ -156,7 +156,7 @@ public sealed class ReadCoordinator(Node node, ReadWaiter waiter, SessionCookie 
         {
             return Problems.NoRestorePoint(e.Gap);
         }
-        catch (CostlyDocumentException e)
+        catch (RefusedQueryException e)
         {
             return Problems.InvalidRequest(e.Parameter, e.Message);
         }

@@ -46,7 +46,7 @@ public sealed class ValidationHandler(
 
         // The cursor covers the schema, because counts for different schemas must not be added up.
         QueryRequest? ReadList() =>
-            QueryRequest.Read(query, collection, limits, at: null, Convert.ToHexString(SHA256.HashData(schema.Span)));
+            QueryRequest.Read(query, collection, limits, at: null, [Convert.ToHexString(SHA256.HashData(schema.Span))]);
 
         ValueTask<(Position Applied, IResult Response)> ReadOnPool() =>
             work.Run(context, list!.Query.Limits, timed => Read(list, timed, schema, context));

@@ -55,7 +55,7 @@ public sealed class RestoreHandler(
         // With the cursor of its preview, an undo would skip documents. Released programs may do that with a period.
         var inCursor = scope?.Request is not null && isPreview ? "preview" : scope?.Until?.Text ?? "";
         var list = await bodies.Parse(
-            context, query, () => QueryRequest.Read(query, collection, limits, scope?.At, inCursor), parsed => parsed.Where);
+            context, query, () => QueryRequest.Read(query, collection, limits, scope?.At, [inCursor]), parsed => parsed.Where);
         if (list is null || scope is null)
         {
             return query.Finish()!;

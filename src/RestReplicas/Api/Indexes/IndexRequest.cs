@@ -108,10 +108,10 @@ internal sealed class IndexRequest
 
     private WhereClause? ReadWhere() => (Take("where"), Take("filter")) switch
     {
-        (null, null) => WhereClause.Parse("", out _),
+        (null, null) => WhereClause.Parse("", FilterRules.OfUniqueIndex, out _),
         (null, { } filter) => ReadFilter(filter),
         ({ ValueKind: JsonValueKind.String } text, null) =>
-            WhereClause.Parse(text.GetString()!, out var why) ?? Refuse<WhereClause>(why, "/where"),
+            WhereClause.Parse(text.GetString()!, FilterRules.OfUniqueIndex, out var why) ?? Refuse<WhereClause>(why, "/where"),
         (_, null) => Refuse<WhereClause>(
             """Here, 'where' is a string as in a URL: "status[ne]=cancelled". A filter in JSON is named 'filter'.""", "/where"),
         _ => Refuse<WhereClause>("An index has either 'filter' or 'where'.", "/filter"),
@@ -119,7 +119,7 @@ internal sealed class IndexRequest
 
     /// <summary>White space does not count towards the length.</summary>
     private WhereClause? ReadFilter(JsonElement filter) =>
-        WhereClause.ParseJson(JsonSerializer.Serialize(filter, Compact), out var error)
+        WhereClause.ParseJson(JsonSerializer.Serialize(filter, Compact), FilterRules.OfUniqueIndex, out var error)
         ?? Refuse<WhereClause>(error!.Detail, $"/filter{error.Place}");
 
     private bool ReadFlag(string name)

@@ -58,6 +58,10 @@ public sealed class Batch(IReadOnlyList<BatchOperation> operations, long maxByte
         {
             return new DocumentRefusal.TooMuchWork();
         }
+        catch (RefusedQueryException e)
+        {
+            return new DocumentRefusal.Unclear(e.Parameter, e.Message);
+        }
     }
 
     /// <summary>Stops at the first refused change: the batch then fails as a whole, so later changes have no effect.</summary>

@@ -31,7 +31,7 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
                 reader.SearchVersions(search.Query with { Limits = PageLimits with { Pause = pause } }, question.After));
             return page.Matches is [] ? page : page with { Refusal = await Guard(client, search, versions, question.IsFirst, deadline) };
         }
-        catch (CostlyDocumentException e)
+        catch (RefusedQueryException e)
         {
             return new VersionPage(Matches: [], question.After) { Refusal = new RefusedFilter(e.Parameter, e.Message) };
         }

@@ -50,7 +50,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         {
             return new DocumentRefusal.TooMuchWork();
         }
-        catch (CostlyDocumentException e)
+        catch (RefusedQueryException e)
         {
             return new DocumentRefusal.Unclear(e.Parameter, e.Message);
         }

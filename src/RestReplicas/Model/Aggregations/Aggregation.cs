@@ -90,7 +90,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     }
 
     /// <summary>Adds the rows of a document. Returns false, and does nothing, if this page has no room for their groups.</summary>
-    /// <exception cref="CostlyDocumentException">No page has room for them, or they take more than the budget.</exception>
+    /// <exception cref="RefusedQueryException">No page has room for them, or they take more than the budget.</exception>
     public bool Add(in ListedDocument document, WorkBudget budget)
     {
         if (_isFull)
@@ -101,7 +101,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
         var rows = _array is null ? OneRow : ArrayElements.Of(document.Body, _array);
         if (!TryFindGroups(document, rows, budget))
         {
-            return _groups.Count > 0 ? false : throw CostlyDocumentException.OfRows(document.Id);
+            return _groups.Count > 0 ? false : throw RefusedQueryException.OfRows(document.Id);
         }
 
         var growth = AddNumbers(document, rows, budget);
@@ -129,7 +129,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
                 growth += totals.ExtraBytes - bytesBefore;
                 if (growth > OwnBytes)
                 {
-                    throw CostlyDocumentException.OfRows(document.Id);
+                    throw RefusedQueryException.OfRows(document.Id);
                 }
             }
         }
@@ -141,7 +141,7 @@ public sealed class Aggregation(IReadOnlyList<GroupPath> by, IReadOnlyList<Field
     {
         if (!budget.Spend(ValueCost + (bytes * ByteCost)))
         {
-            throw CostlyDocumentException.OfRows(document.Id);
+            throw RefusedQueryException.OfRows(document.Id);
         }
     }
 

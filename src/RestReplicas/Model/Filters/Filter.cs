@@ -16,6 +16,17 @@ public abstract record Filter
         _ => [this],
     };
 
+    /// <summary>The conditions on values, also inside <c>$elemMatch</c>, with their paths from the root of the document.</summary>
+    public IEnumerable<Field> Fields => this switch
+    {
+        AllOf(var parts) => parts.SelectMany(part => part.Fields),
+        AnyOf(var parts) => parts.SelectMany(part => part.Fields),
+        Negation(var part) => part.Fields,
+        Field { Test: ValueTest.AnyElement element } array => element.Filter.Fields.Select(inner => inner.Inside(array.Path.Names)),
+        Field condition => [condition],
+        _ => [],
+    };
+
     /// <summary>The conditions that must all hold for this one to hold.</summary>
     public IReadOnlyList<Filter> Conjuncts => this is AllOf(var parts) ? parts : [this];
 
@@ -33,6 +44,9 @@ public abstract record Filter
         [var only] => only,
         var several => new AnyOf(several),
     };
+
+    internal static Filter IdIs(string id) =>
+        new Field(FieldPath.Id, new ValueTest.InRanges([KeyRange.Of(ValueKey.OfString(Encoding.UTF8.GetBytes(id)))]));
 
     /// <summary>The condition that an element of an array has one of some types.</summary>
     internal static Filter ElementIs(params ValueKey.Kind[] kinds) =>

@@ -11,12 +11,12 @@ internal static partial class FilterValue
     /// Unquoted <c>10</c> matches the number 10 and the string "10"; the same holds for true, false and null. Text in double quotes matches
     /// that string only. Returns null if the value is not valid for the path; <paramref name="error"/> says why.
     /// </summary>
-    public static List<KeyRange>? Read(FieldPath path, ReadOnlySpan<char> value, out string error)
+    public static List<KeyRange>? Read(FieldPath path, ReadOnlySpan<char> value, FilterRules rules, out string error)
     {
         if (path.Equals(FieldPath.UpdatedAt))
         {
             error = TimePeriod.Rule;
-            return TimePeriod.Parse(value.Trim('"').ToString()) is { } period ? [period.Keys] : null;
+            return TimePeriod.Parse(value.Trim('"').ToString(), rules.Zone) is { } period ? [period.Keys] : null;
         }
 
         if (path.Equals(FieldPath.Version))
@@ -44,7 +44,7 @@ internal static partial class FilterValue
     }
 
     /// <summary>Reads values separated by commas.</summary>
-    public static List<KeyRange>? ReadList(FieldPath path, string list, out string error)
+    public static List<KeyRange>? ReadList(FieldPath path, string list, FilterRules rules, out string error)
     {
         var items = Items().Match(list).Groups["item"].Captures;
         error = items.Count == 0
@@ -60,7 +60,7 @@ internal static partial class FilterValue
         {
             // People write a space after a comma, but it may also belong to the value. So match the value both with and without the space.
             var bare = item.Trim(' ');
-            if (Read(path, bare.Length == 0 ? item : bare, out error) is not { } found)
+            if (Read(path, bare.Length == 0 ? item : bare, rules, out error) is not { } found)
             {
                 return null;
             }

@@ -19,15 +19,12 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     /// <summary>The units of a <see cref="WorkBudget"/> that parsing took. A request with many filters limits their sum.</summary>
     public long Work { get; private init; }
 
-    /// <summary>The time in a <c>$gt</c> on <c>.updatedAt</c>, as the client wrote it; null if there is none.</summary>
-    public string? UpdatedAfter { get; private init; }
-
     /// <summary>Whether parsing may compile a pattern, which can take tens of milliseconds. A name may be written with escapes.</summary>
     public static bool MayHavePattern(ReadOnlySpan<byte> json) => json.IndexOf("$regex"u8) >= 0 || json.IndexOf(@"\u00"u8) >= 0;
 
     /// <summary>Parses a filter. Returns null if the filter is not valid.</summary>
     /// <param name="json">Valid JSON.</param>
-    public static JsonFilter? Parse(ReadOnlySpan<byte> json, JsonFilterRules rules, out FilterRemark? error) =>
+    public static JsonFilter? Parse(ReadOnlySpan<byte> json, FilterRules rules, out FilterRemark? error) =>
         Parse(json, rules, parser => parser.Parse(), out error);
 
     /// <summary>
@@ -35,14 +32,14 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
     /// paths begin at an element.
     /// </summary>
     public static JsonFilter? ParseForElements(ReadOnlySpan<byte> json, out FilterRemark? error) =>
-        Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseForElements(), out error);
+        Parse(json, FilterRules.OfQuery, parser => parser.ParseForElements(), out error);
 
     /// <summary>Parses an array of filters, which share the limits of a single filter. The result has a conjunct for each filter.</summary>
     public static JsonFilter? ParseList(ReadOnlySpan<byte> json, out FilterRemark? error) =>
-        Parse(json, JsonFilterRules.OfQuery, parser => parser.ParseList(), out error);
+        Parse(json, FilterRules.OfQuery, parser => parser.ParseList(), out error);
 
     private static JsonFilter? Parse(
-        ReadOnlySpan<byte> json, JsonFilterRules rules, Func<JsonFilterParser, Filter> read, out FilterRemark? error)
+        ReadOnlySpan<byte> json, FilterRules rules, Func<JsonFilterParser, Filter> read, out FilterRemark? error)
     {
         var budget = new WorkBudget(MaxWork);
         using var tree = new JsonTree();
@@ -60,7 +57,6 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
             {
                 Bytes = parser.Bytes + ((long)TextCopies * json.Length),
                 Work = MaxWork - budget.Remaining + parser.PatternWork,
-                UpdatedAfter = parser.UpdatedAfter,
             };
             error = budget.IsSpent ? error : null;
             return budget.IsSpent ? null : parsed;
@@ -76,19 +72,3 @@ public sealed record JsonFilter(Filter Filter, byte[] Canonical, FilterRemark? C
 /// <summary>What is wrong at a place in a filter.</summary>
 /// <param name="Place">A JSON Pointer from the root of the filter.</param>
 public sealed record FilterRemark(string Place, string Detail);
-
-/// <summary>What a filter in JSON may contain.</summary>
-/// <param name="IsForUniqueIndex">Whether conditions are refused if their meaning could change, or their work is not bounded.</param>
-public sealed record JsonFilterRules(int MaxConditions, int MaxDepth, bool IsForUniqueIndex)
-{
-    /// <summary>The maximum number of values in all lists of <c>$in</c> and <c>$nin</c>.</summary>
-    public const int MaxValues = 10_000;
-
-    public static readonly JsonFilterRules OfQuery = new(MaxConditions: 1000, MaxDepth: 32, IsForUniqueIndex: false);
-
-    /// <summary>
-    /// The rules for the filter of a unique index. Responses and exports contain this filter, and JSON libraries take only 64 levels by
-    /// default.
-    /// </summary>
-    public static readonly JsonFilterRules OfUniqueIndex = new(MaxConditions: 16, MaxDepth: 8, IsForUniqueIndex: true);
-}

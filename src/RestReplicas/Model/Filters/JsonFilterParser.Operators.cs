@@ -110,7 +110,7 @@ internal sealed partial class JsonFilterParser
         JsonTypes.Null when !path.IsMetadata || path == FieldPath.UpdatedBy =>
             [KeyRange.Of([(byte)ValueKey.Kind.Missing]), KeyRange.Of([(byte)ValueKey.Kind.Null])],
         JsonTypes.String when path == FieldPath.Version || path == FieldPath.UpdatedAt =>
-            FilterValue.Read(path, tree.StringOf(scalar), out var error) ?? throw Refusal(error),
+            FilterValue.Read(path, tree.StringOf(scalar), rules, out var error) ?? throw Refusal(error),
         JsonTypes.String => [KeyRange.Of(ValueKey.OfString(tree.TextOf(scalar)))],
         _ when path.IsMetadata => throw Refusal($"'{path}' is compared with strings, in quotes."),
         JsonTypes.Number => [KeyRange.Of(ValueKey.OfNumber(tree.TextOf(scalar)))],
@@ -134,13 +134,7 @@ internal sealed partial class JsonFilterParser
             NoteCatchall($"{name} with an empty string matches every string.");
         }
 
-        var bound = RangesOf(path, value)[0];
-        if (name == "$gt" && path == FieldPath.UpdatedAt)
-        {
-            UpdatedAfter ??= tree.StringOf(value);
-        }
-
-        return OfAny(path, new ValueTest.InRanges([bound.Beside(name[1..])], isComparison: !path.IsMetadata));
+        return OfAny(path, RangeTest.Of(path, RangesOf(path, value)[0], relation: name[1..], rules, isFromUrl: false));
     }
 
     private List<int> ReadList(string name, int list)
@@ -148,8 +142,8 @@ internal sealed partial class JsonFilterParser
         Require(tree.TypeOf(list) == JsonTypes.Array, $"{name} takes an array of values.");
         _listedValues += tree.CountOf(list);
         Require(
-            _listedValues <= JsonFilterRules.MaxValues,
-            $"All $in and $nin of a filter have at most {JsonFilterRules.MaxValues} values.");
+            _listedValues <= FilterRules.MaxValues,
+            $"All $in and $nin of a filter have at most {FilterRules.MaxValues} values.");
         NoteEmptyList(name, list);
         return ReadItems(list, ReadPlainValue);
     }

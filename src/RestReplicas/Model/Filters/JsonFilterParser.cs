@@ -3,7 +3,7 @@ using RestReplicas.Model.Json;
 namespace RestReplicas.Model.Filters;
 
 /// <summary>Builds the tree of a <see cref="JsonFilter"/>. This part reads objects of fields, and their logic.</summary>
-internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter canonical, JsonFilterRules rules)
+internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter canonical, FilterRules rules)
 {
     private const string Example = """{"status": "open", "total": {"$gte": 10}}""";
 
@@ -23,9 +23,6 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
 
     /// <inheritdoc cref="JsonFilter.Catchall"/>
     public FilterRemark? Catchall { get; private set; }
-
-    /// <inheritdoc cref="JsonFilter.UpdatedAfter"/>
-    public string? UpdatedAfter { get; private set; }
 
     /// <summary>The approximate memory that the tree needs, without the texts of its values.</summary>
     public long Bytes =>
@@ -95,7 +92,7 @@ internal sealed partial class JsonFilterParser(JsonTree tree, CanonicalWriter ca
             return Counted(tree.IsTrue(value) ? new Filter.FitsSchema() : new Filter.Negation(new Filter.FitsSchema()));
         }
 
-        var path = FieldPath.ParseWithoutBrackets(name, out var error) ?? throw Refusal(error);
+        var path = FieldPath.ParseWithoutBrackets(rules.Normalize(name), out var error) ?? throw Refusal(error);
         _names += path.Names.Count;
         return HasOperators(value) ? ReadOperators(path, value) : Equal(path, [value]);
     }

@@ -12,7 +12,7 @@ public static class UrlFilter
     /// null if the filter is not valid; <paramref name="error"/> says why.
     /// </summary>
     /// <param name="value">At least one character.</param>
-    public static Filter? Parse(string name, string value, out string error)
+    public static Filter? Parse(string name, string value, FilterRules rules, out string error)
     {
         if (name.StartsWith(FieldPath.Valid.Text, StringComparison.Ordinal))
         {
@@ -24,7 +24,7 @@ public static class UrlFilter
         var end = name is ['[', ..] ? IndexOf(name, ']', 1) : name.Length;
         if (end == name.Length || FieldPath.SplitList(name[1..end]) is not [_, _, ..])
         {
-            return ParseOne(name, value, out error);
+            return ParseOne(name, value, rules, out error);
         }
 
         var paths = FieldPath.SplitList(name[1..end]);
@@ -37,7 +37,7 @@ public static class UrlFilter
         var alternatives = new List<Filter>();
         foreach (var path in paths)
         {
-            if (ParseOne(path + name[(end + 1)..], value, out error) is not { } one)
+            if (ParseOne(path + name[(end + 1)..], value, rules, out error) is not { } one)
             {
                 return null;
             }
@@ -48,33 +48,47 @@ public static class UrlFilter
         return Filter.Any(alternatives);
     }
 
-    private static Filter? ParseOne(string name, string value, out string error)
+    private static Filter? ParseOne(string name, string value, FilterRules rules, out string error)
     {
         var bracket = IndexOf(name, '[', 0);
         if (FieldPath.Parse(name.AsSpan(0, bracket), out error) is not { } path
-            || ParseTest(path, name[bracket..], value, out error) is not { } test)
+            || ParseTest(path, name[bracket..], value, rules, out error) is not { } test)
         {
             return null;
         }
 
-        var field = new Filter.Field(path.EndsWithEach ? path.Plain : path, test)
-        {
-            TriesElements = path.EndsWithEach || (test is ValueTest.Resembles && !path.IsMetadata),
-        };
-        return NegatedIf((name[bracket..], value) is ("[ne]" or "[nin]", _) or ("[exists]", "false"), field);
+        return NegatedIf((name[bracket..], value) is ("[ne]" or "[nin]", _) or ("[exists]", "false"), ConditionOf(path, test, rules));
     }
 
-    private static ValueTest? ParseTest(FieldPath path, string relation, string value, out string error)
+    /// <summary>
+    /// Looks into arrays as a filter in JSON does, so <c>[]</c> matters in two cases only: it makes <c>contains</c> search inside the
+    /// elements, and a position after it is one inside each element.
+    /// </summary>
+    private static Filter.Field ConditionOf(FieldPath path, ValueTest test, FilterRules rules)
+    {
+        if (path.IsMetadata || rules.IsForUniqueIndex)
+        {
+            return new Filter.Field(path, test);
+        }
+
+        var triesElements = test is ValueTest.Contains ? path.EndsWithEach : test != ValueTest.Exists;
+        var hasPositionInElement = path is { IsEach: true, EndsWithEach: false } && path.PositionAt(path.ArrayAt!.Value) is not null;
+        return hasPositionInElement
+            ? new Filter.Field(path, test) { TriesElements = triesElements }
+            : new Filter.Field(path.Plain, test) { TriesElements = triesElements, CrossesArrays = true };
+    }
+
+    private static ValueTest? ParseTest(FieldPath path, string relation, string value, FilterRules rules, out string error)
     {
         switch (relation)
         {
             case "" or "[eq]" or "[ne]":
-                return OneOf(FilterValue.Read(path, value, out error));
+                return OneOf(FilterValue.Read(path, value, rules, out error));
             case "[in]" or "[nin]":
-                return OneOf(FilterValue.ReadList(path, value, out error));
+                return OneOf(FilterValue.ReadList(path, value, rules, out error));
             case "[gt]" or "[gte]" or "[lt]" or "[lte]":
-                return FilterValue.Read(path, value, out error) is [var bound, ..]
-                    ? new ValueTest.InRanges([bound.Beside(relation[1..^1])], isComparison: !path.IsMetadata) { IsFromUrl = true }
+                return FilterValue.Read(path, value, rules, out error) is [var bound, ..]
+                    ? RangeTest.Of(path, bound, relation[1..^1], rules, isFromUrl: true)
                     : null;
             case "[prefix]" or "[contains]" or "[like]":
                 return HasText(path, out error) && FilterValue.ReadText(value, out error) is { } key
@@ -96,7 +110,8 @@ public static class UrlFilter
         return relation switch
         {
             "[prefix]" => new ValueTest.InRanges([KeyRange.WithPrefix(key)]),
-            "[contains]" => new ValueTest.Contains(key[1..], path.EndsWithEach ? null : OneOf(FilterValue.Read(path, value, out _))),
+            "[contains]" when path.EndsWithEach => new ValueTest.Contains(key[1..], Elements: null),
+            "[contains]" => new ValueTest.Contains(key[1..], OneOf(FilterValue.Read(path, value, FilterRules.OfQuery, out _))),
             _ => FoldedText.Of(ValueKey.TextOf(key)) is [_, ..] part ? new ValueTest.Resembles(part) : null,
         };
     }

@@ -36,15 +36,20 @@ public abstract record ValueTest
         /// <summary>The times that are compared as instants (<see cref="InstantKey"/>). None unless a bound is an instant.</summary>
         public InstantForms Instants { get; private init; }
 
+        /// <summary>The bound of a comparison if it is a time, but not an instant; otherwise null.</summary>
+        internal TimeBound? Time { get; init; }
+
         public override InRanges WithInstants(InstantForms forms)
         {
             List<KeyRange> ranges = [.. _given.Select(range => range.WithInstants(forms, IsFromUrl))];
             return ranges.SequenceEqual(_given) ? this : new InRanges(ranges, IsComparison) { Instants = forms };
         }
 
+        /// <exception cref="RefusedQueryException">The bound cannot be compared with the value.</exception>
         public bool Include(ReadOnlySpan<byte> key)
         {
             var compared = Instants != InstantForms.None && InstantKey.MayBeTime(key) ? InstantKey.Of(key.ToArray(), Instants) : key;
+            compared = Time is null ? compared : Time.Prepare(compared);
             return KeyRange.AnyContains(Ranges, IsComparison ? TimeSeparator.WithT(compared) : compared);
         }
     }

@@ -32,7 +32,7 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     public static UniqueDefinition? Parse(string text) =>
         text.Split('\n', 3) is [var first, ("" or "i" or "j" or "ij") and var flags, var last]
         && IndexPaths.Parse(first) is { } paths
-        && (flags.EndsWith('j') ? WhereClause.ParseJson(last, out _) : WhereClause.Parse(last, out _)) is { } where
+        && ParseWhere(last, isJson: flags.EndsWith('j')) is { } where
             ? new(paths, IgnoresCase: flags.StartsWith('i'), where)
             : null;
 
@@ -75,6 +75,9 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
 
         return true;
     }
+
+    private static WhereClause? ParseWhere(string text, bool isJson) =>
+        isJson ? WhereClause.ParseJson(text, FilterRules.OfStoredIndex, out _) : WhereClause.Parse(text, FilterRules.OfStoredIndex, out _);
 
     private static bool CanBeHeld(byte[] key) =>
         (ValueKey.Kind)key[0] is ValueKey.Kind.False or ValueKey.Kind.True or ValueKey.Kind.Number or ValueKey.Kind.String;

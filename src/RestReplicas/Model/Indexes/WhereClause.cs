@@ -34,7 +34,7 @@ public sealed partial class WhereClause
     public string Text { get; }
 
     /// <summary>Returns null if the text is not valid; <paramref name="error"/> says why.</summary>
-    public static WhereClause? Parse(string text, out string error)
+    public static WhereClause? Parse(string text, FilterRules rules, out string error)
     {
         var parameters = text.Split('&', StringSplitOptions.RemoveEmptyEntries);
         error = $"'where' has at most {MaxFilters} filters and {MaxLength} characters.";
@@ -47,7 +47,7 @@ public sealed partial class WhereClause
         var sorted = new List<string>();
         foreach (var parameter in parameters)
         {
-            if (ParseFilter(parameter, out error) is not { } given)
+            if (ParseFilter(parameter, rules, out error) is not { } given)
             {
                 return null;
             }
@@ -62,11 +62,11 @@ public sealed partial class WhereClause
 
     /// <summary>Returns null if the filter is not valid.</summary>
     /// <param name="json">Valid JSON.</param>
-    public static WhereClause? ParseJson(string json, out FilterRemark? error)
+    public static WhereClause? ParseJson(string json, FilterRules rules, out FilterRemark? error)
     {
         error = new("", $"'filter' has at most {MaxLength} characters.");
         return json.Length <= MaxLength
-            && JsonFilter.Parse(Encoding.UTF8.GetBytes(json), JsonFilterRules.OfUniqueIndex, out error) is { } parsed
+            && JsonFilter.Parse(Encoding.UTF8.GetBytes(json), rules, out error) is { } parsed
             ? new(json, parsed.Filter.Conjuncts, [Convert.ToHexString(parsed.Canonical)]) { IsJson = true }
             : null;
     }
@@ -76,7 +76,7 @@ public sealed partial class WhereClause
     /// <summary>Whether both have the same filters, whatever their order and percent-encoding.</summary>
     public bool IsSameAs(WhereClause other) => _canonical.SequenceEqual(other._canonical);
 
-    private static GivenFilter? ParseFilter(string parameter, out string error)
+    private static GivenFilter? ParseFilter(string parameter, FilterRules rules, out string error)
     {
         error = "'where' has filters as a list does, separated by &: status[ne]=cancelled&room[exists]=true. A % is written %25.";
         if (parameter.Split('=', 2).Select(Decode).ToList() is not [{ Length: > 0 } name, { Length: > 0 } value])
@@ -89,7 +89,7 @@ public sealed partial class WhereClause
             return null; // ?status=open, status!=cancelled, status == open
         }
 
-        if (UrlFilter.Parse(name, value, out error) is not { } filter)
+        if (UrlFilter.Parse(rules.Normalize(name), value, rules, out error) is not { } filter)
         {
             return null;
         }
@@ -97,8 +97,7 @@ public sealed partial class WhereClause
         var given = new GivenFilter(name, value, filter);
         error = $"'where' takes the operators {string.Join(", ", Operators)}, each for one field of the document, without []. "
             + $"'{name}' is not such a filter. For others, use 'filter', which is written in JSON.";
-        var isOfOneValue = filter is not Filter.AnyOf
-            && given.Field is { TriesElements: false, Path: { IsEach: false, IsMetadata: false } };
+        var isOfOneValue = filter is not Filter.AnyOf && given.Field is { Path: { IsEach: false, IsMetadata: false } };
         return Operators.Contains(given.Operator) && isOfOneValue ? given : null;
     }
 

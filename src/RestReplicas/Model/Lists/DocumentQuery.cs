@@ -25,7 +25,7 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Checks a body, for <see cref="Filter.FitsSchema"/>; null if there is no schema.</summary>
     public Func<ReadOnlyMemory<byte>, bool>? FitsSchema { get; init; }
 
-    /// <summary>The work that one document may take. More throws <see cref="CostlyDocumentException"/>.</summary>
+    /// <summary>The work that one document may take. More throws <see cref="RefusedQueryException"/>.</summary>
     public long DocumentWork { get; init; } = long.MaxValue;
 
     /// <summary>Whether all documents that match are counted, too.</summary>

@@ -2,8 +2,8 @@ namespace RestReplicas.Model.Values;
 
 /// <summary>
 /// The path of a value in a document: names separated by dots, as in <c>customer.country</c>. In an array, a whole number is a zero-based
-/// position. A backslash escapes the next character: <c>a\.b</c> is one name. After one name, <c>[]</c> leads to each element of an array:
-/// <c>tags[]</c>, <c>lines[].sku</c>. A path that begins with a dot leads to the document's id, version, time of change or author.
+/// position. A backslash escapes a special character: <c>a\.b</c> is one name. After one name, <c>[]</c> leads to each element of an
+/// array: <c>tags[]</c>, <c>lines[].sku</c>. A path that begins with a dot leads to the document's id, version, time of change or author.
 /// </summary>
 public sealed partial class FieldPath : IEquatable<FieldPath>
 {
@@ -15,7 +15,7 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
     private const string FoldedMark = "[folded]";
 
     private const string NameRule =
-        @"An element of an array is written lines.0.sku. A backslash escapes the next character, such as a bracket in a name: \[. "
+        @"An element of an array is written lines.0.sku. A bracket in a name is escaped with a backslash: \[. "
         + "Control characters are not allowed.";
 
     private const string RuleOfJsonFilters = """An operator is written {"total": {"$gt": 10}}.""";
@@ -79,15 +79,15 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
 
     /// <summary>Returns null if the text is not a valid path; <paramref name="error"/> says why.</summary>
     public static FieldPath? Parse(ReadOnlySpan<char> text, out string error) =>
-        IsShort(text, out error) ? ParseNames(text, keepsBrackets: true, out error) : null;
+        IsFitForRequest(text, out error) ? ParseNames(text, keepsBrackets: true, out error) : null;
 
     /// <summary>Like <see cref="Parse"/>, for filters that look into all arrays anyway.</summary>
     public static FieldPath? ParseWithoutBrackets(ReadOnlySpan<char> text, out string error) =>
-        IsShort(text, out error) ? ParseNames(text, keepsBrackets: false, out error) : null;
+        IsFitForRequest(text, out error) ? ParseNames(text, keepsBrackets: false, out error) : null;
 
     /// <summary>Like <see cref="Parse"/>, for sorts and indexes, whose paths can end with <c>[folded]</c>.</summary>
     public static FieldPath? ParseSorted(ReadOnlySpan<char> text, out string error) =>
-        IsShort(text, out error) ? ParseAnyLength(text, out error) : null;
+        IsFitForRequest(text, out error) ? ParseAnyLength(text, out error) : null;
 
     /// <summary>Like <see cref="ParseSorted"/>, for <see cref="Text"/>, which may have more backslashes than what a client wrote.</summary>
     public static FieldPath? ParseAnyLength(ReadOnlySpan<char> text, out string error)
@@ -112,10 +112,21 @@ public sealed partial class FieldPath : IEquatable<FieldPath>
     /// <summary>Splits at dots that are not escaped with a backslash. The parts keep their backslashes.</summary>
     public static IReadOnlyList<string> SplitNames(string path) => Split(path, '.');
 
-    private static bool IsShort(ReadOnlySpan<char> text, out string error)
+    /// <summary>Removes each backslash before an ordinary character.</summary>
+    internal static string WithoutNeedlessEscapes(string path) =>
+        Escaped().Replace(path, escape => escape.ValueSpan[1..].ContainsAny($"{Special}$") ? escape.Value : escape.Value[1..]);
+
+    private static bool IsFitForRequest(ReadOnlySpan<char> text, out string error)
     {
-        error = $"A path has at most {MaxLength} characters.";
-        return text.Length <= MaxLength;
+        if (text.Length > MaxLength)
+        {
+            error = $"A path has at most {MaxLength} characters.";
+            return false;
+        }
+
+        error = @"In a path, a backslash escapes only \ . [ ] , - and $. A backslash in a name is written twice: CORP\\bob, "
+            + @"or CORP\\\\bob in JSON.";
+        return !text.Contains('\\') || text.SequenceEqual(WithoutNeedlessEscapes(text.ToString()));
     }
 
     private static FieldPath? ParseNames(ReadOnlySpan<char> text, bool keepsBrackets, out string error)

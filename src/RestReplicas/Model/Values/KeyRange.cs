@@ -24,15 +24,6 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     /// </summary>
     internal ReadOnlySpan<byte> BoundText => ValueKey.TextOf(From.Length > 1 ? From : To).TrimEnd((byte)0);
 
-    /// <summary>The relation of a comparison with a string, as <see cref="Beside"/> takes it.</summary>
-    internal string Relation => (From, To) switch
-    {
-        ([_, .., 0], _) => "gt",
-        ([_, _, ..], _) => "gte",
-        (_, [.., 0]) => "lte",
-        _ => "lt",
-    };
-
     private bool IsEmpty => Bytes.Compare(From, To) >= 0;
 
     public bool Contains(ReadOnlySpan<byte> key) => key.SequenceCompareTo(From) >= 0 && key.SequenceCompareTo(To) < 0;

@@ -1,3 +1,5 @@
+using NodaTime;
+
 namespace RestReplicas.Model.Values;
 
 /// <summary>
@@ -15,16 +17,26 @@ internal readonly partial record struct TimePeriod(long From, long End)
     private const long Second = 1000;
     private const long Minute = 60 * Second;
 
-    private static readonly long Earliest = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
-    private static readonly long Latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    public static readonly long Earliest = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
+    public static readonly long Latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    public KeyRange Keys => new(ValueKey.OfTime(From), ValueKey.OfTime(End));
+    /// <summary>The keys of the times of writes. A negative time has no key, and precedes every write.</summary>
+    public KeyRange Keys => new(ValueKey.OfTime(Math.Max(0, From)), ValueKey.OfTime(Math.Max(0, End)));
 
     /// <summary>Whether the text had a time of day.</summary>
     public bool IsWithinDay => End - From <= Minute;
 
     /// <summary>Returns null if the text is not a time.</summary>
-    public static TimePeriod? Parse(string text) => ParseUnixTime(text) ?? ParseDate(text);
+    /// <param name="zone">The zone of a time without an offset; null for UTC.</param>
+    public static TimePeriod? Parse(string text, DateTimeZone? zone = null)
+    {
+        var match = Date().Match(text);
+        var isInZone = zone is not null && !match.Groups["utc"].Success && !match.Groups["sign"].Success;
+        return ParseUnixTime(text) ?? (isInZone ? Of(match)?.InZone(zone!) : Of(match));
+    }
+
+    /// <summary>The reverse of <see cref="Keys"/>.</summary>
+    public static TimePeriod Of(KeyRange keys) => new(ValueKey.TimeOf(keys.From), ValueKey.TimeOf(keys.To));
 
     /// <summary>Parses a text that begins with a year. A time without an offset is UTC.</summary>
     public static TimePeriod? ParseDate(string text) => Of(Date().Match(text));
@@ -38,6 +50,19 @@ internal readonly partial record struct TimePeriod(long From, long End)
         var match = Date().Match(text);
         var hasOffset = match.Groups["utc"].Success || match.Groups["sign"].ValueSpan is "+" or "-";
         return hasOffset && match.Groups["second"].Success ? Of(match) : null;
+    }
+
+    /// <summary>Returns the period as the bound of a range, where a time of day is an instant.</summary>
+    public TimePeriod AsBound() => IsWithinDay ? new(From, From + 1) : this;
+
+    /// <summary>Reads the period's clock times in a zone. A repeated time means the first one, and a skipped time moves forward.</summary>
+    private TimePeriod InZone(DateTimeZone zone)
+    {
+        var from = Convert(From);
+        return new(from, IsWithinDay ? from + End - From : Convert(End));
+
+        long Convert(long time) =>
+            Instant.FromUnixTimeMilliseconds(time).InUtc().LocalDateTime.InZoneLeniently(zone).ToInstant().ToUnixTimeMilliseconds();
     }
 
     private static TimePeriod? Of(Match match)

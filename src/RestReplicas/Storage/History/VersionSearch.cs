@@ -28,7 +28,7 @@ internal sealed class VersionSearch(SqliteConnection connection, ChangeLogReader
     private bool IsFull => _isStopped || _matches.Count >= query.Limits.Documents || _bytes >= query.Limits.PageBytes;
 
     /// <summary>Searches the versions after a position. The page always ends at a later position.</summary>
-    /// <exception cref="CostlyDocumentException">The filters take too much work for one version.</exception>
+    /// <exception cref="RefusedQueryException">The filters take too much work for one version.</exception>
     public (VersionPage Page, IReadOnlyList<StoredDocument> Versions) Read(VersionPosition after)
     {
         var through = after.Id is null ? SearchLog(after.Index) : SearchRows(after);
@@ -133,7 +133,7 @@ internal sealed class VersionSearch(SqliteConnection connection, ChangeLogReader
         TakeTurns();
         _evaluator.Budget.Refill(query.DocumentWork);
         var matches = _evaluator.MeetsAll(query.Filters, version);
-        return _evaluator.Budget.IsSpent ? throw CostlyDocumentException.OfFilter(version.Id) : matches;
+        return _evaluator.Budget.IsSpent ? throw RefusedQueryException.OfFilter(version.Id) : matches;
     }
 
     private void Add(StoredDocument version, VersionPosition at)

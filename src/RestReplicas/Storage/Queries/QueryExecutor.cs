@@ -70,7 +70,7 @@ internal sealed partial class QueryExecutor : IDisposable
 
     /// <summary>
     /// Throws <see cref="DamagedIndexException"/>, <see cref="DamagedVersionException"/>, <see cref="DamagedStateException"/> or
-    /// <see cref="CostlyDocumentException"/>.
+    /// <see cref="RefusedQueryException"/>.
     /// </summary>
     public QueryResult Read()
     {

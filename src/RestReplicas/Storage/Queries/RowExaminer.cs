@@ -104,7 +104,7 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
         if (_evaluator.Budget.IsSpent && IsVisible(row))
         {
-            throw CostlyDocumentException.OfFilter(row.Id);
+            throw RefusedQueryException.OfFilter(row.Id);
         }
 
         return matches && IsVisible(row);

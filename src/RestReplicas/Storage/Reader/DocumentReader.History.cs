@@ -157,7 +157,7 @@ public sealed partial class DocumentReader
     private static LogPoint LastEntryOf(CommittedState state) => new(state.Position.Index, state.Hidden.Now);
 
     private static DocumentQuery OnlyId(DocumentQuery query, string id) =>
-        query with { Filters = [UrlFilter.Parse(".id", $"\"{id}\"", out _)!, .. query.Filters], After = null, Limits = OneDocument };
+        query with { Filters = [Filter.IdIs(id), .. query.Filters], After = null, Limits = OneDocument };
 
     private static DocumentQuery ListAt(string collection, PointInTime at, QueryLimits limits) =>
         new(collection, Filters: [], new QueryOrder([]), After: null) { At = at, Limits = limits };

@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using RestReplicas.Storage.History;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Rows;
@@ -7,6 +8,11 @@ namespace RestReplicas.Storage.Reader;
 // Lists and aggregations, of the present or of a restore point.
 public sealed partial class DocumentReader
 {
+    // The limits of MeetStoredTimes.
+    private const int MetTimes = 20;
+    private const int MaxPathsForTimes = 4;
+    private const long MaxRowsForTimes = 100_000;
+
     /// <summary>Called on the reading thread with the number of an index that does not match the documents.</summary>
     public Action<long>? IndexDamaged { get; init; }
 
@@ -22,13 +28,23 @@ public sealed partial class DocumentReader
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
     public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled)
     {
+        var deadline = Deadline.After(query.Limits.Time);
+        MeetStoredTimes(query, cancelled);
         var (applied, view, result) = Execute(query, executor => executor.Read(), cancelled);
         if (query.VersionsOf is not null && result is QueryResult.Page page)
         {
             return (applied, page with { Items = Read((reader, _) => WithEmptiers(reader.Connection, page.Items)) });
         }
 
+        if (!query.Order.IsById && result is QueryResult.Page sorted)
+        {
+            result = new SortTies(query with { Order = query.Order with { Instants = InstantKey.FormsAt(Level) } }, ReadMore).Check(sorted);
+        }
+
         return (applied, result with { At = view?.RestorePoint, Gap = view?.Gap });
+
+        QueryResult ReadMore(DocumentQuery more) =>
+            Execute(more with { Limits = more.Limits with { Time = deadline.Remaining } }, executor => executor.Read(), cancelled).Result;
     }
 
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
@@ -38,8 +54,26 @@ public sealed partial class DocumentReader
         DocumentQuery query, Func<T> create, CancellationToken cancelled)
         where T : IAggregation
     {
+        MeetStoredTimes(query, cancelled);
         var (applied, view, page) = Execute(query, executor => executor.Aggregate(create()), cancelled);
         return (applied, view?.RestorePoint, page);
+    }
+
+    /// <summary>
+    /// Compares each <see cref="ForeignTimeBound"/> with some stored values, so that it throws if they are times. With an index, the query
+    /// itself might read none of them.
+    /// </summary>
+    private void MeetStoredTimes(DocumentQuery query, CancellationToken cancelled)
+    {
+        var fields = query.At is null ? query.Filters.SelectMany(filter => filter.Fields) : [];
+        var foreign = fields.Where(field => field.Test is ValueTest.InRanges { Time: ForeignTimeBound });
+        foreach (var field in foreign.DistinctBy(field => field.Path).Take(MaxPathsForTimes))
+        {
+            var mayBeTime = field with { Test = new ValueTest.InRanges([InstantKey.Candidates]) };
+            var limits = query.Limits with { Documents = MetTimes, Rows = Math.Min(query.Limits.Rows ?? MaxRowsForTimes, MaxRowsForTimes) };
+            var sample = new DocumentQuery(query.Collection, [Filter.Any([field, mayBeTime])], new([]), After: null) { Limits = limits };
+            Execute(sample, executor => executor.Read(), cancelled);
+        }
     }
 
     private (Position Applied, HistoryView? View, T Result) Execute<T>(

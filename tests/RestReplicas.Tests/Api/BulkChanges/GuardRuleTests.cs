@@ -26,7 +26,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [Theory]
     [InlineData("""{"owner":{"$ne":{"$oid":"64b1"}}}""", "'owner' is about an object", "'d0000' has a string.")]
     [InlineData("""{"n":{"$nin":["1"]}}""", "about a string,", "has a number")]
-    [InlineData("""{"at":{"$lt":"6/1/2020"}}""", "a string that is not a time", "Write a time as")]
+    [InlineData("""{"at":{"$lt":"yesterday"}}""", "a string that is not a time", "Write a time as")]
     [InlineData("""{"at":{"$lt":"Invalid Date"}}""", "has a time")]
     [InlineData("""{"n":{"$nin":["1",null]}}""", "has a number")]
     [InlineData("""{"at":{"$lt":"30"}}""", "has a time")]
@@ -38,8 +38,6 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"owner":"64b1","n":{"$nin":["1"]}}""", "has a number")]
     [InlineData("""{"owner":"64b1","n":{"$ne":"-1E3"}}""", "has a number")]
     [InlineData("""{"n":1,"stauts":{"$ne":"paid"}}""", "has a field 'stauts'")]
-    [InlineData("""{"at":{"$gt":"1/6/2030"}}""", "has a time")]
-    [InlineData("""{"at":{"$lte":"2026-6-1"}}""", "has a time")]
     [InlineData("""{"at":{"$not":{"$gte":1700000000}}}""", "about a number")]
     [InlineData("""{"day":{"$lte":"2026-12"}}""", "about a time")]
     [InlineData("""{"$nor":[{"paid":"true"},{"n":2}]}""", "has a Boolean")]
@@ -198,7 +196,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     {
         (await Node.Put($"/v1/{_c}/a", """{"at":""}""")).Is(201);
 
-        IsRefused(await Send("_delete", """{"at":{"$lt":"6/1/2020"}}"""), "has a time");
+        IsRefused(await Send("_delete", """{"at":{"$lt":"undefined"}}"""), "has a time");
     }
 
     [Fact]
@@ -226,8 +224,8 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [Fact, Tier(Tier.Full)]
     public async Task A_comparison_of_another_kind_in_a_URL_is_confirmed_in_a_body()
     {
-        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?at[lt]=6/1/2020"), "in a body");
-        Assert.Equal("2", (await Node.PostQuery($"{_c}/_delete", """{"filters":"at[lt]=6/1/2020","all":true}""")).Is(200).Field("deleted"));
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?at[lt]=yesterday"), "in a body");
+        Assert.Equal("2", (await Node.PostQuery($"{_c}/_delete", """{"filters":"at[lt]=yesterday","all":true}""")).Is(200).Field("deleted"));
     }
 
     [Fact]

@@ -193,7 +193,7 @@ public class AggregationTests(AggregationTests.SmallMemoryNode fixture) : IClass
         QueryPosition? after = null;
         do
         {
-            var query = new DocumentQuery("things", filter.Length == 0 ? [] : [UrlFilter.Parse("c", filter, out _)!], new([]), after) { Limits = new(1, rows, long.MaxValue) };
+            var query = new DocumentQuery("things", filter.Length == 0 ? [] : [UrlFilter.Parse("c", filter, FilterRules.OfQuery, out _)!], new([]), after) { Limits = new(1, rows, long.MaxValue) };
             var page = world.Reader.Aggregate(query, () => new Aggregation([.. by.Select(g => new GroupPath(FieldPath.Of(g.Text), UnitOf(g.TimeLength)))], [FieldPath.Of("a")]), TestContext.Current.CancellationToken).Result;
             foreach (var group in page.Aggregation.Groups)
             {

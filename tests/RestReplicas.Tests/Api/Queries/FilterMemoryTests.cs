@@ -23,5 +23,5 @@ public class FilterMemoryTests
     public void A_pattern_is_noticed_before_parsing_however_its_operator_is_written(string filter, bool expected) =>
         Assert.Equal(expected, JsonFilter.MayHavePattern(Encoding.UTF8.GetBytes(filter)));
 
-    private static long BytesOf(string filter) => JsonFilter.Parse(Encoding.UTF8.GetBytes(filter), JsonFilterRules.OfQuery, out _)!.Bytes;
+    private static long BytesOf(string filter) => JsonFilter.Parse(Encoding.UTF8.GetBytes(filter), FilterRules.OfQuery, out _)!.Bytes;
 }

@@ -45,9 +45,6 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
     [InlineData("?n=1")]
     [InlineData("?n[ne]=0")]
     [InlineData("?paid[ne]=false")]
-    [InlineData("?.updatedAt[gte]=2020-01-01T10:00:34Z")]
-    [InlineData("?.updatedAt[gt]=2020-01-01T10:00:34.000Z")]
-    [InlineData("?.updatedAt[gt]=2020-01-01")]
     public async Task A_right_filter_gets_no_hint(string target) => Assert.Null(await HintOf(target));
 
     [Theory]
@@ -57,20 +54,6 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
     [InlineData("/_summary?paid[ne]=1")]
     public async Task One_and_zero_get_a_hint_on_Booleans(string target) =>
         Assert.Contains("true or false", await HintOf(target), StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData("?.updatedAt[gt]=2020-01-01T10:00:34Z", "10:00:34.999Z. To include them, use gte.")]
-    [InlineData("?.updatedAt[gt]=2020-01-01T10:00Z", "10:00:59.999Z. To include them, use gte.")]
-    public async Task Greater_than_a_second_or_a_minute_gets_a_hint(string target, string advice) =>
-        Assert.EndsWith(advice, await HintOf(target), StringComparison.Ordinal);
-
-    [Fact]
-    public async Task Greater_than_a_second_gets_a_hint_in_JSON_too()
-    {
-        var page = await Node.PostQuery($"{_c}/_find", """{"where":{".updatedAt":{"$gt":"2020-01-01T10:00:34Z"}}}""");
-
-        Assert.EndsWith("10:00:34.999Z. To include them, use $gte.", page.Is(200).Field("hint"), StringComparison.Ordinal);
-    }
 
     [Theory]
     [InlineData("_erase", "\"preview\": true")]

@@ -34,6 +34,7 @@ public sealed class GeneratedQueryTests : FolderTest
             for (var i = 0; i < QueriesPerSeed / 2; i++)
             {
                 await checker.CheckSimpleQuery();
+                await checker.CheckBothForms();
             }
 
             for (var i = 0; i < QueriesPerSeed; i++)

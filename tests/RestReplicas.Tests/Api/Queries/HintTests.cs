@@ -40,7 +40,6 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("First%20Name=Ann", "'first_name'")]
     [InlineData("address.ZIP=0123", @"'address\.zip'")]
     [InlineData("titel=Edda", "'title'")]
-    [InlineData("lines.price=5", @"write lines\[\]\.price")]
     [InlineData("city=malm%C3%B6", "'Malmö'")]
     [InlineData("city=Malmo%CC%88", "'Malmö'")]
     [InlineData("city=Z%C3%BCrich", "'Zu\u0308rich'")]
@@ -56,7 +55,6 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 
     [Theory]
     [InlineData("phone=+4712345", "%2B")]
-    [InlineData("tags=red", @"tags\[contains\]=red")]
     [InlineData("status=eq.open", @"status\[eq\]=open")]
     [InlineData("status=open,paid", @"status\[in\]=open,paid")]
     [InlineData("paid[gt]=5", "strings.*'paid'")]

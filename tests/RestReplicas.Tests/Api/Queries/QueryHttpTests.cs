@@ -55,7 +55,7 @@ public class QueryHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
 
         foreach (var filter in new[]
         {
-            "limit[eq]=5", "Limit[eq]=6", "%5Climit=5", @"a\.b=1", "x%5C%5By%5C%5D=2", "c,d=3", "-e=4", Uri.EscapeDataString("'; DROP TABLE documents; --") + "=7", @"$\.a=8",
+            "limit[eq]=5", "Limit[eq]=6", @"a\.b=1", "x%5C%5By%5C%5D=2", "c,d=3", "-e=4", Uri.EscapeDataString("'; DROP TABLE documents; --") + "=7", @"$\.a=8",
         })
         {
             Assert.True(await Ids($"odd?{filter}") == "d0", filter);

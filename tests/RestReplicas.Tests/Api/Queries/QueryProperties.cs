@@ -222,7 +222,9 @@ public class QueryProperties
             {
                 var matching = samples.Where(document => tried.Filters.All(filter => ConditionOf(filter).Holds(document, level)));
                 var found = NaiveOrder.Sort(matching, tried.Sort, level);
-                Assert.Equal(found.Select(d => d.Id), Walk(world, tried.Filters, tried.Sort, tried.Limits));
+                var (ids, isRefused) = Walk(world, tried.Filters, tried.Sort, tried.Limits);
+                Assert.Equal(found.Take(isRefused ? ids.Count : found.Count).Select(d => d.Id), ids);
+                Assert.True(!isRefused || NaiveOrder.HasTwins(found, tried.Sort));
             })
         .CheckWithSeed(tries);
     }
@@ -298,9 +300,10 @@ public class QueryProperties
         new(filter.Path, filter.Relation, filter.Value);
 
     private static Filter Parse((string Path, string Relation, string Value) filter) =>
-        UrlFilter.Parse($"{filter.Path}[{filter.Relation}]", filter.Value, out var fault) ?? throw new InvalidOperationException(fault);
+        UrlFilter.Parse($"{filter.Path}[{filter.Relation}]", filter.Value, FilterRules.OfQuery, out var fault) ?? throw new InvalidOperationException(fault);
 
-    private static List<string> Walk(StoreWorld world, List<(string Path, string Relation, string Value)> filters, string sort, QueryLimits limits)
+    private static (List<string> Ids, bool IsRefused) Walk(
+        StoreWorld world, List<(string Path, string Relation, string Value)> filters, string sort, QueryLimits limits)
     {
         var order = new QueryOrder([.. sort.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(p => new SortPath(FieldPath.Parse(p.TrimStart('-'), out _)!, p.StartsWith('-')))]);
         var seen = new List<string>();
@@ -309,7 +312,16 @@ public class QueryProperties
         do
         {
             var query = new DocumentQuery("things", [.. filters.Select(Parse)], order, after) { Limits = limits };
-            var page = Assert.IsType<ListPage>(world.Reader.List(query, TestContext.Current.CancellationToken).Result);
+            ListPage page;
+            try
+            {
+                page = Assert.IsType<ListPage>(world.Reader.List(query, TestContext.Current.CancellationToken).Result);
+            }
+            catch (RefusedQueryException)
+            {
+                return (seen, true);
+            }
+
             seen.AddRange(page.Items.Select(item => item.Id));
             Assert.InRange(page.Items.Count, page.Next is null || order.IsById ? 0 : 1, limits.Documents);
             Assert.InRange(page.Items.Skip(1).Sum(item => item.Body.Length), 0, limits.PageBytes);
@@ -318,7 +330,7 @@ public class QueryProperties
         }
         while (after is not null);
 
-        return seen;
+        return (seen, false);
     }
 
     private sealed record TriedList(List<(string Path, string Relation, string Value)> Filters, string Sort, QueryLimits Limits)

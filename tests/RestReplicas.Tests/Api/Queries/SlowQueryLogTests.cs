@@ -18,7 +18,7 @@ public sealed class SlowQueryLogTests
         using var logs = new LoggerFactory([log]);
         var costs = new QueryCosts(logs.CreateLogger<QueryCosts>(), new QueryStatistics());
         var order = new QueryOrder([new SortPath(FieldPath.Of("total"), Descending: true)]);
-        var query = new DocumentQuery("orders", [UrlFilter.Parse("email", "secret", out _)!], order, null) { Limits = new(1, null, null) };
+        var query = new DocumentQuery("orders", [UrlFilter.Parse("email", "secret", FilterRules.OfQuery, out _)!], order, null) { Limits = new(1, null, null) };
 
         costs.Report(new DefaultHttpContext(), query, TimeSpan.FromSeconds(1), new QueryCost(5, Index: null));
         Assert.Empty(log.Text);

@@ -41,9 +41,9 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [InlineData(1, 400)]
     public async Task A_filter_is_taken_up_to_each_limit_and_refused_beyond_it(int beyond, int status)
     {
-        var conditions = Enumerable.Range(0, JsonFilterRules.OfQuery.MaxConditions + beyond).Select(i => $$"""{"f{{i}}":1}""");
-        var values = Enumerable.Range(0, JsonFilterRules.MaxValues + beyond);
-        var nested = Enumerable.Range(0, JsonFilterRules.OfQuery.MaxDepth + beyond)
+        var conditions = Enumerable.Range(0, FilterRules.OfQuery.MaxConditions + beyond).Select(i => $$"""{"f{{i}}":1}""");
+        var values = Enumerable.Range(0, FilterRules.MaxValues + beyond);
+        var nested = Enumerable.Range(0, FilterRules.OfQuery.MaxDepth + beyond)
             .Aggregate("""{"a":1}""", (inner, _) => $$"""{"$nor":[{{inner}}]}""");
 
         (await Post("_find", $$"""{"$or":[{{string.Join(',', conditions)}}]}""")).Is(status);
@@ -123,7 +123,7 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [Fact]
     public async Task The_deepest_filter_of_a_unique_index_can_be_read_back()
     {
-        var deepest = Enumerable.Range(0, JsonFilterRules.OfUniqueIndex.MaxDepth)
+        var deepest = Enumerable.Range(0, FilterRules.OfUniqueIndex.MaxDepth)
             .Aggregate("""{"a":{"$in":[[]]}}""", (inner, _) => $$$"""{"a":{"$all":[{"$elemMatch":{{{inner}}}}]}}""");
 
         (await Define(deepest)).Is(201);
@@ -136,27 +136,14 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
             Node.Put($"{_orders}/_indexes/deep", $$"""{"path":"mail","unique":true,"filter":{{filter}}}""");
     }
 
-    [Theory]
-    [InlineData("tags[ne]=vip", "tags[][ne]=vip")]
-    [InlineData("tags[ne]=vip&all=true", "tags[][ne]=vip")]
-    [InlineData("lines.sku[ne]=cup&all=true", "lines[].sku[ne]=cup")]
-    public async Task A_deletion_with_ne_is_refused_if_an_array_has_the_excluded_value(string query, string advice)
-    {
-        (await Node.Send("DELETE", $"{_orders}?{query}")).IsProblem(400, "invalid-request").AssertDetailContains("'a'", advice);
-        Assert.Contains(advice, (await Node.Get($"{_orders}?{query.Split('&')[0]}")).Field("hint"), StringComparison.Ordinal);
-
-        (await Node.Send("DELETE", $"{_orders}?{advice}")).Is(200);
-        Assert.Equal("a", IdsOf(await Node.Get(_orders)));
-    }
-
     [Fact]
-    public async Task A_deletion_with_ne_is_refused_if_an_array_has_the_excluded_time_with_another_offset()
+    public async Task A_deletion_with_ne_spares_an_array_that_has_the_excluded_time_with_another_offset()
     {
         await Put("booked", """{"at":["2026-12-22T01:00:00+01:00"]}""");
 
         var answer = await Node.Send("DELETE", $"{_orders}?at[ne]=2026-12-22T00:00:00Z");
 
-        answer.IsProblem(400, "invalid-request").AssertDetailContains("'booked'");
+        Assert.Equal(("2", "booked"), (answer.Is(200).Field("deleted"), IdsOf(await Node.Get(_orders))));
     }
 
     [Fact]

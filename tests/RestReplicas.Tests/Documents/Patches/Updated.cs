@@ -12,7 +12,7 @@ internal static class Updated
 {
     public static (Patch.Update? Update, ValidationError? Fault) Read(string update, string where = "{}", string arrayFilters = "[]")
     {
-        var filter = JsonFilter.Parse(Bytes(where), JsonFilterRules.OfQuery, out _)!.Filter;
+        var filter = JsonFilter.Parse(Bytes(where), FilterRules.OfQuery, out _)!.Filter;
         var (ofArrays, fault) = ArrayFilters.Read(new JsonSlice(Bytes(arrayFilters), Depth: 0), path: "");
         return fault is null ? Patch.ReadUpdate(Bytes(update), "", Limits, [filter], ofArrays) : (null, fault);
     }

@@ -68,12 +68,12 @@ public class FilterTests
     [InlineData("nothing[exists]=true", false)]
     [InlineData("nothing[exists]=false", true)]
     [InlineData("status[exists]=false", false)]
-    [InlineData("tags=a", false)]
+    [InlineData("tags=a", true)]
     [InlineData("tags.1=b", true)]
     [InlineData("customer[exists]=true", true)]
     [InlineData("customer={\"country\":\"IS\"}", false)]
     [InlineData("limit[eq]=7", true)]
-    [InlineData("\\limit=7", true)]
+    [InlineData("limit=7", true)]
     [InlineData("name[contains]=th, J", true)]
     [InlineData("name[contains]=smith", false)]
     [InlineData("name[contains]=\"Smith\"", true)]
@@ -130,7 +130,7 @@ public class FilterTests
     {
         var at = filter.IndexOf('=', StringComparison.Ordinal);
 
-        var parsed = UrlFilter.Parse(filter[..at], filter[(at + 1)..], out var fault);
+        var parsed = UrlFilter.Parse(filter[..at], filter[(at + 1)..], FilterRules.OfQuery, out var fault);
 
         Assert.True(parsed is not null, fault);
         Assert.Equal(holds, FilterEvaluator.Holds([parsed], new("edda-1", new(new(7), 48213), Time, Encoding.UTF8.GetBytes(Document))));
@@ -151,15 +151,15 @@ public class FilterTests
     {
         var at = filter.IndexOf('=', StringComparison.Ordinal);
 
-        Assert.Null(UrlFilter.Parse(filter[..at], filter[(at + 1)..], out var fault));
+        Assert.Null(UrlFilter.Parse(filter[..at], filter[(at + 1)..], FilterRules.OfQuery, out var fault));
         Assert.Contains(said, fault, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_in_operator_accepts_at_most_100_values()
     {
-        Assert.NotNull(UrlFilter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 100)), out _));
-        Assert.Null(UrlFilter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 101)), out var fault));
+        Assert.NotNull(UrlFilter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 100)), FilterRules.OfQuery, out _));
+        Assert.Null(UrlFilter.Parse("a[in]", string.Join(',', Enumerable.Range(0, 101)), FilterRules.OfQuery, out var fault));
         Assert.Contains("100", fault, StringComparison.Ordinal);
     }
 

@@ -23,7 +23,7 @@ public sealed class FilterValueTests
         AppDomain.CurrentDomain.FirstChanceException += Count;
         try
         {
-            Assert.Equal(meanings, FilterValue.Read(FieldPath.Parse("status", out _)!, value, out _)?.Count);
+            Assert.Equal(meanings, FilterValue.Read(FieldPath.Parse("status", out _)!, value, FilterRules.OfQuery, out _)?.Count);
             Assert.Equal(0, exceptions);
         }
         finally

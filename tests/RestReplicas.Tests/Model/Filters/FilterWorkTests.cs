@@ -24,7 +24,7 @@ public sealed class FilterWorkTests
     [Fact]
     public void The_longest_list_of_values_narrows_all_indexes_of_a_collection_and_further_work_allows_all_keys()
     {
-        var filter = Parse($$$"""{"a":{"$in":[{{{string.Join(',', Enumerable.Range(0, JsonFilterRules.MaxValues))}}}]}}""");
+        var filter = Parse($$$"""{"a":{"$in":[{{{string.Join(',', Enumerable.Range(0, FilterRules.MaxValues))}}}]}}""");
         var keys = new AllowedKeys(InstantForms.ShortOffsets, isConverting: false, isFlat: true, new WorkBudget(AllowedKeys.MaxWork));
 
         var ranges = Enumerable.Range(0, 22).Select(_ => keys.At(FieldPath.Of("a"), filter)).ToList();
@@ -51,5 +51,5 @@ public sealed class FilterWorkTests
         return long.MaxValue - evaluator.Budget.Remaining;
     }
 
-    private static Filter Parse(string json) => JsonFilter.Parse(Encoding.UTF8.GetBytes(json), JsonFilterRules.OfQuery, out _)!.Filter;
+    private static Filter Parse(string json) => JsonFilter.Parse(Encoding.UTF8.GetBytes(json), FilterRules.OfQuery, out _)!.Filter;
 }

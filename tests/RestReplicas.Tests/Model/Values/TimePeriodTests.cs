@@ -27,7 +27,7 @@ public sealed class TimePeriodTests
     public void History_filter_and_expiry_parameters_parse_the_same_timestamp_formats(string text, string expected)
     {
         Assert.Equal(expected, Rfc3339.Of(PointInTime.Parse(text)!.Time));
-        Assert.Equal(expected, Rfc3339.Of(ValueKey.TimeOf(FilterValue.Read(FieldPath.UpdatedAt, text, out _)![0].From)));
+        Assert.Equal(expected, Rfc3339.Of(ValueKey.TimeOf(FilterValue.Read(FieldPath.UpdatedAt, text, FilterRules.OfQuery, out _)![0].From)));
         Assert.Null(ExpiryText.Read(text, out var expiry));
         Assert.Equal(expected, Rfc3339.Of(expiry.Milliseconds));
     }

@@ -38,7 +38,6 @@ public class ValueKeyTests
     [InlineData(@"x\[0\]", "7")]
     [InlineData(@"\\", "8")]
     [InlineData("b.0", "9")]
-    [InlineData(@"\a", "1")]
     [InlineData("d.01", null)]
     [InlineData("d.3", null)]
     [InlineData("d.-1", null)]
@@ -66,7 +65,6 @@ public class ValueKeyTests
     [Theory]
     [InlineData("a.b", "a.b")]
     [InlineData(@"a\.b", @"a\.b")]
-    [InlineData(@"\limit", "limit")]
     [InlineData("größe", "größe")]
     public void A_field_path_is_normalized_to_a_canonical_spelling(string text, string spelling) => Assert.Equal(spelling, Path(text).Text);
 

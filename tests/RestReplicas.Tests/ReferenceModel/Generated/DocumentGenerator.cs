@@ -41,6 +41,9 @@ internal sealed class DocumentGenerator(Dice dice, bool isPortable)
         "2026-12-22 18:00:00+01", "2026-12-22T18:00:00+01", "2026-12-22 00:00:00Z", "2026-12-22T09:30:00", "2026-12-22 09:30:00",
     ];
 
+    /// <summary>Whether strings may differ only after <see cref="LongText"/>. A sort that meets two of them is refused.</summary>
+    public bool HasTwins { get; init; } = true;
+
     public List<SampleDocument> Documents(int count) => [.. Enumerable.Range(0, count).Select(Document)];
 
     public SampleDocument Document(int serial)
@@ -56,6 +59,7 @@ internal sealed class DocumentGenerator(Dice dice, bool isPortable)
             ("lines", Maybe(90, Lines)),
             ("x.y", isPortable ? null : Maybe(20, Scalar)),
             ("$type", isPortable ? null : Maybe(20, Scalar)));
+        json = HasTwins ? json : Regex.Replace(json, $"{LongText}[a-zA-Z]?", $"{LongText}a");
         return new($"d{serial:D3}", JsonElement.Parse(serial % 5 == 4 ? WithEscapes(json) : json));
     }
 

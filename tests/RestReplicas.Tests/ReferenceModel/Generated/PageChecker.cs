@@ -24,6 +24,11 @@ internal sealed class PageChecker(int seed, Dice dice, SampleCollection collecti
         var request = $"SEED={seed} _find {ObjectOf(withOffset)}";
 
         var pages = await ReadBeyond(limit, withOffset, dice.Chance(50) ? withOffset : fields);
+        if (NaiveOrder.IsRefusal(pages[^1], selected, sort))
+        {
+            return;
+        }
+
         if (pages[^1].Status != 200)
         {
             differences.Compare(request, "200", pages[^1].Text);

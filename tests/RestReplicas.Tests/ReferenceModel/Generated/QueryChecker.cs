@@ -23,7 +23,7 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
     /// <param name="isEmptiedFirst">Whether documents from before an emptying lie between the others.</param>
     public async Task Fill(bool isEmptiedFirst)
     {
-        var generator = new DocumentGenerator(_dice, isPortable: false);
+        var generator = new DocumentGenerator(_dice, isPortable: false) { HasTwins = seed % 3 == 1 };
         _past = generator.Documents(Count);
         await collection.Write(_past.Take(Count / 2));
         await collection.Define(indexes.Definitions);
@@ -69,14 +69,27 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
         return CheckFirstPages(new([("where", where)], _present, NaiveFilter.Ours.Select(_present, where)));
     }
 
+    /// <summary>Sends the same conditions in a URL and in JSON. Both must select what the naive evaluator selects for the JSON.</summary>
+    public async Task CheckBothForms()
+    {
+        var indexed = indexes.Paths.SelectMany(paths => paths).Where(path => !path.EndsWith("[folded]", StringComparison.Ordinal));
+        var conditions = UrlCondition.Draw(_dice, _present, [.. UrlPaths, .. indexed]).FindAll(one => one.HasJsonForm);
+        var where = ObjectOf(("$and", ArrayOf(conditions.Select(one => one.ToJson()).Append("{}"))));
+        var expected = NaiveFilter.Ours.Select(_present, where);
+        var query = $"?{string.Join('&', conditions)}&fields=serial";
+
+        CompareIds(query, [], expected, await collection.Ask("GET", query), _present);
+        CompareIds("_find", [("where", where)], expected, await collection.Post("_find", ("where", where)), _present);
+    }
+
     public Task CheckAnyQuery() => _dice.Below(100) switch
     {
         < 56 => CheckList(DrawQuery(isPast: _dice.Chance(12))),
         < 76 => CheckFirstPages(DrawQuery(isPast: _dice.Chance(12))),
         < 82 => CheckTopGroups(DrawQuery(isPast: _dice.Chance(20))),
         < 92 => CheckAggregation(DrawQuery(isPast: _dice.Chance(20))),
-        < 95 => CheckPatch(DrawChange()),
-        _ => CheckDeleteAndRestore(DrawChange()),
+        < 95 => CheckPatch(DrawQuery(isPast: false)),
+        _ => CheckDeleteAndRestore(DrawQuery(isPast: false)),
     };
 
     private Query DrawQuery(bool isPast)
@@ -95,13 +108,6 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
         return new([("where", where), ("filters", filters), ("at", isPast ? Quote(_moment) : null)], documents, selected);
     }
 
-    /// <summary>Leaves out <c>ne</c> in the language of URLs: a change with it is refused where stored arrays have the value.</summary>
-    private Query DrawChange()
-    {
-        var query = DrawQuery(isPast: false);
-        return ObjectOf(query.Fields).Contains("[ne]=", StringComparison.Ordinal) ? DrawChange() : query;
-    }
-
     private string DrawSort()
     {
         var paths = indexes.Paths.Count > 0 && _dice.Chance(70)
@@ -116,7 +122,17 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
         var limit = $"{_dice.Pick(3, 10, 25, 1000, 1000)}";
         (string, string?)[] fields = [.. query.Fields, ("sort", Quote(sort)), ("limit", limit), ("fields", Quote("serial"))];
         var pages = await collection.Post("_find", fields);
-        CompareIds("_find", fields, NaiveOrder.Sort(query.Selected, sort), pages, query.Documents);
+        var expected = NaiveOrder.Sort(query.Selected, sort);
+        if (NaiveOrder.IsRefusal(pages[^1], query.Selected, sort))
+        {
+            pages.RemoveAt(pages.Count - 1);
+            expected = expected[..ItemsIn(pages).Count()];
+        }
+
+        if (pages.Count > 0)
+        {
+            CompareIds("_find", fields, expected, pages, query.Documents);
+        }
     }
 
     private Task CheckFirstPages(Query query) =>
@@ -174,7 +190,7 @@ internal sealed class QueryChecker(int seed, SampleCollection collection, IndexS
         differences.Compare(Describe("_delete", fields), $"{query.Selected.Count}", $"{Total(deleted, "deleted")}");
         if (deleted.Select(page => page["Replica-At"]).FirstOrDefault(moment => moment is not null) is { } before)
         {
-            var wanted = DrawChange();
+            var wanted = DrawQuery(isPast: false);
             (string, string?)[] restore = [("at", Quote(before)), .. ChangeFields(wanted)];
             (await collection.Post("_restore", restore))[^1].Is(200);
             var expected = _present.Except(query.Selected.Except(wanted.Selected));

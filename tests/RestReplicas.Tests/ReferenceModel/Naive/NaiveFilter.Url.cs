@@ -3,7 +3,7 @@ using static RestReplicas.Tests.ReferenceModel.Naive.NaiveValues;
 
 namespace RestReplicas.Tests.ReferenceModel.Naive;
 
-// Filters in URLs. They have the operators of JSON filters, but their values have no type, and only [] in a path enters an array.
+// Filters in URLs. They have the operators of JSON filters and their rules for arrays, but their values have no type.
 internal sealed partial class NaiveFilter
 {
     private const string Elements = "[]";
@@ -18,23 +18,17 @@ internal sealed partial class NaiveFilter
         _ => CandidatesOf(document, condition).Any(value => PassesInUrl(value, condition.Operator, condition.Value)),
     };
 
-    /// <summary>Returns no missing values. A value that is no array counts as its only element.</summary>
-    private static IEnumerable<JsonElement> CandidatesOf(JsonElement document, UrlCondition condition)
+    /// <summary>Returns no missing values. Only <c>contains</c>, and a position inside each element, depend on <c>[]</c>.</summary>
+    private IEnumerable<JsonElement> CandidatesOf(JsonElement document, UrlCondition condition)
     {
-        if (condition.Path.Split($"{Elements}.") is [var arrayPath, var inElement])
-        {
-            return ElementsOf(At(document, arrayPath)).SelectMany(element => CandidatesOf(element, condition with { Path = inElement }));
-        }
-
-        var found = At(document, condition.Path.Replace(Elements, "", StringComparison.Ordinal));
-        if (!condition.Path.EndsWith(Elements, StringComparison.Ordinal) || condition.Operator == "exists")
-        {
-            return found.ValueKind == JsonValueKind.Undefined ? [] : [found];
-        }
-
-        // Unlike a search of a path without [], this one does not look into an array that it finds.
-        var isSearch = condition.Operator is "contains" or "like";
-        return ElementsOf(found).Where(element => !isSearch || element.ValueKind == JsonValueKind.String);
+        var isSearch = condition.Operator == "contains";
+        var searchesElements = isSearch && condition.Path.EndsWith(Elements, StringComparison.Ordinal);
+        var expands = !isSearch || searchesElements;
+        var found = condition.Path.Split($"{Elements}.") is [var array, [>= '0' and <= '9', ..] position]
+            ? ElementsOf(At(document, array)).SelectMany(element => Walk(At(element, position), [], expands))
+            : Walk(document, NamesOf(condition.Path), expands);
+        var present = found.Where(value => value.ValueKind != JsonValueKind.Undefined);
+        return present.Where(value => !searchesElements || value.ValueKind == JsonValueKind.String);
     }
 
     private static IEnumerable<JsonElement> ElementsOf(JsonElement value) => value.ValueKind switch
@@ -47,7 +41,7 @@ internal sealed partial class NaiveFilter
     private static JsonElement StringOf(string text) => JsonSerializer.SerializeToElement(text);
 
     /// <summary>Returns the text as JSON if it is valid, and otherwise as a string.</summary>
-    private static JsonElement LiteralOf(string text) => Literals.GetOrAdd(text, _ =>
+    public static JsonElement LiteralOf(string text) => Literals.GetOrAdd(text, _ =>
     {
         try
         {
@@ -66,8 +60,7 @@ internal sealed partial class NaiveFilter
         "in" => text.Split(',').Any(one => PassesInUrl(value, "eq", one)),
         "contains" when value.ValueKind == JsonValueKind.Array => value.EnumerateArray().Any(one => PassesInUrl(one, "eq", text)),
         "contains" => value.ValueKind == JsonValueKind.String && value.GetString()!.Contains(text, StringComparison.Ordinal),
-        "like" => ElementsOf(value).Any(one => Passes(one, "$like", StringOf(text), default)),
-        "prefix" => Passes(value, "$prefix", StringOf(text), default),
+        "like" or "prefix" => Passes(value, $"${name}", StringOf(text), default),
         _ => Passes(value, $"${name}", LiteralOf(text), default),
     };
 }

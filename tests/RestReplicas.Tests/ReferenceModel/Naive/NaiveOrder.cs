@@ -22,6 +22,15 @@ internal static class NaiveOrder
             : NaiveValues.CompareSorted(ValueAt(a, path), ValueAt(b, path), level);
     }
 
+    /// <summary>Whether a node may refuse the sort, because two documents have long strings with the same beginning.</summary>
+    public static bool HasTwins(IReadOnlyList<SampleDocument> documents, string sort) =>
+        sort.Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(path => documents.Select(document => ValueAt(document, path.TrimStart('-'))).ToList())
+            .Any(values => values.Exists(one => values.Exists(other => NaiveValues.AreTwins(one, other))));
+
+    public static bool IsRefusal(TestResponse page, IReadOnlyList<SampleDocument> selected, string sort) =>
+        page.Status == 400 && page.Field("parameter") == "sort" && HasTwins(selected, sort);
+
     private static JsonElement ValueAt(SampleDocument document, string path)
     {
         if (path == ".id")

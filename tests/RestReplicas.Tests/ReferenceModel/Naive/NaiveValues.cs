@@ -47,15 +47,31 @@ internal static partial class NaiveValues
 
         var text = WithT(value.GetString()!);
         var limit = WithT(bound.GetString()!);
+        if (DayOrMonth().IsMatch(limit) && text.StartsWith(limit, StringComparison.Ordinal))
+        {
+            return 0;
+        }
+
+        if (TimeOfDay().Match(limit) is { Success: true } local && local.Length == limit.Length && TimeOfDay().IsMatch(text))
+        {
+            return ClockOf(text).CompareTo(ClockOf(limit));
+        }
+
         var hasOffset = Instant(limit, level) != limit;
         return CompareBytes(hasOffset ? Instant(text, level) : text, Instant(limit, level), int.MaxValue);
     }
+
+    /// <summary>Whether a sort cannot order two values, because they are strings that differ only after its limit.</summary>
+    public static bool AreTwins(JsonElement a, JsonElement b) =>
+        (a.ValueKind, b.ValueKind) is (JsonValueKind.String, JsonValueKind.String)
+        && CompareBytes(a.GetString()!, b.GetString()!, SortedBytes) == 0
+        && a.GetString() != b.GetString();
 
     public static int CompareSorted(JsonElement a, JsonElement b, int level = Newest) => (a.ValueKind, b.ValueKind) switch
     {
         (JsonValueKind.Number, JsonValueKind.Number) => a.GetDecimal().CompareTo(b.GetDecimal()),
         (JsonValueKind.String, JsonValueKind.String) =>
-            CompareBytes(Instant(a.GetString()!, level), Instant(b.GetString()!, level), SortedBytes),
+            CompareBytes(Instant(a.GetString()!, level), Instant(b.GetString()!, level), int.MaxValue),
         _ => Rank(a).CompareTo(Rank(b)),
     };
 
@@ -87,6 +103,8 @@ internal static partial class NaiveValues
     /// <summary>Replaces the space between each date and its time of day.</summary>
     public static string WithT(string text) => SpaceAfterDate().Replace(text, "T");
 
+    private static DateTime ClockOf(string time) => DateTime.Parse(TimeOfDay().Match(time).Value, CultureInfo.InvariantCulture);
+
     private static int CompareBytes(string a, string b, int length) => Bytes(a, length).SequenceCompareTo(Bytes(b, length));
 
     private static ReadOnlySpan<byte> Bytes(string text, int length)
@@ -112,6 +130,12 @@ internal static partial class NaiveValues
 
     [GeneratedRegex(@"^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?[+-]\d\d(\d\d)?\z")]
     private static partial Regex TimeWithShortOffset();
+
+    [GeneratedRegex(@"^\d{4}-\d\d(-\d\d)?\z")]
+    private static partial Regex DayOrMonth();
+
+    [GeneratedRegex(@"^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?")]
+    private static partial Regex TimeOfDay();
 
     [GeneratedRegex(@"(?<=\d{4}-\d\d-\d\d) (?=\d)")]
     private static partial Regex SpaceAfterDate();

@@ -235,7 +235,7 @@ public sealed class HistoryProperties
         var order = new QueryOrder([.. sort.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(path => new SortPath(FieldPath.Parse(path.TrimStart('-'), out _)!, path.StartsWith('-')))]);
         do
         {
-            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], order, after) { At = at, IsCounted = true, Limits = new(limit, 1000, 1 << 30) };
+            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", FilterRules.OfQuery, out _)!], order, after) { At = at, IsCounted = true, Limits = new(limit, 1000, 1 << 30) };
             var page = Assert.IsType<QueryResult.Page>(world.Reader.List(query, TestContext.Current.CancellationToken).Result);
             found.AddRange(page.Items.Select(item => (item.Id, Encoding.UTF8.GetString(item.Body))));
             after = page.Next;
@@ -246,7 +246,7 @@ public sealed class HistoryProperties
         var sum = 0L;
         do
         {
-            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", out _)!], new([]), after) { At = at, Limits = new(1, limit, 1 << 30) };
+            var query = new DocumentQuery(collection, [UrlFilter.Parse("n[gte]", $"{least}", FilterRules.OfQuery, out _)!], new([]), after) { At = at, Limits = new(1, limit, 1 << 30) };
             var page = world.Reader.Aggregate(query, () => new Aggregation([], [FieldPath.Of("n")]), TestContext.Current.CancellationToken)
                 .Result;
             (sum, after) = (sum + page.Aggregation.Groups.Sum(group => long.Parse(group.Numbers[0].Sum, CultureInfo.InvariantCulture)), page.Next);

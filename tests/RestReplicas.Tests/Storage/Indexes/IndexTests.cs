@@ -185,5 +185,5 @@ public sealed partial class IndexTests : StoreTest
     };
 
     private static IEnumerable<Filter> Filters(string filters) => filters.Split('&', StringSplitOptions.RemoveEmptyEntries)
-        .Select(f => f.Split('=')).Select(f => UrlFilter.Parse(f[0], f[1], out var fault) ?? throw new InvalidOperationException(fault));
+        .Select(f => f.Split('=')).Select(f => UrlFilter.Parse(f[0], f[1], FilterRules.OfQuery, out var fault) ?? throw new InvalidOperationException(fault));
 }

@@ -100,7 +100,7 @@ public sealed class QueryPlannerTests
         var pairs = filters.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(filter => filter.Split('='));
         var paths = sort.Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Select(path => new SortPath(FieldPath.Of(path.TrimStart('-')), Descending: path[0] == '-'));
-        return new("things", [.. pairs.Select(pair => UrlFilter.Parse(pair[0], pair[1], out _)!)], new([.. paths]), After: null)
+        return new("things", [.. pairs.Select(pair => UrlFilter.Parse(pair[0], pair[1], FilterRules.OfQuery, out _)!)], new([.. paths]), After: null)
         {
             Limits = new(PageSize, Rows: null, Bytes: null),
         };

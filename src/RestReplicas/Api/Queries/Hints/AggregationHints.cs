@@ -48,13 +48,11 @@ internal static class AggregationHints
         var hints = withoutValues.Select(by => OfGroup(by, sample.Value))
             .Concat(withoutNumbers.Select(path => OfNumber(path, sample.Value)))
             .Concat(list.Filters.Where(given => given.ExcludesValues).Select(given => OfExclusion(given, sample.Value)));
-        return list.Query.After is null
-            ? hints.FirstOrDefault(hint => hint is not null) ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [sample])
-            : null;
+        return list.Query.After is null ? hints.FirstOrDefault(hint => hint is not null) : null;
     }
 
     private static string? OfExclusion(GivenFilter given, DocumentSample sample) =>
-        ExcludedValues.Find([given], sample)?.Hint ?? ValueHints.OfBoolean([given], sample);
+        ValueHints.OfBoolean([given], sample);
 
     private static string? OfGroup(GroupPath by, DocumentSample sample)
     {

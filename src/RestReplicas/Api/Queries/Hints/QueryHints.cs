@@ -60,9 +60,7 @@ internal static class QueryHints
     {
         var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
         var shown = new DocumentSample(page.Items);
-        return ExcludedValues.Find(list.Filters, shown)?.Hint
-            ?? ValueHints.OfBoolean(list.Filters.Where(given => given.ExcludesValues), shown)
-            ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [new(shown), sample])
+        return ValueHints.OfBoolean(list.Filters.Where(given => given.ExcludesValues), shown)
             ?? OfSortAndFields(list, shown, sample);
     }
 
@@ -103,7 +101,6 @@ internal static class QueryHints
 
         var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
         return ValueHints.OfBoolean(list.Filters, sample)
-            ?? ZonedBound.FindHint(list.Query.Filters, reader.Level, [new(sample)])
             ?? unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
             ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
     }

@@ -25,7 +25,6 @@ internal static partial class ValueHints
         var withPlus = value.Replace(' ', '+');
         return texts.Find(text => IsAlike(text, given)) switch
         {
-            _ when given.Field is { TriesElements: false, Test: not ValueTest.Contains } && sample.HasArray(path) => OfArray(given, path),
             _ when withPlus != value && path != FieldPath.Id && texts.Contains(withPlus) =>
                 $"A + in a URL means a space. Documents have '{withPlus}': write %2B for the plus.",
             { } alike => Spelling.ComparedExactly(alike, path) + HowToFind(alike, given),
@@ -51,13 +50,6 @@ internal static partial class ValueHints
         "True" or "False" => BooleanSpelling,
         "1" or "0" or "1,0" or "0,1" => "1 and 0 are numbers here, and documents have Booleans. Write a Boolean as true or false.",
         _ => null,
-    };
-
-    private static string? OfArray(GivenFilter given, FieldPath path) => given.Operator switch
-    {
-        "eq" => $"'{path}' is an array: {path}[contains]={given.Value} finds it by one of its elements.",
-        _ when path.IsEach || !OperatorHints.IsOwn(given.Name) => null,
-        _ => $"'{path}' is an array: {path}[][{given.Operator}]={given.Value} tests its elements.",
     };
 
     /// <summary>

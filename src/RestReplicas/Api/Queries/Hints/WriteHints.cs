@@ -36,7 +36,7 @@ public sealed class WriteHints(RequestWork work, DocumentReader reader)
         {
             return await work.Run(context, find);
         }
-        catch (Exception e) when (e is NoTurnException or DamagedStateException or CostlyDocumentException)
+        catch (Exception e) when (e is NoTurnException or DamagedStateException or RefusedQueryException)
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using NodaTime;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Storage.Queries;
 
@@ -45,7 +46,8 @@ public sealed partial record AggregationRequest(
             query.Refuse("cursor", "Groups with a sort or a limit come in one response, so they take no cursor.");
         }
 
-        var groups = InZone(query, ReadGroups(query, query.Text("group")));
+        var zone = ReadZone(query);
+        var groups = ReadGroups(query, query.Text("group")).ConvertAll(group => group with { Zone = zone });
         var sums = ReadNumbers(query, "sum");
         var minima = ReadNumbers(query, "min");
         var maxima = ReadNumbers(query, "max");
@@ -58,9 +60,14 @@ public sealed partial record AggregationRequest(
                 "group", $"An aggregation goes through one array at most, but '{one}' and '{other}' are two. Send a request for each.");
         }
 
-        if (QueryRequest.Read(query, collection, limits, at, SharedByPages(query)) is not { } list)
+        if (QueryRequest.Read(query, collection, limits, at, SharedByPages(query), zone) is not { } list)
         {
             return null;
+        }
+
+        if (zone is not null && !list.HasFilter && groups.TrueForAll(group => group.Unit is null))
+        {
+            query.Refuse(".zone", $"'{query.NameOf(".zone")}' applies only to filters, and to groups of times, such as at[day].");
         }
 
         var bounded = arrays is [] ? list : list with { Query = list.Query with { DocumentWork = DocumentQuery.MaxDocumentWork } };
@@ -130,11 +137,11 @@ public sealed partial record AggregationRequest(
         .. from name in (string[])[".avg", ".zone"] where query.Text(name) is not null select $"{name}={query.Text(name)}",
     ];
 
-    private static List<GroupPath> InZone(QueryStringReader query, List<GroupPath> groups)
+    private static DateTimeZone? ReadZone(QueryStringReader query)
     {
         if (query.Text(".zone") is not { } name)
         {
-            return groups;
+            return null;
         }
 
         var zone = ZonedTime.FindZone(name);
@@ -145,14 +152,8 @@ public sealed partial record AggregationRequest(
                 "There is no time zone of that name. Write a name from the tz database, with its capitals, or an offset: "
                 + "Europe/Berlin, America/New_York, UTC, +05:30. In a URL, a + is written %2B.");
         }
-        else if (groups.TrueForAll(group => group.Unit is null))
-        {
-            query.Refuse(
-                ".zone",
-                $"'{query.NameOf(".zone")}' applies only to groups of times, such as at[day]. In a filter, give the time an offset.");
-        }
 
-        return groups.ConvertAll(group => group with { Zone = zone });
+        return zone;
     }
 
     private static List<GroupPath> ReadGroups(QueryStringReader query, string? text)

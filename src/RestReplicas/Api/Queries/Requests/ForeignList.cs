@@ -27,12 +27,12 @@ internal static partial class ForeignList
             return null;
         }
 
-        return UrlFilter.Parse($"{PathOf(given)}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), out _);
+        return UrlFilter.Parse($"{PathOf(given)}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), FilterRules.OfQuery, out _);
     }
 
     /// <summary>Returns the filter for the one value that an exclusion names as it is written; null if it names several.</summary>
     public static Filter? LiterallyExcluded(GivenFilter given) => given.Operator == "ne" || !given.Value.Contains(',')
-        ? UrlFilter.Parse($"{PathOf(given)}[eq]", given.Value, out _)
+        ? UrlFilter.Parse($"{PathOf(given)}[eq]", given.Value, FilterRules.OfQuery, out _)
         : null;
 
     /// <summary>Returns the values as they are written after <c>[in]=</c>.</summary>

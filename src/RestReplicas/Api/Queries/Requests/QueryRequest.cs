@@ -1,3 +1,4 @@
+using NodaTime;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Http.Parameters;
@@ -75,18 +76,25 @@ public sealed record QueryRequest(
     /// </summary>
     /// <param name="at">The restore point to read; null for the present.</param>
     /// <param name="shared">Further parameters that must be the same for all pages.</param>
+    /// <param name="zone">See <see cref="FilterRules.Zone"/>.</param>
     public static QueryRequest? Read(
-        QueryStringReader query, string collection, DocumentOptions options, PointInTime? at = null, params IEnumerable<string> shared)
+        QueryStringReader query,
+        string collection,
+        DocumentOptions options,
+        PointInTime? at = null,
+        IEnumerable<string>? shared = null,
+        DateTimeZone? zone = null)
     {
+        var rules = zone is null ? FilterRules.OfQuery : FilterRules.OfQuery with { Zone = zone };
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "documents") ?? options.PageSize;
         var sort = query.Text("sort");
         var order = new QueryOrder(ReadSort(query, sort));
         var fields = query.Text("fields") is { } text ? ReadPaths(query, "fields", text, Projection.MaxPaths) : null;
         var cursor = query.Text("cursor");
         var rest = query.Rest();
-        var filters = ReadFilters(query, rest);
-        var where = ReadWhere(query);
-        var queryKey = Pack([collection, sort ?? "", .. shared, .. (string[])(at is null ? [] : [at.Text])], rest, where);
+        var filters = ReadFilters(query, rest, rules);
+        var where = ReadWhere(query, rules);
+        var queryKey = Pack([collection, sort ?? "", .. shared ?? [], .. (string[])(at is null ? [] : [at.Text])], rest, where);
         var after = cursor is null ? null : Cursor.Read(cursor, queryKey.Span);
         if (cursor is not null && (after is null || after.Keys.Count != order.Paths.Count))
         {
@@ -117,18 +125,18 @@ public sealed record QueryRequest(
 
         var request = new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
         return request.HasFilter
-            ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) ?? PeriodHints.Of(request) }
+            ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) }
             : request;
     }
 
-    private static JsonFilter? ReadWhere(QueryStringReader query)
+    private static JsonFilter? ReadWhere(QueryStringReader query, FilterRules rules)
     {
         if (query.Where.IsEmpty)
         {
             return null;
         }
 
-        var where = JsonFilter.Parse(query.Where.Span, JsonFilterRules.OfQuery, out var error);
+        var where = JsonFilter.Parse(query.Where.Span, rules, out var error);
         if (error is not null)
         {
             query.Refuse(Problems.InvalidRequest(QueryField.Where.Name, error.Detail) with { Path = $"/where{error.Place}" });
@@ -137,7 +145,7 @@ public sealed record QueryRequest(
         return where;
     }
 
-    private static List<GivenFilter> ReadFilters(QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest)
+    private static List<GivenFilter> ReadFilters(QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest, FilterRules rules)
     {
         if (rest.Count > MaxFilters)
         {
@@ -166,7 +174,7 @@ public sealed record QueryRequest(
             {
                 query.Refuse(name, $"Only a list of documents takes '{name}', as a parameter of its own.");
             }
-            else if (UrlFilter.Parse(name, value, out var error) is not { } filter)
+            else if (UrlFilter.Parse(name, value, rules, out var error) is not { } filter)
             {
                 query.Refuse(name, error);
             }

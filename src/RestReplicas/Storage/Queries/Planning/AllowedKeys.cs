@@ -13,7 +13,7 @@ namespace RestReplicas.Storage.Queries.Planning;
 internal sealed partial class AllowedKeys(InstantForms instants, bool isConverting, bool isFlat, WorkBudget budget)
 {
     /// <summary>The work for all indexes of one query. It covers the most values of a query for 20 paths.</summary>
-    public const long MaxWork = 20L * JsonFilterRules.MaxValues * RangeCost;
+    public const long MaxWork = 20L * FilterRules.MaxValues * RangeCost;
 
     private const int RangeCost = 500;
     private const int DaysCost = 10 * RangeCost;
@@ -115,7 +115,8 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
     {
         if (field.Test is ValueTest.Contains contains && indexed.EndsWithEach)
         {
-            return [Texts, .. AsMembers(contains.Elements is { } elements ? Stored(indexed, elements) : [Texts])];
+            var members = contains.Elements is { } elements ? Stored(indexed, elements) : [Texts];
+            return [Texts, .. AsMembers(members), .. IfHidden(indexed.Array, field)];
         }
 
         if (Passing(indexed, field.Test) is not { } values)
@@ -171,7 +172,8 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
     }
 
     private bool HasSameForm(FieldPath indexed, ValueTest.InRanges test) =>
-        instants == InstantForms.None || indexed.IsMetadata || (test.Instants != InstantForms.None && !isConverting);
+        test.Time is not LocalTimeBound
+        && (instants == InstantForms.None || indexed.IsMetadata || (test.Instants != InstantForms.None && !isConverting));
 
     private IEnumerable<KeyRange> WithDays(KeyRange range)
     {

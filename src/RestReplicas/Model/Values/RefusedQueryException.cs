@@ -1,17 +1,17 @@
 namespace RestReplicas.Model.Values;
 
-/// <summary>One document takes a query more work or memory than it may. The message is for the client.</summary>
+/// <summary>A stored document keeps a query from giving the right result. The message is for the client.</summary>
 /// <param name="parameter">The part of the request that causes it.</param>
-public sealed class CostlyDocumentException(string parameter, string message) : Exception(message)
+public sealed class RefusedQueryException(string parameter, string message) : Exception(message)
 {
     public string Parameter => parameter;
 
-    public static CostlyDocumentException OfFilter(string id) => new(
+    public static RefusedQueryException OfFilter(string id) => new(
         "where",
         $"The filter takes too much work for the document '{id}'. Use fewer conditions or simpler patterns, or rule that document out "
         + $$$"""with a first condition such as {".id": {"$ne": "{{{id}}}"}}.""");
 
-    public static CostlyDocumentException OfRows(string id) => new(
+    public static RefusedQueryException OfRows(string id) => new(
         "group",
         $"The array of the document '{id}' has more elements or different values than a page of an aggregation can take. "
         + $"Name fewer paths, or leave that document out: .id[ne]={Uri.EscapeDataString(id)}.");

@@ -1,0 +1,61 @@
+using NodaTime;
+
+namespace RestReplicas.Model.Filters;
+
+/// <summary>The bound of a range that is a time, but not an instant (<see cref="InstantKey"/>). A closed set.</summary>
+internal abstract partial class TimeBound
+{
+    /// <summary>The keys that equal the bound, as <see cref="Prepare"/> returns them.</summary>
+    public abstract KeyRange Keys { get; }
+
+    /// <summary>Returns null for an instant, and for a value that is no time.</summary>
+    public static TimeBound? Read(FieldPath path, byte[] key, DateTimeZone? zone, bool isFromUrl)
+    {
+        if (ValueKey.TextOf(key).IsEmpty || InstantKey.OfBound(key, InstantForms.ShortOffsets, isFromUrl) != key)
+        {
+            return null;
+        }
+
+        var text = Encoding.UTF8.GetString(ValueKey.TextOf(key));
+        if (LocalTimeBound.Read(text, zone) is { } local)
+        {
+            return local;
+        }
+
+        return LooksLikeTime().IsMatch(text) && !SortsAsTime().IsMatch(text) ? new ForeignTimeBound(path, text) : null;
+    }
+
+    /// <summary>Returns the key of a stored value in the form that is compared with <see cref="Keys"/>.</summary>
+    public abstract ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key);
+
+    protected static byte[] KeyOf(string text) => ValueKey.OfString(Encoding.UTF8.GetBytes(text));
+
+    [GeneratedRegex(@"^[0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]|^[0-9]{4}[-/][0-9]\z|[0-9]:[0-9]{2}")]
+    private static partial Regex LooksLikeTime();
+
+    /// <summary>The beginning of a time, such as <c>2026-13</c> or <c>2026-12-22T18</c>, or a time before or after all others.</summary>
+    [GeneratedRegex(@"^(000[01]|9999)-|^[0-9]{4}(-[0-9]{2}){1,2}([Tt ]([0-9]{2}(:[0-9]{2}){0,2}(\.[0-9]+)?)?)?[^0-9A-Za-z]*\z")]
+    private static partial Regex SortsAsTime();
+}
+
+/// <summary>A time as Java, Go or Ruby print it, or one like <c>2026-3-1</c>. It is compared as text, but never with RFC 3339.</summary>
+internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
+{
+    public override KeyRange Keys { get; } = KeyRange.Of(KeyOf(text));
+
+    /// <exception cref="RefusedQueryException">The stored value is a time in the form of RFC 3339, with or without an offset.</exception>
+    public override ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key)
+    {
+        var stored = key.ToArray();
+        if (InstantKey.Of(stored) == stored && !LocalTimeBound.IsDayOrTime(ValueKey.TextOf(key)))
+        {
+            return key;
+        }
+
+        var advice = TimePeriod.ParseDate(text) is { } meant
+            ? $"Write it as {Rfc3339.Of(meant.From)}, or leave the offset out if the stored times have none."
+            : "Write a date as 2026-03-01, and a time as 2026-03-01T18:27:00Z or 2026-03-01T18:27:00+01:00.";
+        var subject = path.Names.Count > 0 ? $"The time for '{path}'" : "A time in the filter";
+        throw new RefusedQueryException("where", $"{subject} differs in form from the stored ones, and would be compared as text. {advice}");
+    }
+}
