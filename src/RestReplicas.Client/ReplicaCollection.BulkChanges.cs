@@ -17,7 +17,7 @@ public sealed partial class ReplicaCollection<T>
         }
 
         await CheckComputed(query, cancelled).ConfigureAwait(false);
-        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
+        var result = await ChangeAll(request, query with { IsConfirmed = all }, cancelled).ConfigureAwait(false);
         return new(result.Deleted, result.Request);
     }
 
@@ -41,7 +41,7 @@ public sealed partial class ReplicaCollection<T>
         }
 
         await ConvertAll(query, steps, cancelled).ConfigureAwait(false);
-        var result = await ChangeAll(request, query, cancelled).ConfigureAwait(false);
+        var result = await ChangeAll(request, query with { IsConfirmed = all }, cancelled).ConfigureAwait(false);
         return new(result.Patched, result.Unfit) { Request = result.Request };
     }
 
@@ -103,10 +103,11 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    /// <summary>Turns off the cluster's guard, which <see cref="ChangeGuard"/> replaces. A URL takes <c>all</c> only if needed.</summary>
-    private static Request Confirmed(Request change)
+    /// <summary>Turns off the cluster's guard for lambdas, which <see cref="ChangeGuard"/> judges, and if the program says so.</summary>
+    private Request Confirmed(Request change, QueryParts query)
     {
-        if (QueryBody.IsNeeded(change) || change.Query.HasFilterForMissing)
+        var hasOnlyStrings = query is { Given.Count: > 0, Predicate.IsTrue: true } && Format.TypeFilter.IsTrue;
+        if (hasOnlyStrings ? query.IsConfirmed : QueryBody.IsNeeded(change) || change.Query.HasFilterForMissing)
         {
             return change with { Query = change.Query.Append(QueryParameter.All) };
         }
@@ -120,7 +121,8 @@ public sealed partial class ReplicaCollection<T>
 
     private async Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, Func<Request, Task<Response>> send)
     {
-        var request = Confirmed(change with { Query = WithType(query.Filters), IdempotencyKey = change.IdempotencyKey ?? Names.Create() });
+        var keyed = change with { Query = WithType(query.Filters), IdempotencyKey = change.IdempotencyKey ?? Names.Create() };
+        var request = Confirmed(keyed, query);
         var total = new BulkChangeResponse(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
         for (var next = request; next is not null; next = request.After(total.Next))
         {

@@ -81,7 +81,7 @@ public sealed partial class ReplicaCollection<T>
         }
 
         var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
-        var fit = query.Where(Condition.Not(legacy.Unfit));
+        var fit = query.Where(Condition.Not(legacy.Unfit)) with { IsConfirmed = all };
         var result = await ChangeAll(request, fit, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
         return new(result.Patched, result.Unfit + skipped) { Request = result.Request };
     }

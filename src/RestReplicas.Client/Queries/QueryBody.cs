@@ -23,7 +23,7 @@ internal static class QueryBody
     /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
     public static Request Convert(Request request)
     {
-        var reserved = ReservedIn(request);
+        var reserved = ReservedParameters.Of(request);
         request = request with { Query = ValueLists.MoveToConditions(request.Query, reserved) };
         var route = request.Method.Method switch
         {
@@ -44,11 +44,6 @@ internal static class QueryBody
             Body = Encoding.UTF8.GetBytes(JsonText.Write(json => Write(json, request, inBody, reserved))),
         };
     }
-
-    /// <summary>Beside filters that do not match missing fields, a URL takes <c>all</c> for one more filter.</summary>
-    private static string[] ReservedIn(Request request) => IsNeeded(request) || request.Query.HasFilterForMissing
-        ? ReservedParameters.Of(request)
-        : [.. ReservedParameters.Of(request).Except([QueryParameter.All.Name])];
 
     private static void Write(Utf8JsonWriter json, Request request, List<QueryParameter> parameters, string[] reserved)
     {

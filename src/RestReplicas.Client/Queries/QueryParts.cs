@@ -25,6 +25,9 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>The filters that the program wrote as strings.</summary>
     public IReadOnlyList<QueryParameter> Given { get; init; } = [];
 
+    /// <summary>Whether the program has passed <c>all</c> to a bulk change.</summary>
+    public bool IsConfirmed { get; init; }
+
     /// <summary>The paths of the fields that the program does not want to read.</summary>
     public IReadOnlyList<string> Omitted { get; init; } = [];
 

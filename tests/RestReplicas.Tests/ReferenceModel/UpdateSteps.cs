@@ -59,9 +59,6 @@ internal sealed class UpdateSteps(World world)
         }
     }
 
-    private static IEnumerable<(string Name, string Json)> FieldsExceptHint(TestResponse answer) =>
-        answer.Json.EnumerateObject().Where(field => field.Name != "hint").Select(field => (field.Name, field.Value.GetRawText()));
-
     private bool HasIndex(UpsertStep step) => Model.UniqueIndexes.GetValueOrDefault(new(step.Collection, "u")) is { HasFailed: false };
 
     /// <param name="id">Null if the node generates it.</param>
@@ -110,8 +107,7 @@ internal sealed class UpdateSteps(World world)
         {
             var again = await Ask();
             Assert.Equal((answer.Status, "true"), (again.Status, again["Idempotency-Replayed"]));
-            Assert.Equal(FieldsExceptHint(answer), FieldsExceptHint(again));
-            Assert.StartsWith(again.Field("hint") ?? "", answer.Field("hint") ?? "", StringComparison.Ordinal);
+            Assert.Equal(answer.Text, again.Text);
         }
 
         return answer;

@@ -92,30 +92,16 @@ function misplacedRestoreOption(query, filters, options) {
     return undefined;
   }
 
-  // Beside such a filter, a node takes `all` as it was meant.
-  if (Object.hasOwn(query, 'all') && !maySelectAll(filters)) {
-    return 'all';
-  }
-
   const names = /** @type {const} */ (['until', 'idempotencyKey']);
   return names.find(name => Object.hasOwn(query, name) && options[name] === undefined);
 }
 
 /**
- * Adds `all=true` if a node needs it as a confirmation. Beside other filters, a node would take it for one more filter.
  * @param {Parameter[]} filters
  * @param {Options} options
  */
 function withConfirmation(filters, options) {
-  return options.all && maySelectAll(filters) ? withParameters(filters, { all: 'true' }) : filters;
-}
-
-/**
- * Whether a filter also selects documents without its member, as CollectionWriteHandler.MaySelectAll decides it.
- * @param {Parameter[]} filters
- */
-function maySelectAll(filters) {
-  return filters.some(([name, value]) => /\[(ne|nin)]$/.test(name) || (name.endsWith('[exists]') && value === 'false'));
+  return options.all ? withParameters(filters, { all: 'true' }) : filters;
 }
 
 /**

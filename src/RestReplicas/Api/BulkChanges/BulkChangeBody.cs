@@ -63,7 +63,7 @@ public sealed record BulkChangeBody
     /// <summary>Null if the change is finished. Otherwise the response is a part: send the request again with this as cursor.</summary>
     public string? Next { get; init; }
 
-    /// <summary>A possible mistake in the request, such as a misspelt field in a filter that matches nothing.</summary>
+    /// <summary>If nothing matches, a possible reason, such as a misspelt field.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 }

@@ -5,23 +5,24 @@ using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Model.Json;
 using RestReplicas.Storage.Queries.Planning;
 using RestReplicas.Storage.Reader;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.BulkChanges;
 
 /// <summary>
-/// Refuses a change of many documents whose filters select more than the client seems to mean. Above all, a condition that holds only
+/// Refuses a change of many documents whose filters select others than the client seems to mean. Above all, a condition that holds only
 /// because no stored value is of its kind needs <c>all</c>. An instance serves one request.
 /// </summary>
-/// <param name="meansAll">Whether the client has confirmed that the filters may select all documents.</param>
+/// <param name="meansAll">Whether the client has confirmed its filters.</param>
 /// <param name="patch">The patch; null for other changes.</param>
 internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatch? patch, DocumentReader reader)
 {
     private readonly bool _isNarrowed = list.Query.Filters.Any(GuardedCondition.Narrows);
     private bool _hasAccepted;
 
-    /// <inheritdoc cref="BulkChange.CheckFilters"/>
-    public DocumentRefusal.Unclear? Check(IReadOnlyList<StoredDocument> found) => FindCatchall();
+    /// <summary>Whether the request has a limit on its documents.</summary>
+    public bool IsLimited { get; init; }
+
+    private string HowToConfirm => list.IsFromBody ? "add \"all\": true" : "add all=true";
 
     /// <inheritdoc cref="BulkChange.JudgeFilters"/>
     public async ValueTask<DocumentRefusal.Unclear?> Judge(GuardSample sample)
@@ -31,21 +32,33 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
             return null;
         }
 
-        var refusal = FindCatchall()
-            ?? await FindUnfitCondition(sample)
-            ?? await FindForeignList(sample);
+        var patched = new PatchedValues(patch, sample.FirstMatch);
+        var refusal = meansAll
+            ? await FindIgnoredField(sample)
+            : FindCatchall() ?? await FindUnfitCondition(sample, patched) ?? await FindMisreading(sample, patched);
         _hasAccepted = refusal is null;
         return refusal;
     }
 
-    private DocumentRefusal.Unclear? FindCatchall() => !meansAll && list.Where?.Catchall is var (place, detail)
-        ? new("where", $"{detail} It is at /where{place}. Nothing was changed. If you mean it, add \"all\": true.")
+    private static Filter.Field Having(string name) => new(FieldPath.Of(name), ValueTest.Exists);
+
+    private DocumentRefusal.Unclear? FindCatchall() => list.Where?.Catchall is var (place, detail)
+        ? new("where", $"{detail} It is at /where{place}. Nothing was changed. If you mean it, {HowToConfirm}.")
         : null;
 
-    private async ValueTask<DocumentRefusal.Unclear?> FindUnfitCondition(GuardSample sample)
+    /// <summary>Refuses <c>all=true</c> in a URL if it may be a condition. Beside a negation, it is the usual confirmation.</summary>
+    private async ValueTask<DocumentRefusal.Unclear?> FindIgnoredField(GuardSample sample)
     {
-        var patched = new PatchedValues(patch, sample.FirstMatch);
-        foreach (var (parameter, condition) in meansAll ? [] : await sample.InTurn(() => ListConditions(patched)))
+        const string Advice = "To filter by it, write all[eq]=true. To confirm the filters, POST them in a body, with \"all\": true.";
+        var mayBeCondition = !list.IsFromBody && !list.Filters.Any(given => given.Filter is Filter.Negation || given.Name == "all[eq]");
+        return mayBeCondition && await sample.FindMatch(Having("all")) is { } match
+            ? new("all", $"all=true is no filter, but the document '{match.Id}' has a field 'all', so nothing was changed. {Advice}")
+            : null;
+    }
+
+    private async ValueTask<DocumentRefusal.Unclear?> FindUnfitCondition(GuardSample sample, PatchedValues patched)
+    {
+        foreach (var (parameter, condition) in await sample.InTurn(() => ListConditions(patched)))
         {
             if ((await ExplainMissingField(condition, sample) ?? await ExplainOtherKind(condition, sample)) is { } detail)
             {
@@ -56,25 +69,39 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         return null;
     }
 
-    private async ValueTask<DocumentRefusal.Unclear?> FindForeignList(GuardSample sample)
+    private async ValueTask<DocumentRefusal.Unclear?> FindMisreading(GuardSample sample, PatchedValues patched)
     {
-        foreach (var given in meansAll ? [] : list.Filters)
+        foreach (var misreading in await sample.InTurn(() => ListMisreadings(patched)))
         {
-            if (ForeignList.MeantToExclude(given) is { } meant
-                && await sample.FindEarlyMatch(meant) is { } match
-                && !await IsStoredAsWritten(given, sample))
+            var shown = await (misreading.IsOfMatches ? sample.FindMatch(misreading.Shown) : sample.Find(misreading.Shown));
+            if (shown is not null && (misreading.AsWritten is null || await sample.Find(misreading.AsWritten) is null))
             {
-                var advice = $"{ListHints.Of([given])} If you mean the filter as it is, {HowToConfirm(isNegated: true)}.".TrimStart();
-                return new(given.Name, $"{given.Name} does not exclude '{match.Id}', so nothing was changed. {advice}");
+                var confirmation = $"If you mean the request as it is, {HowToConfirm}.";
+                return new(misreading.Parameter, $"{misreading.Explain(shown.Id)} Nothing was changed. {confirmation}");
             }
         }
 
         return null;
     }
 
-    /// <summary>Whether a document shows that the brackets belong to the value, as in <c>[deleted]</c>.</summary>
-    private static async ValueTask<bool> IsStoredAsWritten(GivenFilter given, GuardSample sample) =>
-        ForeignList.LiterallyExcluded(given) is { } literal && await sample.Find(literal) is not null;
+    private List<Misreading> ListMisreadings(PatchedValues patched)
+    {
+        var misreadings = Misreading.OfValues(list.Filters).ToList<Misreading?>();
+        foreach (var (parameter, filter) in list.AllFilters)
+        {
+            misreadings.Add(ExcludedSpellings.Of(parameter, filter, patched));
+            misreadings.AddRange(filter.Fields.Select(field => Misreading.OfIdRange(parameter, field)));
+        }
+
+        if (IsLimited && !list.IsFromBody && !list.Filters.Any(given => given.Field?.Path.Text == "limit"))
+        {
+            var advice = "It has a field 'limit', but that parameter is the maximum number of documents. "
+                + $"To filter by the field, write limit[eq]={list.Query.Limits.Documents}.";
+            misreadings.Add(new Misreading("limit", Having("limit"), advice) { IsOfMatches = true });
+        }
+
+        return [.. misreadings.OfType<Misreading>()];
+    }
 
     private List<(string Parameter, GuardedCondition Condition)> ListConditions(PatchedValues patched)
     {
@@ -98,7 +125,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
         {
             var spellings = DocumentSample.Read(reader, list.Query, sample.Cost);
             var examined = Math.Max(sample.Cost.Rows, spellings.Count); // with an index, the search reads none
-            return $"{FieldHints.None(having.Path, examined)}{FieldHints.ForFilter(having.Path.Text, having, spellings)} "
+            return $"{FieldHints.None(having.Path, examined)}{FieldHints.Suggest(having.Path, spellings)} "
                 + $"The condition on it holds for all documents, so nothing was changed. {Advise(condition, stored: ValueKinds.None)}";
         });
     }
@@ -145,20 +172,9 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     /// <summary>A misspelt Boolean gets no advice to confirm, because nobody means it.</summary>
     private string Advise(GuardedCondition condition, ValueKinds stored) => condition switch
     {
-        { HasCapitalBoolean: true } => ValueHints.BooleanSpelling,
+        { HasCapitalBoolean: true } => "True and False are strings here. Write a Boolean as true or false, in small letters.",
         _ when stored == ValueKinds.Boolean && condition.Spelt.HasFlag(stored) =>
             "Write a Boolean as true or false, in small letters and without quotes.",
-        _ => $"If you mean that, {HowToConfirm(condition.IsNegated)}; other conditions still apply.",
-    };
-
-    /// <summary>
-    /// Returns advice on how to confirm the change. A URL takes <c>all</c> only beside a negation. Elsewhere, it is a filter on a field of
-    /// that name.
-    /// </summary>
-    private string HowToConfirm(bool isNegated) => (list.IsFromBody, isNegated) switch
-    {
-        (true, _) => "add \"all\": true",
-        (_, true) => "add all=true",
-        _ => """POST the filters in a body to _delete, _patch or _restore, with "filters": "…" and "all": true""",
+        _ => $"If you mean that, {HowToConfirm}; other conditions still apply.",
     };
 }

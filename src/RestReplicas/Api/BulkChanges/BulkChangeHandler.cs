@@ -27,17 +27,18 @@ public sealed class BulkChangeHandler(
     DocumentOptions limits,
     WriteOptions options)
 {
+    private static readonly string[] ParametersOfEmptying = ["all", "keep", "acks", "timeout"];
+
     public async Task<IResult> Delete(string collection, HttpContext context)
     {
-        if (await bodies.RefuseIgnoredFilter(context, mayBeDocument: false) is { } ignored)
+        if (await bodies.RefuseIgnoredFilter(context, QueryRoute.Delete) is { } ignored)
         {
             return ignored;
         }
 
         var query = new QueryStringReader(context.Request);
-        return query.OneOf("all", "true") is null || MaySelectAll(query)
-            ? await ChangeMatching(collection, query, context)
-            : await Empty(collection, query, context);
+        var hasFilter = query.All.Any(given => !ParametersOfEmptying.Contains(given.Key));
+        return MeansAll(query) && !hasFilter ? await Empty(collection, query, context) : await ChangeMatching(collection, query, context);
     }
 
     public Task<IResult> PatchMatching(string collection, HttpContext context) => ChangeMatching(
@@ -71,17 +72,8 @@ public sealed class BulkChangeHandler(
         return null;
     }
 
-    /// <summary>
-    /// Whether the client confirms, with <c>all</c>, a query that may select all documents. Beside other filters in a URL, it is a filter.
-    /// </summary>
-    internal static bool MeansAll(QueryStringReader query) =>
-        (query.IsFromBody || MaySelectAll(query)) && query.OneOf("all", "true") is not null;
-
-    /// <summary>Whether a filter also selects documents without its member. A misspelled name then selects all of them.</summary>
-    private static bool MaySelectAll(QueryStringReader query) => query.All.Any(given =>
-        given.Key.EndsWith("[ne]", StringComparison.Ordinal)
-        || given.Key.EndsWith("[nin]", StringComparison.Ordinal)
-        || (given.Key.EndsWith("[exists]", StringComparison.Ordinal) && given.Value == "false"));
+    /// <summary>Whether the client confirms its filters, or that it has none.</summary>
+    internal static bool MeansAll(QueryStringReader query) => query.OneOf("all", "true") is not null;
 
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
     private static Problem? CheckBulkChange(QueryStringReader query, QueryRequest list, BulkOperation operation)
@@ -89,6 +81,11 @@ public sealed class BulkChangeHandler(
         if (list.Query.Order.Paths.Count > 0 || list.Fields is not null)
         {
             return Problems.InvalidRequest("sort", "Documents are changed in the order of their ids, and are not returned.");
+        }
+
+        if (MeansAll(query) && list.Filters.Any(given => given is { Name: "keep", Value: "indexes" }))
+        {
+            return Problems.InvalidRequest("keep", "keep=indexes is for a DELETE without filters. With filters, all indexes stay anyway.");
         }
 
         if (list.HasFilter)
@@ -105,7 +102,7 @@ public sealed class BulkChangeHandler(
 
         var advice = operation is BulkDelete
             ? "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON to _delete: a DELETE takes no body. "
-                + "all=true deletes the whole collection."
+                + "all=true, without 'limit' and 'cursor', deletes the whole collection."
             : "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON, or \"all\": true, to _patch.";
         return Problems.InvalidRequest("query", advice);
     }
@@ -171,11 +168,10 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
-        var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader);
+        var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader) { IsLimited = isLimited };
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
             MustFinish = !isLimited && !list.AcceptsPart(context.Request),
-            CheckFilters = guard.Check,
             JudgeFilters = guard.Judge,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
@@ -186,18 +182,11 @@ public sealed class BulkChangeHandler(
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        return done.Problem is null && StopHints.Join(list.Hint, await FindHint(done, list, write.Progress, context)) is { } hint
+        var hasNoMatch = done.Problem is null && list.Query.After is null && write.Progress is { Changed: 0, Tally.IsEmpty: true };
+        return hasNoMatch && await hints.OfNoMatch(done, list, write.Progress.Search.Cost, context) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }
-
-    private async ValueTask<string?> FindHint(WriteResponse done, QueryRequest list, BulkChangeProgress progress, HttpContext context) =>
-        progress switch
-        {
-            { Changed: 0, Tally.IsEmpty: true } when list.Query.After is null =>
-                await hints.OfNoMatch(done, list, progress.Search.Cost, context),
-            _ => null,
-        };
 }
 
 /// <summary>Deletes all documents of a collection in one change, whose result is their number.</summary>

@@ -22,7 +22,7 @@ public sealed record BulkChangeRequest(
     private const int MaxUnfitDocuments = 10;
 
     private const string ContinuedByCursor =
-        "An earlier attempt has ended with these counts, and was continued with its cursor, so nothing more was changed. "
+        "An earlier attempt has ended with these counts, and only its cursor continues it, so nothing more was changed. "
         + "To continue, send 'next' as cursor, with the same Idempotency-Key.";
 
     private const string NothingUndone =
@@ -95,7 +95,7 @@ public sealed record BulkChangeRequest(
         Request = Progress.Name,
     };
 
-    private Problem Unfinished(string why) => Progress.WasContinuedByCursor
+    private Problem Unfinished(string why) => Progress.NeedsCursor
         ? Problems.Unfinished(ContinuedByCursor, WriteResponse.Json(ToBody()))
         : Unfinished(why, ToBody());
 

@@ -4,6 +4,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Patches;
 using RestReplicas.Documents;
 using RestReplicas.Documents.Patches;
@@ -62,7 +63,7 @@ public sealed class DocumentWriteHandler(
             return problem;
         }
 
-        if (await queries.RefuseIgnoredFilter(context, mayBeDocument: true) is { } ignored)
+        if (await queries.RefuseIgnoredFilter(context, QueryRoute.Delete, mayBeDocument: true) is { } ignored)
         {
             return ignored;
         }

@@ -24,6 +24,6 @@ internal sealed record ErasureParameters(QueryRequest List, bool IsPreview, bool
     public GuardedQuery ToSearch(DocumentReader reader)
     {
         var guard = new BulkChangeGuard(List, MeansAll, patch: null, reader);
-        return new GuardedQuery(List.Query, guard.Check, guard.Judge);
+        return new GuardedQuery(List.Query, guard.Judge);
     }
 }

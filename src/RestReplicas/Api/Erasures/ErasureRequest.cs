@@ -76,9 +76,8 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
         _ => null,
     };
 
-    private IEnumerable<string?> Advise()
+    private IEnumerable<string> Advise()
     {
-        yield return Parameters.List.Hint;
         if (Erasure is { IsPreview: true, Ids.Count: > 0 })
         {
             yield return "All earlier versions of these documents would be erased, also those that do not match. That cannot be undone.";
@@ -89,7 +88,7 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
             yield return "No version matches. Unless they were erased before, check the spelling of the filter's fields and values.";
         }
 
-        if (Erasure.Current > 0)
+        if (Erasure is { IsPreview: true, Current: > 0 })
         {
             yield return "Some current documents match, and stay. Delete or change them, and erase afterwards.";
         }
@@ -112,7 +111,7 @@ public sealed record ErasureBody(int Erased, int Current, IReadOnlyList<string> 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Ids { get; init; }
 
-    /// <summary>The steps that remain, or a possible mistake in the filter.</summary>
+    /// <summary>In a preview or a part, the steps that remain. If nothing matches, a possible mistake in the filter.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 }

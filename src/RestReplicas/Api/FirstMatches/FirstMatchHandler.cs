@@ -9,10 +9,12 @@ using RestReplicas.Api.Patches;
 using RestReplicas.Api.Queries;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Documents;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.FirstMatches;
 
@@ -21,6 +23,7 @@ public sealed class FirstMatchHandler(
     WriteCoordinator coordinator,
     FirstMatchWriter writer,
     DocumentPatcher patcher,
+    DocumentReader reader,
     QueryBodyReader bodies,
     PatchBodyReader patches,
     QueryCosts costs,
@@ -70,23 +73,17 @@ public sealed class FirstMatchHandler(
             return problem;
         }
 
-        var request = new FirstMatchRequest(writer, update!, conditions with { Key = key }) { FilterHint = list!.Hint };
+        var request = new FirstMatchRequest(writer, update!, conditions with { Key = key });
         var response = await coordinator.Execute(context, request);
         if (update!.Cost is { } cost && !context.Response.HasStarted)
         {
             costs.Report(context, update.Query, update.SearchTime, cost);
         }
 
-        if (response is WriteResponse { Problem: null } done && update is { Match: { } match, Cost: { } searched })
-        {
-            var hint = await hints.OfSort(done, list, match, searched, context);
-            return hint is null ? done : request.Answer(done, hint);
-        }
-
         if (response is Problem { Status: StatusCodes.Status404NotFound } noMatch)
         {
-            var hint = await hints.OfNoMatch(noMatch, list, update.Cost ?? new QueryCost(Rows: 0, Index: null), context);
-            return noMatch with { Hint = StopHints.Join(list.Hint, hint) };
+            var hint = await hints.OfNoMatch(noMatch, list!, update.Cost ?? new QueryCost(Rows: 0, Index: null), context);
+            return noMatch with { Hint = hint };
         }
 
         return response;
@@ -116,6 +113,14 @@ public sealed class FirstMatchHandler(
 
         var fields = new UpdateFields(update, list.Where, query.Where, isUpsert, expiryOnInsert, Path: "");
         var (patch, fault) = await bodies.Run(context, query, () => fields.Read(put, limits));
-        return fault is null ? (list, new FirstMatchUpdate(list.Query, patch!, patcher), null) : (list, null, Problems.InvalidQuery(fault));
+        if (fault is not null)
+        {
+            return (list, null, Problems.InvalidQuery(fault));
+        }
+
+        return (list, new FirstMatchUpdate(list.Query, patch!, patcher) { CheckSort = CheckSort }, null);
+
+        DocumentRefusal.Unclear? CheckSort(QueryResult.Page matches, QueryLimits timed) =>
+            new QueryCheck(list, matches.Cost, timed, reader).OfSort(matches.Items) is { } refusal ? new("sort", refusal.Detail) : null;
     }
 }

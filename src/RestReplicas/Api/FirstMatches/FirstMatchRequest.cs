@@ -1,7 +1,6 @@
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
-using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Documents;
 using RestReplicas.Documents.FirstMatches;
 using RestReplicas.Replication.Pending;
@@ -15,17 +14,12 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
     private const string GoneHint =
         "The update was applied, but the version that it wrote is no longer stored. Read the document by its id.";
 
-    /// <summary>A possible mistake that the filter shows by itself, whatever is stored. A retry gets this hint, too.</summary>
-    public string? FilterHint { get; init; }
-
     public override bool HasPatches => true;
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Update, reserve);
 
-    public override WriteResponse Answer(WriteResponse result) => Answer(result, sortHint: null);
-
-    public WriteResponse Answer(WriteResponse result, string? sortHint)
+    public override WriteResponse Answer(WriteResponse result)
     {
         var collection = Update.Query.Collection;
         var id = result.Id!;
@@ -36,14 +30,13 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
             UpdatedBy = written.UpdatedBy,
             ExpiresAt = written.ExpiresAt is { } time ? Rfc3339.Of(time) : null,
             Document = new RawJson(written.Body),
-            Hint = StopHints.Join(FilterHint, sortHint),
         };
         return result.ForDocument(collection, id, Conditions, WriteResponse.Json(body));
     }
 
     public override Problem Refuse(Problem problem, int change) => problem.Status switch
     {
-        StatusCodes.Status404NotFound => problem with { Detail = Problems.NoMatch().Detail, Hint = FilterHint },
+        StatusCodes.Status404NotFound => problem with { Detail = Problems.NoMatch().Detail },
         StatusCodes.Status412PreconditionFailed => problem with
         {
             Detail = "The document exists, but does not match all conditions of 'where', so nothing was changed.",
@@ -78,7 +71,7 @@ public sealed record UpdatedBody(string Id, string Version)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public object? Document { get; init; }
 
-    /// <summary>Why the document is missing, or a possible mistake in the update; otherwise null.</summary>
+    /// <summary>Why the document is missing; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 }

@@ -52,8 +52,8 @@ public sealed class RestoreHandler(
         var isLimited = query.Text("limit") is not null;
         var meansAll = BulkChangeHandler.MeansAll(query);
 
-        // With the cursor of its preview, an undo would skip documents. Released programs may do that with a period.
-        var inCursor = scope?.Request is not null && isPreview ? "preview" : scope?.Until?.Text ?? "";
+        // With the cursor of its preview, a restore would skip documents.
+        var inCursor = $"{(isPreview ? "preview" : "")}{scope?.Until?.Text}";
         var list = await bodies.Parse(
             context, query, () => QueryRequest.Read(query, collection, limits, scope?.At, [inCursor]), parsed => parsed.Where);
         if (list is null || scope is null)
@@ -75,11 +75,10 @@ public sealed class RestoreHandler(
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
         var past = list.Query with { IncludesExpired = scope.UndoesWrites, EndedBy = scope.Request, ReadsExactVersions = true };
-        var guard = new BulkChangeGuard(list, meansAll, patch: null, reader);
+        var guard = new BulkChangeGuard(list, meansAll, patch: null, reader) { IsLimited = isLimited };
         var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
             MustFinish = !list.AcceptsPart(context.Request) && (isPreview || !isLimited),
-            CheckFilters = guard.Check,
             JudgeFilters = guard.Judge,
         };
         var answer = isPreview
@@ -110,12 +109,9 @@ public sealed class RestoreHandler(
         var progress = new BulkChangeProgress(bulkChange);
         var write = new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions);
         var answer = await writes.Execute(context, write);
-        if (answer is WriteResponse done)
+        if (answer is WriteResponse)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
-            var body = write.ToBody();
-            var hint = StopHints.Join(list.Hint, body.Hint);
-            return list.Hint is null ? done : done with { Body = WriteResponse.Json(body with { Hint = hint }) };
         }
 
         if (answer is Problem { Outcome: Problems.Outcomes.None } refusal && progress.FailedFinalChange is Change.PutIndex index)

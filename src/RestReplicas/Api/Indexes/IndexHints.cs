@@ -28,7 +28,7 @@ internal static partial class IndexHints
     public static string OfNoHolders(UniqueDefinition index, DocumentSample sample) =>
         $"{NoHolders} "
         + (index.Paths.Paths.Select(path => OfValues(path, sample)).FirstOrDefault(hint => hint is not null)
-            ?? (index.Where.IsJson ? JsonFilterHints.Of(index.Where.Filter, sample) : OfWhere(index.Where))
+            ?? (index.Where.IsJson ? FilterHints.Of(index.Where.Filter, sample) : OfWhere(index.Where))
             ?? (index.Where.Text.Length > 0
                 ? $"Check whether any document meets its '{(index.Where.IsJson ? "filter" : "where")}'."
                 : "Only strings, numbers, true and false are values, and a document needs one at each path."));
@@ -45,10 +45,10 @@ internal static partial class IndexHints
     {
         if (!sample.Has(path))
         {
-            return OfPath(string.Join('.', path.Names)) ?? FieldHints.OfMissing([path], sample, takesArrays: true);
+            return OfPath(string.Join('.', path.Names)) ?? FieldHints.OfMissing([path], sample);
         }
 
-        return !path.IsEach && sample.HasArray(path) ? $"'{path}' is an array: for the values in it, write {path}[]." : null;
+        return FieldHints.OfArray(path, sample, takesArrays: true)?.TrimStart();
     }
 
     private static string? OfFilter(GivenFilter given)

@@ -20,7 +20,8 @@ public sealed class AggregationHandler(
     ReadOptions options,
     DocumentOptions limits)
 {
-    public Task<IResult> Get(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
+    public async Task<IResult> Get(string collection, HttpContext context) =>
+        await bodies.RefuseIgnoredFilter(context, QueryRoute.Aggregation) ?? await Serve(collection, new(context.Request), context);
 
     public Task<IResult> Post(string collection, HttpContext context) =>
         bodies.Serve(context, QueryRoute.Aggregation, query => Serve(collection, query, context));
@@ -57,6 +58,13 @@ public sealed class AggregationHandler(
         }
 
         var time = work.BeginDeadline(context);
+        var check = new QueryCheck(request.List, page.Cost, timed with { Time = time.TimeForQuery }, reader);
+        if (check.OfAggregation(request, page.Aggregation) is { } refusal)
+        {
+            ReportCost();
+            return (applied, refusal);
+        }
+
         var groups = page.Aggregation.Select(request.Order, request.Limit, () => timed.Pause!(time.TimeForQuery));
         ReportCost();
 

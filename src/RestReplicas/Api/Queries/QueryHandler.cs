@@ -36,7 +36,8 @@ public sealed class QueryHandler(
     /// </summary>
     private const int MaxSmallLaterPage = 500;
 
-    public Task<IResult> List(string collection, HttpContext context) => Serve(collection, new(context.Request), context);
+    public async Task<IResult> List(string collection, HttpContext context) =>
+        await bodies.RefuseIgnoredFilter(context, QueryRoute.Find) ?? await Serve(collection, new(context.Request), context);
 
     public Task<IResult> Find(string collection, HttpContext context) =>
         bodies.Serve(context, QueryRoute.Find, query => Serve(collection, query, context));
@@ -63,7 +64,7 @@ public sealed class QueryHandler(
     internal async ValueTask<(Position Applied, IResult Response)> Read(QueryRequest list, HttpContext context)
     {
         list = list with { Query = list.Query with { MustBeWhole = !list.AcceptsPart(context.Request) } };
-        if (MayBeSmall(list.Query) && admission.Hold(context, Resource.SmallLists) is null)
+        if (MayBeSmall(list.Query) && !QueryCheck.MayBeMisread(list) && admission.Hold(context, Resource.SmallLists) is null)
         {
             var documents = list.Query.Limits.Documents;
             var smallLimits = list.Query.Limits with
@@ -74,7 +75,7 @@ public sealed class QueryHandler(
                 Bytes = Math.Min(2 * ResourceLimit.SmallResponseBytes, list.Query.Limits.Bytes ?? long.MaxValue),
             };
             var small = Read(list, smallLimits, context);
-            if (small.Result is QueryResult.Page page && IsComplete(page, list.Query))
+            if (small.Result is QueryResult.Page page && IsComplete(page, list.Query) && !QueryCheck.UnsortedPaths(list, page.Items).Any())
             {
                 costs.Report(context, list.Query, small.Time, page.Cost);
                 return (small.Applied, Answer(list, page, context));
@@ -86,7 +87,8 @@ public sealed class QueryHandler(
             var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
             var (applied, result, time) = Read(list, timed with { PageBytes = pageBytes }, context);
             costs.Report(context, list.Query, time, result.Cost);
-            var refusal = result is QueryResult.Page page ? RefusePart(list, page, pageBytes, context) : null;
+            var check = new QueryCheck(list, result.Cost, timed with { Time = work.BeginDeadline(context).TimeForQuery }, reader);
+            var refusal = result is QueryResult.Page page ? RefusePart(list, page, pageBytes, context) ?? check.OfPage(page) : null;
             return (applied, refusal ?? Answer(list, result, context));
         });
     }

@@ -1,5 +1,3 @@
-using RestReplicas.Storage.Rows;
-
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>The documents that match filters, and what is done to each of them.</summary>
@@ -8,19 +6,16 @@ namespace RestReplicas.Documents.BulkChanges;
 public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, int MaxDocuments)
 {
     /// <summary>
-    /// Returns a refusal if the filters select more than the client seems to mean; otherwise null. It is called on a thread for lists,
-    /// with the documents of each step that has some.
-    /// </summary>
-    public Func<IReadOnlyList<StoredDocument>, DocumentRefusal.Unclear?> CheckFilters { get; init; } = _ => null;
-
-    /// <summary>
-    /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before the first request changes a
-    /// document or returns a cursor. It is never called later, because a change may remove the values that the filters fitted.
+    /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before a request changes a document
+    /// or returns a cursor, unless <see cref="HasBegun"/>. A change may remove the values that the filters fitted.
     /// </summary>
     public Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> JudgeFilters { get; init; } = _ => default;
 
     /// <summary>Whether the client has not asked for parts, so that the request fails if it ends early.</summary>
     public bool MustFinish { get; init; }
+
+    /// <summary>Whether the request continues one that has made a step. The cursor of a list names no step.</summary>
+    public bool HasBegun => Start.FirstStep is not null;
 
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");

@@ -16,7 +16,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
 
     private IdempotencyKey? _requestKey;
 
-    /// <summary>The key of this part of the request. With another cursor or limit, a client's key stands for another part.</summary>
+    /// <summary>The key of this part of the request. With another cursor, a client's key stands for another part.</summary>
     private IdempotencyKey? _partKey;
 
     private QueryPosition _position = bulkChange.Start;
@@ -58,8 +58,8 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>The refusal of the step or final change before which the attempt has ended; null if there was none.</summary>
     public WriteResult? Obstacle { get; internal set; }
 
-    /// <summary>Whether the client has continued an earlier attempt with its cursor, so that a retry must not continue it again.</summary>
-    public bool WasContinuedByCursor { get; internal set; }
+    /// <summary>Whether a retry must not continue an earlier attempt, because the client has its cursor, and may have used it.</summary>
+    public bool NeedsCursor { get; internal set; }
 
     /// <summary>The key of the request that continues this one with its cursor; null without a <see cref="ResumeKey"/>.</summary>
     internal IdempotencyKey? KeyOfContinuation => ResumeKey?.Derive(PartAfter(_position));
@@ -67,7 +67,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// <summary>The key of the resume points; null if the client continues with a cursor, or has no key.</summary>
     internal IdempotencyKey? ResumeKey => bulkChange.MustFinish && HasKeyOfClient ? _partKey : null;
 
-    /// <summary>The position of the first step with this cursor and limit; null if there is none.</summary>
+    /// <summary>The position of the first step with this cursor; null if there is none.</summary>
     internal Position? FirstStep { get; private set; }
 
     /// <summary>The result of the latest step that changed documents; null if there is none.</summary>
@@ -83,14 +83,23 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     /// </summary>
     internal IdempotencyKey? StepKey => _partKey is null || Steps == 0 ? _partKey : _partKey.Derive($"{Steps}");
 
-    private string CursorPart => bulkChange.Query.After is { } after ? $" {PartAfter(after)}" : "";
-
     /// <summary>Begins an attempt, which knows no step yet.</summary>
     internal void Begin(IdempotencyKey? requestKey)
     {
         _requestKey = requestKey;
         Search.ForgetCandidates();
-        BeginPart(CursorPart);
+        _partKey = HasKeyOfClient && bulkChange.Query.After is { } after ? requestKey!.Derive(PartAfter(after)) : requestKey;
+        _position = bulkChange.Start;
+        _isComplete = false;
+        Steps = 0;
+        Changed = 0;
+        _stored = Tally.None;
+        _unstored = Tally.None;
+        FirstStep = null;
+        NeedsCursor = false;
+        Obstacle = null;
+        LatestStep = null;
+        FailedFinalChange = null;
     }
 
     /// <summary>Counts a step that this attempt has computed.</summary>
@@ -144,16 +153,11 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
             return true;
         }
 
-        if (stored.MaxDocuments != bulkChange.MaxDocuments)
-        {
-            BeginPart($"{CursorPart} limit {bulkChange.MaxDocuments}");
-            return true;
-        }
-
         _stored = stored.Tally with { Unfit = _stored.Unfit };
         _unstored = Tally.None;
         _position = new QueryPosition([], stored.Next ?? "");
         _isComplete = stored.Next is null;
+        NeedsCursor = !_isComplete;
         return false;
     }
 
@@ -194,22 +198,6 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     }
 
     private static string PartAfter(QueryPosition position) => $"after {position.Id}";
-
-    private void BeginPart(string suffix)
-    {
-        _partKey = HasKeyOfClient && suffix.Length > 0 ? _requestKey!.Derive(suffix.TrimStart()) : _requestKey;
-        _position = bulkChange.Start;
-        _isComplete = false;
-        Steps = 0;
-        Changed = 0;
-        _stored = Tally.None;
-        _unstored = Tally.None;
-        FirstStep = null;
-        WasContinuedByCursor = false;
-        Obstacle = null;
-        LatestStep = null;
-        FailedFinalChange = null;
-    }
 
     private void CountStep(WriteResult result, Position written, int documents)
     {

@@ -27,14 +27,14 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         {
             while (true)
             {
-                var matches = await queries.RunOnce(
+                var page = await queries.RunOnce(
                     client, bounds.Deadline, pause => FindMatches(client, bulkChange, bounds, builder, pause));
-                if ((await Judge(client, bulkChange, bounds, WithoutUnknown(matches.Page)) ?? matches.Refusal) is { } refusal)
+                if (await Judge(client, bulkChange, bounds, WithoutUnknown(page)) is { } refusal)
                 {
                     return (null, refusal);
                 }
 
-                if (await scheduler.Writes.Run(client, bounds.Deadline, () => builder.Add(matches.Page)))
+                if (await scheduler.Writes.Run(client, bounds.Deadline, () => builder.Add(page)))
                 {
                     return (builder.Step, null);
                 }
@@ -87,7 +87,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             ? bulkChange.JudgeFilters(new GuardSample(reader, queries, client, bulkChange.Query, page, bounds.Deadline))
             : default;
 
-    private Matches FindMatches(ClientId client, BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
+    private QueryResult.Page FindMatches(ClientId client, BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
     {
         var pageLimits = new QueryLimits(builder.MaxDocuments, limits.MaxScan, limits.MaxScanBytes, PageBytes: limits.MaxBatchBytes / 2)
         {
@@ -96,8 +96,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             Helpers = queries.HelpersOf(client),
         };
         var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits, ListsUnknown = true };
-        var page = bounds.Search.Read(reader, query);
-        return new Matches(page, WithoutUnknown(page).Items is [_, ..] selected ? bulkChange.CheckFilters(selected) : null);
+        return bounds.Search.Read(reader, query);
     }
 
     /// <summary>The guard must see only documents that the filters have selected.</summary>
@@ -126,7 +125,3 @@ public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudge
     /// <summary>The ids of documents whose values earlier steps could not free, so that nobody searches their holders again.</summary>
     internal HashSet<string> Blocked { get; } = [];
 }
-
-/// <summary>A page of a bulk change's documents.</summary>
-/// <param name="Refusal">The reason why they must not be changed; null if there is none.</param>
-public sealed record Matches(QueryResult.Page Page, WriteResult? Refusal);

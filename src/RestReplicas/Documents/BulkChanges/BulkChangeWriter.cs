@@ -33,7 +33,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
 
         if (progress.KeyOfContinuation is { } continuation && node.Knows(continuation))
         {
-            progress.WasContinuedByCursor = true;
+            progress.NeedsCursor = true;
             return ResultSoFar(progress);
         }
 
@@ -134,7 +134,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
         while (progress.Changed < bulkChange.MaxDocuments && progress.Next is { } next)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();
-            var isFirst = progress.Steps == 0 && bulkChange.Query.After is null;
+            var isFirst = progress.Steps == 0 && !bulkChange.HasBegun;
             bounds = bounds with { After = next, MaxDocuments = bulkChange.MaxDocuments - progress.Changed, IsFirst = isFirst };
             var write = new StepWrite(node, steps, progress, bounds);
             var stepAttempt = ofSteps with { Key = progress.StepKey, FirstStep = progress.Name?.First };

@@ -45,18 +45,10 @@ public sealed class GuardSample(
             return onPage;
         }
 
-        foreach (var (order, limits) in new[] { (NewestFirst, Newest), (query.Order, Oldest) })
-        {
-            var page = await Search([filter], order, limits);
-            Cost = page.Cost;
-            if (page.Items.Count > 0 || page.Next is null)
-            {
-                return FirstOf(page);
-            }
-        }
-
         // The length of the first page depends on the request's limit, and on the node's load.
-        return HasAllMatches ? null : FirstOf(await Search([filter, .. query.Filters], query.Order, Matching));
+        var page = await SearchEnds([filter]);
+        var isDecided = page.Items.Count > 0 || page.Next is null || HasAllMatches;
+        return FirstOf(isDecided ? page : await Search([filter, .. query.Filters], query.Order, Matching));
     }
 
     /// <summary>Like <see cref="Find"/>, without reading a document.</summary>
@@ -76,19 +68,32 @@ public sealed class GuardSample(
         return null;
     });
 
-    /// <summary>Like <see cref="Find"/>, among the oldest documents that the bulk change selects.</summary>
-    public async ValueTask<StoredDocument?> FindEarlyMatch(Filter filter) =>
-        FirstOf(await Search([.. query.Filters, filter], query.Order, Oldest));
+    /// <summary>Like <see cref="Find"/>, among the documents that the bulk change selects.</summary>
+    public async ValueTask<StoredDocument?> FindMatch(Filter filter) =>
+        await FindOnFirstPage(filter) ?? (HasAllMatches ? null : FirstOf(await SearchEnds([filter, .. query.Filters])));
 
     /// <summary>Does other work of the guard in one turn.</summary>
     public ValueTask<T> InTurn<T>(Func<T> work) => Run(_ => work());
 
     private static StoredDocument? FirstOf(QueryResult.Page page) => page.Items is [var first, ..] ? first : null;
 
+    /// <summary>Searches the newest documents, and the oldest unless that has decided.</summary>
+    private async ValueTask<QueryResult.Page> SearchEnds(IReadOnlyList<Filter> filters)
+    {
+        var page = await Search(filters, NewestFirst, Newest);
+        if (page is { Items: [], Next: not null })
+        {
+            page = await Search(filters, query.Order, Oldest);
+        }
+
+        Cost = page.Cost;
+        return page;
+    }
+
     private ValueTask<QueryResult.Page> Search(IReadOnlyList<Filter> filters, QueryOrder order, QueryLimits most) => Run(pause =>
     {
         var limits = most with { Rows = query.Limits.Rows ?? most.Rows, Bytes = query.Limits.Bytes ?? most.Bytes, Pause = pause };
-        var search = query with { Filters = filters, Order = order, Limits = limits };
+        var search = query with { Filters = filters, Order = order, After = null, Limits = limits };
         return (QueryResult.Page)reader.List(search, CancellationToken.None).Result;
     });
 

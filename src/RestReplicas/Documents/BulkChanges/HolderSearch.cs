@@ -52,10 +52,8 @@ internal sealed class HolderSearch(
     }
 
     /// <summary>Returns null if the bulk change does not have the document.</summary>
-    private StepItem? Decide(string id) => !blocked.Contains(id) && Find(id) is { } document ? constraints.Decide(document) : null;
-
-    private StoredDocument? Find(string id) =>
-        reader.FindMatch(bulkChange.Query, id) is { } document && bulkChange.CheckFilters([document]) is null ? document : null;
+    private StepItem? Decide(string id) =>
+        !blocked.Contains(id) && reader.FindMatch(bulkChange.Query, id) is { } document ? constraints.Decide(document) : null;
 
     /// <summary>
     /// Remembers the first half of the chain that led to a failure, so that a long chain is not searched again from each of its

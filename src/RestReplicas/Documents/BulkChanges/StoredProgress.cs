@@ -7,7 +7,7 @@ namespace RestReplicas.Documents.BulkChanges;
 /// stored as the id of a document that a check requires not to exist. Nodes of earlier releases read the id, too, so its form must not
 /// change. What concerns constraints follows only if there is any, which needs <see cref="ClusterLevel.Constraints"/>.
 /// </summary>
-/// <param name="MaxDocuments">The limit of the request.</param>
+/// <param name="MaxDocuments">The limit of the request. Only release 1.0.2555 reads it.</param>
 /// <param name="Tally">At the end of a request, that of all its steps. In a step, what was counted since the previous entry.</param>
 /// <param name="Next">The id after which the remaining documents follow; null if none remain.</param>
 public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)

@@ -80,7 +80,6 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
         var matches = new QueryResult.Page(versions, Next: new QueryPosition([], ""), new QueryCost(Rows: 0, Index: null));
         var sample = new GuardSample(reader, queries, client, search.Query, matches, deadline);
         var refusal = isFirst ? await search.Judge(sample) : null;
-        refusal ??= await sample.InTurn(() => search.Check(versions));
         return refusal is var (parameter, why) ? new RefusedFilter(parameter, why) : null;
     }
 }

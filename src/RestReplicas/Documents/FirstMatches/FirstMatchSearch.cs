@@ -28,6 +28,11 @@ internal sealed class FirstMatchSearch(
     {
         var skipped = claimed.In(Query.Collection);
         var free = List(skipped is [] ? Query.Filters : [IsNotAmong(skipped), .. Query.Filters], candidates, pause);
+        if (free is QueryResult.Page page && update.CheckSort(page, LimitsOf(candidates, pause)) is { } refusal)
+        {
+            return new([], refusal);
+        }
+
         _firstSkipped = null;
         Array.ForEach(skipped, Skip);
         if (free is QueryResult.Page { Items: [var first, ..] } matches && IsAheadOfSkipped(first) && IsClaimOf(first))
@@ -123,12 +128,16 @@ internal sealed class FirstMatchSearch(
         return new OrderBound(order, order.PositionOf(document.ToListed()));
     }
 
-    private QueryResult List(IReadOnlyList<Filter> filters, int candidates, QueryPause pause)
+    private QueryLimits LimitsOf(int candidates, QueryPause pause)
     {
         var time = deadline.RemainingOf(deadline.Limit * TimeShare);
-        var timed = Query.Limits with { Documents = candidates, PageBytes = CandidateBytes, Time = time, Pause = pause };
+        return Query.Limits with { Documents = candidates, PageBytes = CandidateBytes, Time = time, Pause = pause };
+    }
+
+    private QueryResult List(IReadOnlyList<Filter> filters, int candidates, QueryPause pause)
+    {
         var started = Stopwatch.GetTimestamp();
-        var result = reader.List(Query with { Filters = filters, Limits = timed }, CancellationToken.None).Result;
+        var result = reader.List(Query with { Filters = filters, Limits = LimitsOf(candidates, pause) }, CancellationToken.None).Result;
         update.CountSearch(result.Cost, Stopwatch.GetElapsedTime(started));
         return result;
     }

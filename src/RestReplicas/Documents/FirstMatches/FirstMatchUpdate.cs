@@ -1,6 +1,5 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Storage.Queries;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.FirstMatches;
 
@@ -20,14 +19,10 @@ public sealed class FirstMatchUpdate(DocumentQuery query, TargetedPatch template
 
     public TimeSpan SearchTime { get; private set; }
 
-    /// <summary>The match that was tried last, as the search found it; null if there was no search.</summary>
-    public StoredDocument? Match { get; private set; }
+    /// <summary>Returns a refusal if the matches show a mistake in the sort. It gets the limits for further searches.</summary>
+    public Func<QueryResult.Page, QueryLimits, DocumentRefusal.Unclear?> CheckSort { get; init; } = (_, _) => null;
 
-    internal DocumentPatch Try(Candidate candidate)
-    {
-        Match = candidate.Document;
-        return Try(Match.Id, candidate.Bound);
-    }
+    internal DocumentPatch Try(Candidate candidate) => Try(candidate.Document.Id, candidate.Bound);
 
     internal DocumentPatch Try(string id, OrderBound? bound)
     {

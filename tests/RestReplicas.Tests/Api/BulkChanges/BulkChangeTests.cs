@@ -65,8 +65,6 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         Assert.Equal(first.Counts, (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Counts);
         Assert.Equal("""{"deleted":10,"next":null}""", (await _node.Send("DELETE", rest, key)).Text);
         Assert.Equal(254, await Count());
-        Assert.Equal("1", (await _node.Send("DELETE", "/v1/books?even=true&limit=1", key)).Field("deleted")); // with another limit it is another part
-        (await _node.Get("/v1/books/b000")).Is(404);
     }
 
     [Fact]

@@ -50,25 +50,6 @@ public sealed class ExtendedIdTests(WebNodeFixture fixture) : FolderTest, IClass
     }
 
     [Theory]
-    [InlineData(".id[gt]=20", "100 is below 20")]
-    [InlineData(".id[gt]=%2220%22", null)]
-    [InlineData(".id[gt]=a20", null)]
-    [InlineData(".id[ne]=ann@example.org", "'ann@example.org' cannot be a new id in this cluster")]
-    [InlineData(".id[in]=z,a/b", "'a/b' cannot be an id")]
-    [InlineData(".id[ne]=a+b", "write %2B")]
-    [InlineData(".id[prefix]=z*", "no wildcard")]
-    [InlineData(".id=z", null)]
-    public async Task A_doubtful_filter_on_ids_gets_a_hint_also_if_it_matches(string filter, string? hint)
-    {
-        var collection = $"/v1/c{Guid.NewGuid():N}";
-        (await Node.Put($"{collection}/z", "{}")).Is(201);
-
-        TestResponse[] responses = [await Node.Get($"{collection}?{filter}"), await Node.Send("DELETE", $"{collection}?{filter}")];
-
-        Assert.All(responses, response => Assert.Matches(hint ?? "^$", response.Is(200).Field("hint") ?? ""));
-    }
-
-    [Theory]
     [InlineData("users", "[{}]", "POST /v1/_batch")]
     [InlineData("_batch", """{"operations":[{"op":"delete","collection":"users","id":7}]}""", "in quotes")]
     [InlineData("users/_find", """{"where":{".id":{"$gt":20}}}""", "100 is below 20")]

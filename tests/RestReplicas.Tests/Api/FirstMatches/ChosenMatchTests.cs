@@ -24,27 +24,14 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_misspelt_sort_gets_the_hint_of_a_list()
+    public async Task A_misspelt_sort_is_refused_before_a_document_is_changed()
     {
-        await Node.Fill(_c, 2, UpdateRequests.Job(1));
-
-        var updated = (await Node.Update(_c, UpdateRequests.Claim.Replace("priority", "priorty", StringComparison.Ordinal))).Is(200);
-
-        Assert.Equal("None of the 2 documents examined has a field 'priorty'. They have 'priority'.", updated.Field("hint"));
-        Assert.Null((await Node.Update(_c, UpdateRequests.Claim)).Is(200).Field("hint"));
-    }
-
-    [Fact]
-    public async Task A_retry_gets_no_hint_about_the_sort_field_that_its_update_removed()
-    {
-        const string Take = """{"where":{},"sort":"priority","update":{"$unset":{"priority":""}}}""";
         await Node.Fill(_c, 1, UpdateRequests.Job(1));
-        var first = (await Node.Update(_c, Take, key: _c)).Is(200);
 
-        var retry = (await Node.Update(_c, Take, key: _c)).Is(200);
+        var refusal = await Node.Update(_c, UpdateRequests.Claim.Replace("priority", "priorty", StringComparison.Ordinal));
 
-        Assert.Null(retry.Field("hint"));
-        Assert.Equal(first.Text, retry.Text);
+        refusal.IsProblem(400, "invalid-request").AssertDetailContains("'priorty'", "They have 'priority'.");
+        (await Node.Update(_c, UpdateRequests.Claim)).Is(200);
     }
 
     [Fact]
@@ -57,21 +44,6 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
         var retry = (await Node.Update(_c, UpdateRequests.Claim, key: _c)).IsProblem(404, "not-found");
 
         Assert.Null(retry.Field("hint"));
-    }
-
-    [Theory]
-    [InlineData("a", 200)]
-    [InlineData("b", 404)]
-    public async Task A_retry_keeps_the_hint_about_its_filter(string storedId, int status)
-    {
-        const string Count = """{"where":{".id":{"$in":["a","x/y"]}},"update":{"$inc":{"n":1}}}""";
-        (await Node.Put($"/v1/{_c}/{storedId}", "{}")).Is(201);
-        var first = (await Node.Update(_c, Count, key: _c)).Is(status);
-
-        var retry = (await Node.Update(_c, Count, key: _c)).Is(status);
-
-        Assert.Equal("'x/y' cannot be an id, so it selects or excludes no document.", first.Field("hint"));
-        Assert.Equal(first.Field("hint"), retry.Field("hint"));
     }
 
     [Fact, Tier(Tier.Full)]

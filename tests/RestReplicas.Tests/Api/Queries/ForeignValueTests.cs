@@ -2,7 +2,7 @@ using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Api.Queries;
 
-/// <summary>A value as another language writes it gets a hint, whose advice finds what was meant.</summary>
+/// <summary>A value as another language writes it gets a hint or a refusal, whose advice finds what was meant.</summary>
 public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>, IAsyncLifetime
 {
     private readonly string _c = $"orders{Guid.NewGuid():N}";
@@ -31,7 +31,8 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
     [InlineData("shop={a,b}", "1,2")]
     public async Task The_advice_for_a_list_finds_all_its_values(string filter, string ids)
     {
-        var hint = await HintOf($"?{filter}");
+        var response = await Node.Get($"/v1/{_c}?{filter}");
+        var hint = response.Field("detail") ?? response.Field("hint");
 
         var advised = Advice().Match(hint ?? "");
         Assert.True(advised.Success, hint);
@@ -49,9 +50,7 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
 
     [Theory]
     [InlineData("?paid=1")]
-    [InlineData("?shop=a&paid[ne]=1")]
-    [InlineData("?paid[nin]=0")]
-    [InlineData("/_summary?paid[ne]=1")]
+    [InlineData("/_summary?paid=0")]
     public async Task One_and_zero_get_a_hint_on_Booleans(string target) =>
         Assert.Contains("true or false", await HintOf(target), StringComparison.Ordinal);
 
@@ -83,7 +82,7 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
         Assert.Contains("'a-orders'", (await node.Get("/v1/a-order")).Is(200).Field("hint"), StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"shop\[n?in\]=\S+(?=\.$)")]
+    [GeneratedRegex(@"shop\[n?in\]=\S+(?=\.( |$))")]
     private static partial Regex Advice();
 
     private async Task<string?> HintOf(string target) => (await Node.Get($"/v1/{_c}{target}")).Is(200).Field("hint");

@@ -42,7 +42,7 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
         Assert.EndsWith("a field 'count'.", await HintOf(_books + query), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("page=red", "tags")]
+    [InlineData("pages=red", "tags")]
     [InlineData("on_not=1", "on_top")]
     public async Task Advice_on_another_API_does_not_hide_a_similar_field(string query, string field) =>
         Assert.Contains($"They have '{field}'.", await HintOf($"{_books}?{query}"), StringComparison.Ordinal);
@@ -63,7 +63,6 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
     [InlineData("", "skip=50", ".offset=50", "\"items\":[]")]
     [InlineData("", "exclude=text", ".omit=text", "\"edda\",\"status\"")]
     [InlineData("", "fields=-text", ".omit=text", "\"edda\",\"status\"")]
-    [InlineData("", "fields=-text,-status", ".omit=text,status", "\"edda\",\"total\"")]
     [InlineData("", "ids[]=edda", ".id[in]=edda,njala", Found)]
     [InlineData("", "maxTimeMS=30000", "timeout=30000", Found)]
     [InlineData("", "per_page=50", "limit=50", Found)]
@@ -80,7 +79,8 @@ public sealed class HintAdviceTests(WebNodeFixture fixture) : IClassFixture<WebN
     [InlineData("/_summary", "maxTimeMS=30000", "timeout=30000", "\"count\":1")]
     public async Task The_query_that_a_hint_advises_works(string route, string mistake, string advice, string result)
     {
-        Assert.Contains(advice, await HintOf($"{_books}{route}?{mistake}"), StringComparison.Ordinal);
+        var response = await Node.Get($"{_books}{route}?{mistake}");
+        Assert.Contains(advice, response.Field("hint") ?? response.Field("detail"), StringComparison.Ordinal);
 
         var followed = (await Node.Get($"{_books}{route}?{advice}")).Is(200);
 

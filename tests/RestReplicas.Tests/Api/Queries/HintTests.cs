@@ -12,9 +12,7 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     private WebNode Node => fixture.Node;
 
     [Theory]
-    [InlineData("page=2", "'page'.*'next'")]
     [InlineData("_page=2&_limit=10", "'_page'.*cursor=")]
-    [InlineData("offset=20", "cursor=")]
     [InlineData("per_page=20", "limit=50")]
     [InlineData("%24top=20", "limit=50")]
     [InlineData("order=desc", "sort=-total")]
@@ -67,15 +65,9 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 
     [Theory]
     [InlineData("sort=-updatedAt", @"'updatedAt'.*sort=-\.updatedAt")]
-    [InlineData("sort=price", "'Price'")]
     [InlineData("sort=title,-createdAt", @"'createdAt'.*\.updatedAt")]
     [InlineData("fields=titel", "'title'")]
     [InlineData("fields=title,id", "'id'")]
-    [InlineData("sort=Price:desc", "sort=-total")]
-    [InlineData("sort=Price%20desc", "sort=-total")]
-    [InlineData("sort=desc(Price)", "sort=-total")]
-    [InlineData("sort=+Price", "'Price'")]
-    [InlineData("sort=Price,desc", "'desc'.*sort=-total")]
     public async Task A_sort_or_fields_path_that_no_document_has_gets_a_hint(string query, string hint)
     {
         await Store();
@@ -91,6 +83,11 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("page[size]=10", "'next'")]
     [InlineData("filter[title]=Edda", @"total\[gte\]")]
     [InlineData("sort[Price]=-1", "sort=-total")]
+    [InlineData("sort=price", "'Price'")]
+    [InlineData("sort=+Price", "'Price'")]
+    [InlineData("sort=Price%20desc", "sort=-total")]
+    [InlineData("sort=desc(Price)", "sort=-total")]
+    [InlineData("sort=Price,desc", "'desc'.*sort=-total")]
     [InlineData("limit=100000", "'next'")]
     [InlineData("title=", "title=\"\"")]
     [InlineData("title[ilike]=Ed", @"title\[like\]")]
@@ -102,8 +99,12 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
     [InlineData("Price%3E5", @"Price\[gt\]=5")]
     [InlineData("address[zip]=0123", @"address\.zip")]
     [InlineData("tags[0]=red", @"tags\.0")]
-    public async Task Query_syntax_from_another_API_gets_400_with_the_correct_syntax(string query, string hint) =>
+    public async Task Query_syntax_from_another_API_gets_400_with_the_correct_syntax(string query, string hint)
+    {
+        await Store();
+
         Assert.Matches(hint, (await Node.Get($"/v1/hinted?{query}")).IsProblem(400, "invalid-request").Field("detail"));
+    }
 
     [Theory]
     [InlineData("_=1718000000000")]

@@ -20,17 +20,4 @@ public sealed class WriteHintTests(WebNodeFixture fixture) : IClassFixture<WebNo
 
         Assert.Equal(("true", first.Text), (retry["Idempotency-Replayed"], retry.Text));
     }
-
-    [Theory]
-    [InlineData("_update", 404)]
-    [InlineData("_patch", 200)]
-    public async Task A_hint_about_an_id_does_not_hide_a_misspelt_field(string route, int status)
-    {
-        const string Mistaken = """{"where":{".id":{"$in":["a","x/y"]},"staet":"waiting"},"update":{"$inc":{"n":1}}}""";
-        (await Node.Put($"/v1/{_c}/a", """{"state":"waiting"}""")).Is(201);
-
-        var hint = (await Node.Post($"/v1/{_c}/{route}", Mistaken)).Is(status).Field("hint");
-
-        Assert.True(hint.ContainsAll("'x/y'", "'staet'", "'state'"), hint);
-    }
 }

@@ -98,7 +98,7 @@ public sealed partial class IndexTests
 
         foreach (var (filter, ids) in new[] { ($"s={stem}5", "d5"), ($"s[in]={stem}1,{stem}7", "d1 d7"), ($"s[gt]={stem}6", "d7 d8"), ($"s[prefix]={stem}", "d0 d1 d2 d3 d4 d5 d6 d7 d8"), ($"s[lt]={stem}", "") })
         {
-            var page = Page(World, "s", filter);
+            var page = Page(World, "none", filter);
             Assert.Equal((ids, "by-s"), (string.Join(' ', page.Items.Select(d => d.Id)), page.Cost.Index));
         }
     }

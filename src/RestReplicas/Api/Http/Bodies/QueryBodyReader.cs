@@ -32,9 +32,10 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
         return await handler(new QueryStringReader(context.Request, body));
     }
 
-    /// <summary>Refuses a DELETE that has a filter in its body. Other bodies are ignored, because some clients always send one.</summary>
+    /// <summary>Refuses a GET or DELETE with a filter in its body. Other bodies are ignored: some clients always send one.</summary>
+    /// <param name="route">The route that takes the filter.</param>
     /// <param name="mayBeDocument">Whether the request names one id, so that its body may be that document, of any size.</param>
-    public async ValueTask<Problem?> RefuseIgnoredFilter(HttpContext context, bool mayBeDocument)
+    public async ValueTask<Problem?> RefuseIgnoredFilter(HttpContext context, QueryRoute route, bool mayBeDocument = false)
     {
         if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: true })
         {
@@ -55,7 +56,7 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
 
         return Problems.InvalidRequest(
             field,
-            $"A DELETE takes no '{field}' in its body, so nothing was deleted. POST all conditions to the collection's _delete: "
+            $"A {context.Request.Method} takes no '{field}' in its body. POST all conditions to the collection's {route.Name}: "
             + """{"where": {"owner": "ann", "paid": false}}.""");
     }
 

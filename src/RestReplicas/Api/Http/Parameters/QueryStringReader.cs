@@ -1,7 +1,6 @@
 using System.Text.Unicode;
 using Microsoft.AspNetCore.WebUtilities;
 using RestReplicas.Api.Errors;
-using RestReplicas.Documents;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Reader;
 
@@ -41,9 +40,6 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
 
     /// <summary>The level of the cluster, on which some parameters depend; null if this node has no data yet.</summary>
     public int? Level => Service<Node>().Status.KnownLevel;
-
-    /// <inheritdoc cref="ExtendedIds.CanCreate"/>
-    public bool CanCreate(string id) => !ExtendedIds.Include(id) || Service<ExtendedIds>().CanCreate(id);
 
     /// <summary>Returns the name that the client knows a parameter by: <c>.avg</c> is <c>avg</c> in a body.</summary>
     public string NameOf(string parameter) => body?.Route.Fields.FirstOrDefault(field => field.Parameter == parameter)?.Name ?? parameter;

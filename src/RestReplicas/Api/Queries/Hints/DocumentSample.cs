@@ -37,20 +37,15 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
     public static DocumentSample Read(DocumentReader reader, DocumentQuery query, QueryCost cost) =>
         Read(reader, query.Collection, query.At, (int)Math.Clamp(cost.Rows, Rows, MaxRows));
 
-    public bool Has(FieldPath path) => Matches(new Filter.Field(path.IsEach && !path.EndsWithEach ? path : path.Plain, ValueTest.Exists));
+    /// <summary>Whether a document has a value at the path, also inside arrays.</summary>
+    public bool Has(FieldPath path) => Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true });
 
-    public bool Matches(Filter filter) => documents.Any(document => FilterEvaluator.Holds([filter], document.ToListed()));
+    public bool Matches(Filter filter) => Meeting(filter).Any();
 
-    public DocumentSample Matching(Filter filter) =>
-        new([.. documents.Where(document => FilterEvaluator.Holds([filter], document.ToListed()))]);
+    public DocumentSample Matching(Filter filter) => new([.. Meeting(filter)]);
 
     /// <summary>Whether there is an array at the path.</summary>
-    public bool HasArray(FieldPath path) => Matches(new Filter.Field(path.EndsWithEach ? path.Plain : path, IsArray));
-
-    /// <summary>Whether the first or the last document has an array at the path.</summary>
-    public bool HasArrayAtAnEnd(FieldPath path) =>
-        documents[0].ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Array]
-        || documents[^1].ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Array];
+    private bool HasArray(FieldPath path) => Matches(new Filter.Field(path, IsArray));
 
     /// <summary>Returns the path with <c>[]</c> after the first name at which documents have an array; null if there is none.</summary>
     public FieldPath? IntoArray(FieldPath path)
@@ -104,6 +99,9 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
         };
         return new(reader.List(all, CancellationToken.None).Result is QueryResult.Page found ? found.Items : []);
     }
+
+    private IEnumerable<StoredDocument> Meeting(Filter filter) =>
+        documents.Where(document => FilterEvaluator.Holds([filter], document.ToListed()));
 
     /// <summary>The keys of the values at the path, and of the elements of arrays there.</summary>
     private IEnumerable<byte[]> KeysAt(FieldPath path) => documents.SelectMany(document => KeysOf(document, path));

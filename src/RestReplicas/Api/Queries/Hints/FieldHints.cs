@@ -5,60 +5,69 @@ namespace RestReplicas.Api.Queries.Hints;
 /// <summary>Suggests what a path may have meant that no document has. A suggestion begins with a space, or is empty.</summary>
 internal static partial class FieldHints
 {
+    /// <summary>In a shorter name, one other letter often makes another word.</summary>
+    private const int MinLengthForSlip = 5;
+
     public static string None(FieldPath path, long documents) => $"None of the {documents} documents examined has a field '{path}'.";
 
     /// <summary>Returns a hint for one of the paths that no document has, preferably for one that was probably misspelt.</summary>
-    /// <param name="takesArrays">Whether the paths may have <c>[]</c>, which those of a sort may not.</param>
-    public static string? OfMissing(IEnumerable<FieldPath> paths, DocumentSample sample, bool takesArrays) =>
-        paths.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Suggest(path, sample, takesArrays)))
+    public static string? OfMissing(IEnumerable<FieldPath> paths, DocumentSample sample) =>
+        paths.Where(path => !sample.Has(path)).Select(path => (Path: path, Advice: Suggest(path, sample)))
             .OrderBy(word => word.Advice.Length == 0).Select(word => None(word.Path, sample.Count) + word.Advice).FirstOrDefault();
 
-    /// <param name="name">The filter's parameter in the URL, or its path.</param>
-    public static string ForFilter(string name, Filter.Field field, DocumentSample sample) =>
-        field.CrossesArrays ? ForJson(field.Path, sample) : Suggest(field.Path, sample, takesArrays: true, ForeignParameters.ForList(name));
-
     /// <param name="ofParameter">The advice if the path is also a parameter of another API. It never hides a similar field.</param>
-    public static string Suggest(FieldPath path, DocumentSample sample, bool takesArrays, string? ofParameter = null)
-    {
-        var known = sample.Paths.Where(other => takesArrays || !other.IsEach).ToList();
-        var advice = ofParameter ?? OfOtherApi(path.Plain.Text);
-        return OfArray(path, sample, takesArrays) ?? Alike(path, known) ?? $"{Similar(path, known)} {advice}".TrimEnd();
-    }
-
-    private static string ForJson(FieldPath path, DocumentSample sample)
+    public static string Suggest(FieldPath path, DocumentSample sample, string? ofParameter = null)
     {
         var known = sample.Paths.Select(other => other.Plain).ToList();
-        return Alike(path, known) ?? OfMissingPrefix(path) ?? Similar(path, known);
+        return Alike(path, known) ?? $"{Similar(path, known)} {ofParameter ?? OfOtherApi(path.Plain.Text)}".TrimEnd();
     }
 
-    private static string? OfMissingPrefix(FieldPath path) => path.Text switch
+    /// <summary>Returns a suggestion only if the path is hardly the name of another field; otherwise null.</summary>
+    /// <param name="takesArrays">Whether the path may have <c>[]</c>, which that of a sort may not.</param>
+    public static string? OfSlip(FieldPath path, DocumentSample sample, bool takesArrays)
     {
-        "_id" or "id" => " A document's id is \".id\".",
-        "updatedAt" or "updatedBy" or "version" => $" What the store records itself begins with a dot: \".{path}\".",
-        "or" or "OR" or "and" or "AND" or "not" or "NOT" => " Filters are combined with $or, $and and $nor.",
-        _ => null,
-    };
+        var known = sample.Paths.Where(other => takesArrays || !other.IsEach).ToList();
+        if (!takesArrays && Direction().IsMatch(path.Text))
+        {
+            return $" {ForeignParameters.ForList("sort")}";
+        }
 
-    private static string? OfArray(FieldPath path, DocumentSample sample, bool takesArrays) => sample.IntoArray(path) switch
+        var mayBeSlip = path.Text.Length >= MinLengthForSlip && !path.Text.Any(char.IsAsciiDigit);
+        var meant = mayBeSlip ? known.Find(other => Spelling.DiffersByOneSlip(path.Plain.Text, other.Plain.Text)) : null;
+        return Alike(path, known) ?? (meant is null ? null : Had(meant));
+    }
+
+    /// <summary>Returns how to write a path that meets an array without <c>[]</c>; null if it meets none.</summary>
+    /// <inheritdoc cref="OfSlip"/>
+    public static string? OfArray(FieldPath path, DocumentSample sample, bool takesArrays)
     {
-        null or { EndsWithEach: true } => null,
-        var each when !takesArrays => $" '{each.Array}' is an array, whose elements are numbered from 0: {each.Array}.0.{each.InElement}.",
-        var each => sample.Has(each) ? $" '{each.Array}' is an array: write {each}." : null,
-    };
+        if (path.IsEach || sample.IntoArray(path) is not { } each || !sample.Has(each))
+        {
+            return null;
+        }
+
+        var first = FieldPath.Of([.. each.Array.Names, "0", .. each.InElement.Names]);
+        return takesArrays
+            ? $" '{each.Array}' is an array: for its elements, write {each}."
+            : $" '{each.Array}' is an array: for its first element, write {first}.";
+    }
 
     private static string? OfOtherApi(string path) => Spelling.PlainName(path) switch
     {
-        "id" or "key" or "uuid" => "A document's id is .id: .id=edda.",
+        "id" or "key" or "uuid" => "A document's id is .id, with the dot: .id=edda.",
+        "or" or "and" or "not" => "In JSON, filters are combined with $or, $and and $nor.",
+        "updatedby" => "A document's last author is .updatedBy.",
         "version" or "rev" or "revision" or "etag" => "A document's version is .version.",
         "updatedat" or "updated" or "modifiedat" or "modified" or "lastmodified" or "timestamp" or "createdat" or "created" =>
             "The time of a document's last write is .updatedAt: sort=-.updatedAt, .updatedAt[gte]=2026-01-01.",
-        _ => Direction().IsMatch(path) ? ForeignParameters.ForList("sort") : null,
+        _ => null,
     };
 
     private static string? Alike(FieldPath path, List<FieldPath> known)
     {
         var plain = Spelling.PlainName(path.Plain.Text);
-        return known.Find(other => !other.Equals(path) && Spelling.PlainName(other.Plain.Text) == plain) is { } same ? Had(same) : null;
+        var same = known.Find(other => !other.Plain.Equals(path.Plain) && Spelling.PlainName(other.Plain.Text) == plain);
+        return same is null ? null : Had(same);
     }
 
     private static string Similar(FieldPath path, List<FieldPath> known)

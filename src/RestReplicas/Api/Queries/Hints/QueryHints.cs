@@ -3,13 +3,12 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Queries.Hints;
 
 /// <summary>
 /// Explains why a list is empty or in an unexpected order: no document has such a member or value, but perhaps one with another spelling.
-/// A page with documents gets a hint only if it is cut short, lacks a requested member, or shows that a filter's value is misread.
+/// A page with documents gets a hint only if it is cut short, or lacks a requested member.
 /// </summary>
 internal static class QueryHints
 {
@@ -28,7 +27,7 @@ internal static class QueryHints
     {
         var ofStop = StopHints.OfPart(page.Stop, list.Query, reader);
         var ofMistake = page.Items is [] ? OfEmpty(list, page, AdviseOnParameter, reader, context) : OfItems(list, page, reader);
-        return StopHints.Join(ofStop, StopHints.Join(list.Hint, ofMistake));
+        return StopHints.Join(ofStop, ofMistake);
     }
 
     /// <param name="advise">Returns what this route takes in place of a parameter of another API.</param>
@@ -46,50 +45,19 @@ internal static class QueryHints
         return ofFilters ?? (mayBeEmpty ? OfCollection(list, reader, context) : null);
     }
 
-    /// <summary>Returns the hint about the sort by which a document was the first match.</summary>
-    public static string? OfSort(QueryRequest list, StoredDocument first, QueryCost cost, DocumentReader reader) =>
-        OfSortAndFields(list, new DocumentSample([first]), new(() => DocumentSample.Read(reader, list.Query, cost)));
-
     private static string? AdviseOnParameter(string name)
     {
         var meant = Array.Find(ShortParameters, known => Spelling.DiffersByOneSlip(name, known));
         return ForeignParameters.ForList(name) ?? (meant is null ? null : $"Did you mean the parameter '{meant}'?");
     }
 
+    /// <summary>Returns a hint about the paths in 'sort', 'fields' and 'omit' that no document has.</summary>
     private static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
     {
-        var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, list.Query, page.Cost));
         var shown = new DocumentSample(page.Items);
-        return ValueHints.OfBoolean(list.Filters.Where(given => given.ExcludesValues), shown)
-            ?? OfSortAndFields(list, shown, sample);
-    }
-
-    /// <summary>Returns a hint about the paths in 'sort' and 'fields'. 'fields' looks into arrays by itself, and a sort does not.</summary>
-    private static string? OfSortAndFields(QueryRequest list, DocumentSample shown, Lazy<DocumentSample> sample)
-    {
-        if (list.Query.After is not null)
-        {
-            return null;
-        }
-
-        // Arrays sort after other values, so they are at one end of the page.
-        if (list.Query.Order.Paths.FirstOrDefault(by => shown.HasArrayAtAnEnd(by.Path)) is { Path.Plain: var array })
-        {
-            return $"'{array}' holds arrays, and all arrays are equal in a sort. To sort by the first element, write {array}.0.";
-        }
-
-        var unsorted = list.Query.Order.Paths.Select(by => by.Path).Where(path => !path.IsMetadata && !shown.Has(path));
-        var unselected = (list.Fields ?? list.Omitted?.Paths ?? []).Where(path =>
-            !path.IsMetadata && !shown.Matches(new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true }));
-        var missing = unsorted.Concat(unselected).Take(MaxWords).ToList();
-        var unwanted = missing.Where(path => path.Text is ['\\', '-', ..] && list.Fields?.Contains(path) == true).ToList();
-        if (unwanted is not [])
-        {
-            var names = string.Join(',', unwanted.Select(path => path.Text[2..])); // a path's text escapes the minus
-            return $"To leave a field out, write .omit={names} in place of 'fields'. In a body, it is named 'omit'.";
-        }
-
-        return missing is [] ? null : FieldHints.OfMissing(missing, sample.Value, takesArrays: false);
+        var paths = list.Query.Order.Paths.Select(by => by.Path).Concat(list.Fields ?? list.Omitted?.Paths ?? []);
+        var missing = paths.Where(path => list.Query.After is null && !path.IsMetadata && !shown.Has(path)).Take(MaxWords).ToList();
+        return missing is [] ? null : FieldHints.OfMissing(missing, DocumentSample.Read(reader, list.Query, page.Cost));
     }
 
     private static string? OfFilters(QueryRequest list, DocumentSample sample, Func<string, string?> advise, DocumentReader reader)
@@ -99,16 +67,9 @@ internal static class QueryHints
             return $"The collection has no schema, so all documents are valid. PUT /v1/{list.Query.Collection}/_schema defines one.";
         }
 
-        var unmatched = list.Filters.Where(given => given.Field is not null && !sample.Matches(given.Filter));
-        return ValueHints.OfBoolean(list.Filters, sample)
-            ?? unmatched.Select(given => Of(given, sample, advise)).FirstOrDefault(hint => hint is not null)
-            ?? (list.Where is null ? null : JsonFilterHints.Of(list.Where.Filter, sample));
+        var inUrl = list.Filters.Select(given => FilterHints.Of(given, sample, advise(given.Name)));
+        return inUrl.FirstOrDefault(hint => hint is not null) ?? (list.Where is null ? null : FilterHints.Of(list.Where.Filter, sample));
     }
-
-    private static string? Of(GivenFilter given, DocumentSample sample, Func<string, string?> advise) => sample.Has(given.Field!.Path)
-        ? ValueHints.Of(given, sample)
-        : FieldHints.None(given.Field.Path, sample.Count)
-            + FieldHints.Suggest(given.Field.Path, sample, takesArrays: true, advise(given.Name));
 
     /// <summary>Suggests a collection with a similar name if the requested one has no documents.</summary>
     private static string? OfCollection(QueryRequest list, DocumentReader reader, HttpContext context)

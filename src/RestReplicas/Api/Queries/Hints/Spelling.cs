@@ -25,9 +25,6 @@ internal static class Spelling
         return isSwap || Math.Max(typed.Length, meant.Length) == 1;
     }
 
-    public static string ComparedExactly(string stored, FieldPath path) =>
-        $"Values are compared exactly, and documents have '{stored}' in '{path}'.";
-
     /// <summary>Makes naming styles equal: <c>firstName</c>, <c>first_name</c>, <c>First Name</c>.</summary>
     public static string PlainName(string name) => string.Concat(Plain(name).Where(c => c is not ('_' or '-' or ' ' or '\\')));
 

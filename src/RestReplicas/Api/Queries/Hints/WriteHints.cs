@@ -6,25 +6,13 @@ using RestReplicas.Scheduling;
 using RestReplicas.Storage;
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
-using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Api.Queries.Hints;
 
-/// <summary>
-/// Gives a write the hints that a list with its query has. A hint is null if it cannot be found now, because the write has its outcome.
-/// </summary>
+/// <summary>Gives a write that has found no document the hint of an empty list, if that hint can be found now.</summary>
 public sealed class WriteHints(RequestWork work, DocumentReader reader)
 {
-    internal ValueTask<string?> OfNoMatch(IResult response, QueryRequest list, QueryCost cost, HttpContext context) =>
-        TryFind(response, context, () => QueryHints.OfEmpty(list, cost, isComplete: true, Advise, reader, context));
-
-    /// <summary>A usual update, whose match has a plain value at each path of the sort, waits for no turn.</summary>
-    internal ValueTask<string?> OfSort(IResult response, QueryRequest list, StoredDocument first, QueryCost cost, HttpContext context) =>
-        list.Query.Order.ValuePaths.Any(path => first.ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Missing or (byte)ValueKey.Kind.Array])
-            ? TryFind(response, context, () => QueryHints.OfSort(list, first, cost, reader))
-            : default;
-
-    private async ValueTask<string?> TryFind(IResult response, HttpContext context, Func<string?> find)
+    internal async ValueTask<string?> OfNoMatch(IResult response, QueryRequest list, QueryCost cost, HttpContext context)
     {
         // A retry gets no hint about the stored documents, which may have changed since its outcome was decided.
         if (response is WriteResponse { Replayed: true } or Problem { Replayed: true })
@@ -34,15 +22,11 @@ public sealed class WriteHints(RequestWork work, DocumentReader reader)
 
         try
         {
-            return await work.Run(context, find);
+            return await work.Run(context, () => QueryHints.OfEmpty(list, cost, isComplete: true, advise: _ => null, reader, context));
         }
         catch (Exception e) when (e is NoTurnException or DamagedStateException or RefusedQueryException)
         {
             return null;
         }
     }
-
-    private static string? Advise(string parameter) => parameter == "all"
-        ? """Here it is a filter. To patch every document, POST {"all": true, "patch": …} to _patch."""
-        : null;
 }

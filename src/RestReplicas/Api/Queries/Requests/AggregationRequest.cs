@@ -80,6 +80,14 @@ public sealed partial record AggregationRequest(
     /// </summary>
     public bool IsWhole(AggregationPage<Aggregation> page) => List.Query.After is null && page.Next is null;
 
+    /// <summary>The paths by which all documents are in the group null. Only the first part of a result tells.</summary>
+    public IEnumerable<GroupPath> GroupsWithoutValues(Aggregation totals) =>
+        Groups.Where((_, i) => AllGroups(totals, group => group.KeyAt(i) is [(byte)ValueKey.Kind.Null]));
+
+    /// <summary>The paths at which no document has a number. Only the first part of a result tells.</summary>
+    public IEnumerable<FieldPath> PathsWithoutNumbers(Aggregation totals) =>
+        Numbers.Where((_, i) => AllGroups(totals, group => group.Numbers[i].Count == 0));
+
     /// <summary>The paths that a field of each group has in the response.</summary>
     public IEnumerable<FieldPath> PathsOf(GroupField field) => field switch
     {
@@ -95,6 +103,9 @@ public sealed partial record AggregationRequest(
     public int NumberOf(GroupField field, FieldPath path) => (field == GroupField.By ? PathsOf(field) : Numbers).ToList().IndexOf(path);
 
     public static string NameOf(GroupField field) => JsonNamingPolicy.CamelCase.ConvertName(field.ToString());
+
+    private bool AllGroups(Aggregation totals, Func<AggregationGroup, bool> holds) =>
+        List.Query.After is null && totals.Groups.Count > 0 && totals.Groups.All(holds);
 
     private GroupOrder ReadOrder(QueryStringReader query, string sort)
     {

@@ -19,26 +19,8 @@ internal static partial class ForeignList
     public static List<string> ValuesOf(string list) =>
         [.. Value().Matches(HasBrackets(list) ? list[1..^1] : list).Select(match => match.Groups["value"].Value)];
 
-    /// <summary>Returns the filter for the values that an exclusion in such a form fails to exclude; null for other filters.</summary>
-    public static Filter? MeantToExclude(GivenFilter given)
-    {
-        if (!given.ExcludesValues || !(HasBrackets(given.Value) || HasSingleQuotes(given.Value)))
-        {
-            return null;
-        }
-
-        return UrlFilter.Parse($"{PathOf(given)}[in]", Uri.UnescapeDataString(Write(ValuesOf(given.Value))), FilterRules.OfQuery, out _);
-    }
-
-    /// <summary>Returns the filter for the one value that an exclusion names as it is written; null if it names several.</summary>
-    public static Filter? LiterallyExcluded(GivenFilter given) => given.Operator == "ne" || !given.Value.Contains(',')
-        ? UrlFilter.Parse($"{PathOf(given)}[eq]", given.Value, FilterRules.OfQuery, out _)
-        : null;
-
     /// <summary>Returns the values as they are written after <c>[in]=</c>.</summary>
     public static string Write(IEnumerable<string> values) => string.Join(',', values.Select(Write));
-
-    private static string PathOf(GivenFilter given) => given.Name[..given.Name.LastIndexOf('[')];
 
     private static string Write(string value)
     {

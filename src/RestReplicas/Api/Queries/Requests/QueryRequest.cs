@@ -28,9 +28,6 @@ public sealed record QueryRequest(
 
     public bool IsFromBody { get; init; }
 
-    /// <summary>A possible mistake that the filters show by themselves, whatever is stored; null if there is none.</summary>
-    public string? Hint { get; private init; }
-
     /// <summary>The members to leave out of each document; null for none.</summary>
     public Omission? Omitted { get; private init; }
 
@@ -89,7 +86,7 @@ public sealed record QueryRequest(
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "documents") ?? options.PageSize;
         var sort = query.Text("sort");
         var order = new QueryOrder(ReadSort(query, sort));
-        var fields = query.Text("fields") is { } text ? ReadPaths(query, "fields", text, Projection.MaxPaths) : null;
+        var fields = ReadFields(query);
         var cursor = query.Text("cursor");
         var rest = query.Rest();
         var filters = ReadFilters(query, rest, rules);
@@ -101,7 +98,7 @@ public sealed record QueryRequest(
             query.Refuse(
                 "cursor",
                 "The cursor must be 'next' of the previous page, and the rest of the query must be the same. "
-                + "Start again without a cursor.");
+                + "The cursor of a preview continues only that preview. Start again without a cursor.");
         }
 
         if (query.Fault is not null)
@@ -123,10 +120,25 @@ public sealed record QueryRequest(
             return null;
         }
 
-        var request = new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
-        return request.HasFilter
-            ? request with { Hint = ListHints.Of(filters) ?? IdHints.Of(request, query.CanCreate) }
-            : request;
+        return new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
+    }
+
+    private static List<FieldPath>? ReadFields(QueryStringReader query)
+    {
+        if (query.Text("fields") is not { } text)
+        {
+            return null;
+        }
+
+        if (FieldPath.SplitList(text).Any(path => path.StartsWith('-')))
+        {
+            query.Refuse(
+                "fields",
+                "To leave a field out, write .omit=text in place of 'fields'. In a body, it is named 'omit'. "
+                + @"A name that begins with a minus is written \-name.");
+        }
+
+        return ReadPaths(query, "fields", text, Projection.MaxPaths);
     }
 
     private static JsonFilter? ReadWhere(QueryStringReader query, FilterRules rules)
