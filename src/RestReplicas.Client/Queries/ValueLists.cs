@@ -36,10 +36,7 @@ internal static partial class ValueLists
         _ => null,
     };
 
-    /// <summary>
-    /// Returns null unless the filters list several values of one path. An exclusion also leaves out the documents that have a value inside
-    /// an array, which the cluster's guard would refuse to change.
-    /// </summary>
+    /// <summary>Returns null unless the filters list several values of one path.</summary>
     /// <param name="same">Filters with one name. A document must have one of their values, or none if they exclude.</param>
     private static Condition? Translate(List<QueryParameter> same)
     {
@@ -47,7 +44,7 @@ internal static partial class ValueLists
         if (same[0] is not { HasListOfPaths: false, Paths: [var path] } first
             || lists.Contains(null)
             || lists is [[_]]
-            || InnerArray().IsMatch(path))
+            || PositionInElements().IsMatch(path))
         {
             return null;
         }
@@ -60,15 +57,7 @@ internal static partial class ValueLists
         }
 
         var filter = UrlFilter.OneOf(path.Replace("[]", "", StringComparison.Ordinal), [.. values.Select(value => ToJson(value, isField))]);
-        if (first.Operator is FilterOperator.Ne or FilterOperator.Nin)
-        {
-            return Condition.Not(filter.ToCondition());
-        }
-
-        // Unlike a URL, JSON looks into each array on the path, and would select more documents.
-        var crossesNone = Condition.Not(filter.CrossesArray().Replace(test => HasType(((FieldTest)test).Path, "array", "null")));
-        var isSingle = isField && filter.Path == path ? IsNoArray(filter) : Condition.True;
-        return Condition.And(filter.ToCondition(), isField ? crossesNone : Condition.True, isSingle);
+        return first.Operator is FilterOperator.Ne or FilterOperator.Nin ? Condition.Not(filter.ToCondition()) : filter.ToCondition();
     }
 
     /// <summary>A space beside a comma may belong to a field's value, so a node matches that with and without the space.</summary>
@@ -85,20 +74,9 @@ internal static partial class ValueLists
         return text.StartsWith('"') || (isField && JsonText.IsLiteral(text)) ? text : JsonText.Quote(text);
     }
 
-    /// <summary>Excludes several types at once, because the cluster's guard takes the exclusion of arrays alone for a mistake.</summary>
-    private static Condition IsNoArray(UrlFilter filter)
-    {
-        var isValue = Condition.Not(HasType(filter.Path, "array", "null"));
-        var isNull = Condition.Not(HasType(filter.Path, "array", "number", "string", "bool"));
-        return filter.Values.Contains("null") ? Condition.Or(isValue, isNull) : isValue;
-    }
-
-    private static FieldTest HasType(string path, params string[] types) =>
-        new(path, FilterOperator.Type, $"[{string.Join(',', types.Select(JsonText.Quote))}]");
-
-    /// <summary>Matches the paths whose arrays JSON enters by other rules: <c>lines[].sku</c>, <c>rows.0[]</c>.</summary>
-    [GeneratedRegex(@"\[].|\.\d+\[]")]
-    private static partial Regex InnerArray();
+    /// <summary>Matches a path with a position inside each element, which JSON cannot express: <c>rows[].0</c>.</summary>
+    [GeneratedRegex(@"\[]\.\d")]
+    private static partial Regex PositionInElements();
 
     /// <summary>The <c>+</c> of a time's offset needs no encoding in a URL.</summary>
     [GeneratedRegex(@"(?<=\A""?\d{4}-\d\d-\d\d.\d\d:\d\d[\d:.]*) (?=\d\d[\d:]*""?\z)")]

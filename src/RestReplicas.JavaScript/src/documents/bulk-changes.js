@@ -92,6 +92,10 @@ function misplacedRestoreOption(query, filters, options) {
     return undefined;
   }
 
+  if (Object.hasOwn(query, 'all') && filters.length === 1) {
+    return 'all';
+  }
+
   const names = /** @type {const} */ (['until', 'idempotencyKey']);
   return names.find(name => Object.hasOwn(query, name) && options[name] === undefined);
 }

@@ -52,11 +52,11 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     }
 
     [Theory]
-    [InlineData("tags[in]", "0")]
+    [InlineData("tags[in]", "0 1")]
     [InlineData("tags[][in]", "0 1")]
-    [InlineData("lines.sku[in]", "2")]
-    [InlineData("lines.sku[][in]", "2")]
-    public async Task A_deletion_by_a_long_list_looks_into_arrays_only_where_a_URL_does(string filter, string deleted)
+    [InlineData("lines.sku[in]", "2 3")]
+    [InlineData("lines[].sku[in]", "2 3")]
+    public async Task A_deletion_by_a_long_list_looks_into_arrays_as_a_URL_does(string filter, string deleted)
     {
         var all = await Given<JsonElement>(
             """{"tags":"a"}""", """{"tags":["a"]}""", """{"lines":{"sku":"a"}}""", """{"lines":[{"sku":"a"}]}""");
@@ -64,6 +64,18 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
 
         Assert.Equal([deleted, deleted], [await Ids(all.Where(filter + "=a,b")), await Ids(query)]);
         Assert.Equal(deleted.Split(' ').Length, await Delete(query));
+    }
+
+    [Fact]
+    public async Task A_deletion_by_strings_is_judged_by_the_guard_of_the_cluster()
+    {
+        var all = await Given<JsonElement>("""{"status":"open"}""", """{"status":"void"}""");
+        var query = all.Where("status[ne]=Open");
+
+        var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => query.DeleteAsync(cancellationToken: Cancelled));
+
+        Assert.Contains("another spelling", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(2, await query.DeleteAsync(all: true, cancellationToken: Cancelled));
     }
 
     [Fact]

@@ -56,12 +56,12 @@ const CALLS = [
   [
     'patchWhere with the option all keeps its filter',
     books => books.patchWhere({ n: 1 }, {}, { all: true }),
-    'PATCH ?n=1 {}',
+    'PATCH ?n=1&all=true {}',
   ],
   [
-    'The option all is not sent with a filter that requires a field',
+    'The option all confirms any filter',
     books => books.deleteWhere({ 'n[exists]': true }, { all: true }),
-    'DELETE ?n[exists]=true',
+    'DELETE ?n[exists]=true&all=true',
   ],
   [
     'The option all is sent with a filter that a missing field satisfies',
