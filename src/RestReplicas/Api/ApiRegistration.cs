@@ -88,6 +88,7 @@ public static class ApiRegistration
             .AddSingleton<QueryRunner>()
             .AddSingleton<DocumentLocks>()
             .AddSingleton<SchemaChecker>()
+            .AddSingleton<IgnoredArrayChecker>()
             .AddSingleton<ExtendedIds>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()

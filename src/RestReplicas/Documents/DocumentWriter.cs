@@ -13,7 +13,13 @@ namespace RestReplicas.Documents;
 
 /// <summary>The entry for writes. Every change that a client causes becomes a command here.</summary>
 public sealed class DocumentWriter(
-    Node node, DocumentLocks locks, SchemaChecker schemas, ExtendedIds extendedIds, Scheduler scheduler, DocumentReader reader)
+    Node node,
+    DocumentLocks locks,
+    SchemaChecker schemas,
+    IgnoredArrayChecker arrays,
+    ExtendedIds extendedIds,
+    Scheduler scheduler,
+    DocumentReader reader)
 {
     /// <summary>A change that always holds, because no document can have its name.</summary>
     internal static readonly Change.Check CheckOfNothing = new("_none", "_none", new Condition.Absent());
@@ -45,11 +51,11 @@ public sealed class DocumentWriter(
         do
         {
             // A put is stale if it was not checked against the present schema, as when this node did not serve yet.
-            var (checkedChanges, known) = CanWrite ? await CheckSchemas(attempt, changes) : Computation.Of(changes);
+            var (checkedChanges, known) = CanWrite ? await CheckConstraints(attempt, changes) : Computation.Of(changes);
             result = known ?? await Propose(attempt, checkedChanges);
         }
         while (ShouldRepeat(result, attempt) && changes.Any(change => change is Change.Put));
-        return result;
+        return await PreferEarlierOutcome(attempt, result);
     }
 
     /// <summary>
@@ -196,7 +202,7 @@ public sealed class DocumentWriter(
             var computed = await compute(attempt.Caller.Client, attempt.Deadline);
             if (computed.Result is null && attempt.Kind != CommandKind.BulkChange) // a step applies the constraints itself
             {
-                computed = await CheckSchemas(attempt, computed.Changes);
+                computed = await CheckConstraints(attempt, computed.Changes);
             }
 
             if (computed.Result is not null)
@@ -235,11 +241,11 @@ public sealed class DocumentWriter(
         }
     }
 
-    private async ValueTask<Computation> CheckSchemas(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    private async ValueTask<Computation> CheckConstraints(WriteAttempt attempt, IReadOnlyList<Change> changes)
     {
         try
         {
-            return await schemas.Check(attempt, changes);
+            return await arrays.Check(attempt, changes) is { } refusal ? Computation.Of(refusal) : await schemas.Check(attempt, changes);
         }
         catch (NoTurnException)
         {

@@ -9,7 +9,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// <summary>OpenAPI documentation of the routes of <see cref="BulkChangeHandler"/>.</summary>
 public static class BulkChangeDocs
 {
-    public static readonly ParameterDocs AllowsAll = new("all", "query", "Allows filters that select all documents.", "true");
+    public static readonly ParameterDocs AllowsAll = new("all", "query", "Confirms filters that the guard refuses.", "true");
 
     /// <summary>The filter in examples of changes. Tools send an example as it is, so it selects no document.</summary>
     internal const string WhereOfChange = """ "where":{".updatedAt":{"$lt":"2000-01-01T00:00:00Z"}}""";
@@ -37,16 +37,15 @@ public static class BulkChangeDocs
         "deleteDocuments",
         "Delete matching documents, or all",
         "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, "
-        + "and each step is atomic. `all=true` empties the collection in one step, and also deletes its indexes, "
-        + "unless `keep=indexes` is given. A filter that selects all documents because none has its field is refused, "
-        + "unless `all=true` is also given.")
+        + "and each step is atomic. A filter that seems mistaken is refused, unless `all=true` confirms it. "
+        + "Without filters, `all=true` empties the collection in one step, and also deletes its indexes, unless `keep=indexes` is given.")
     {
         Scope = "write (and read, if the request has filters)",
         Parameters =
         [
             .. Parameters,
             // Postman would send the only allowed value by default.
-            new("all", "query", "Deletes all documents of the collection in one step.", "true"),
+            new("all", "query", "Confirms the filters. Without any, it deletes all documents in one step.", "true"),
             new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
             SharedDocs.Actor,
             QueryDocs.FiltersOfChange, // new ones come last, because generated clients pass parameters by position

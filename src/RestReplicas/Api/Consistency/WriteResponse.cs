@@ -170,12 +170,10 @@ public sealed record WriteResponse(Position At, int Status) : IResult
 
     /// <summary>The response to a write of one document.</summary>
     /// <param name="document">The new document, if the client has asked for it (<c>Prefer: return=representation</c>).</param>
-    /// <param name="hint">A hint at a possible mistake in the request; null if there is none.</param>
-    public WriteResponse ForDocument(
-        string collection, string id, WriteConditions conditions, ReadOnlyMemory<byte>? document, string? hint = null) =>
+    public WriteResponse ForDocument(string collection, string id, WriteConditions conditions, ReadOnlyMemory<byte>? document) =>
         Status == StatusCodes.Status204NoContent ? this : this with
         {
-            Body = document ?? Json(new WrittenBody(id, At.ToString(), hint)),
+            Body = document ?? Json(new WrittenBody(id, At.ToString())),
             Location = Status == StatusCodes.Status201Created ? new PathString($"/v1/{collection}/{id}").ToUriComponent() : null,
             ETag = Status == StatusCodes.Status202Accepted ? null : EntityTags.Of(At),
             Preference = PreferHeader.Applied(conditions.Return, isWhole: document is not null),
@@ -230,6 +228,4 @@ public sealed record EntryRange(Position First, Position Last);
 /// <summary>The body of the response to a write.</summary>
 /// <param name="Id">The document's id.</param>
 /// <param name="Version">The position of the write, which is the document's version.</param>
-/// <param name="Hint">A possible mistake, such as a POST of a document that has an id of its own; left out if there is none.</param>
-public sealed record WrittenBody(
-    string Id, string Version, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Hint = null);
+public sealed record WrittenBody(string Id, string Version);

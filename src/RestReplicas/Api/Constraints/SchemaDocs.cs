@@ -45,7 +45,7 @@ public static class SchemaDocs
         Bodies = [new(RequestBodyReader.MediaType, "A JSON Schema.", Schema)],
         Responses =
         [
-            Written(200, "The schema was replaced. 'hint' names likely mistakes, such as keywords without effect.", Version, ETag),
+            Written(200, "The schema was replaced.", Version, ETag),
             Written(201, "The collection had no schema.", Version, Location with { Example = "/v1/books/_schema" }, ETag),
         ],
         Problems =

@@ -4,6 +4,7 @@ using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http;
 using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Http.Headers;
+using RestReplicas.Model.Json;
 using RestReplicas.Model.Schemas;
 using RestReplicas.Storage.Reader;
 
@@ -44,35 +45,43 @@ public sealed class SchemaHandler(
             return problem;
         }
 
-        var (schema, error) = await work.Run(context, () => Examine(body.Bytes));
-        if (schema is null)
+        var (level, error) = await work.Run(context, () => Examine(collection, body.Bytes));
+        if (error is not null)
         {
-            return Problems.InvalidSchema(error!);
+            return Problems.InvalidSchema(error);
         }
 
-        var change = new ConstraintChange.PutSchema(collection, conditions.Condition, body.Bytes) { Level = schema.Level };
-        return await Execute(change, conditions, schema.Hint, context);
+        var change = new ConstraintChange.PutSchema(collection, conditions.Condition, body.Bytes) { Level = level };
+        return await Execute(change, conditions, context);
     }
 
     public async Task<IResult> Delete(string collection, HttpContext context) =>
         WriteConditions.Read(context.Request, PathOf(collection), body: default, options, out var conditions)
-            ?? await Execute(new ConstraintChange.DeleteSchema(collection, conditions.Condition), conditions, hint: null, context);
+            ?? await Execute(new ConstraintChange.DeleteSchema(collection, conditions.Condition), conditions, context);
 
     private static string PathOf(string collection) => $"/v1/{collection}/{ConstraintChange.SchemaId}";
 
-    private static (ExaminedSchema? Schema, SchemaError? Error) Examine(byte[] body)
+    /// <summary>
+    /// Returns the level that a schema needs, or the error. The stored schema is never refused, because programs put theirs at every start.
+    /// </summary>
+    private (int Level, SchemaError? Error) Examine(string collection, byte[] body)
     {
         if (CompiledSchema.Compile(body, out var error) is not { } schema)
         {
-            return (null, error);
+            return (default, error);
         }
 
-        return (new ExaminedSchema(schema.Level, schema.Hint), null);
+        return SchemaMistakes.FindCertain(schema) is { } mistakes && !IsStored(collection, body)
+            ? (default, new SchemaError("#", mistakes))
+            : (schema.Level, null);
     }
 
-    private async Task<IResult> Execute(ConstraintChange change, WriteConditions conditions, string? hint, HttpContext context)
+    private bool IsStored(string collection, byte[] body) =>
+        reader.GetSchema(collection).Schema is { } stored && JsonEquality.AreEqual(stored.Body, body);
+
+    private async Task<IResult> Execute(ConstraintChange change, WriteConditions conditions, HttpContext context)
     {
-        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated }, hint);
+        var write = new DocumentWriteRequest(change, conditions with { Return = ReturnPreference.Unstated });
         return await writes.Execute(context, write) switch
         {
             Problem { Status: StatusCodes.Status404NotFound } missing => missing with { Detail = Missing },
@@ -84,7 +93,4 @@ public sealed class SchemaHandler(
             var answer => answer,
         };
     }
-
-    /// <summary>What a write needs of a compiled schema, which is too large to keep while the write waits.</summary>
-    private sealed record ExaminedSchema(int Level, string? Hint);
 }

@@ -78,7 +78,7 @@ public sealed class ValidationHandler(
 
         var next = page.Next is null ? null : Cursor.After(page.Next, list.QueryKey.Span);
         var ofQuery = tally.Checked == 0 ? QueryHints.Of(list, new([], page.Next, page.Cost) { Stop = page.Stop }, reader, context) : null;
-        var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? schema.Hint);
+        var body = new ValidationBody(tally.Checked, tally.Invalid, tally.Examples, next, ofQuery ?? SchemaMistakes.FindAll(schema));
         return (applied, TypedResults.Bytes(WriteResponse.Json(body), ContentTypes.Json));
     }
 }

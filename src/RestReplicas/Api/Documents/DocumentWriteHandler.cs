@@ -108,8 +108,7 @@ public sealed class DocumentWriteHandler(
 }
 
 /// <summary>A change of one document or index that does not depend on what is stored.</summary>
-/// <param name="Hint">A hint at a possible mistake in the request; null if there is none.</param>
-public record DocumentWriteRequest(Change Change, WriteConditions Conditions, string? Hint = null) : WriteRequest(Conditions)
+public record DocumentWriteRequest(Change Change, WriteConditions Conditions) : WriteRequest(Conditions)
 {
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         writer.Write(attempt, [Change]);
@@ -118,8 +117,7 @@ public record DocumentWriteRequest(Change Change, WriteConditions Conditions, st
         Change is Change.PutIndex or ConstraintChange.PutUniqueIndex ? $"{Change.Collection}/_indexes" : Change.Collection,
         result.Id ?? Change.Id, // a repeated POST proposed a new id, but the document has the id of the first request
         Conditions,
-        Conditions.WantsDocument ? (Change as Change.Put)?.Body : null,
-        Hint);
+        Conditions.WantsDocument ? (Change as Change.Put)?.Body : null);
 
     public override Problem Refuse(Problem problem, int change) => Problems.For(Change.Condition, problem);
 }

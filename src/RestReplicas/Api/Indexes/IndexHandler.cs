@@ -8,6 +8,7 @@ using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Queries.Hints;
 using RestReplicas.Common;
 using RestReplicas.Replication;
+using RestReplicas.Scheduling;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Reader;
@@ -22,16 +23,11 @@ public sealed class IndexHandler(
     DocumentReader reader,
     RequestBodyReader bodies,
     RequestWork work,
+    QueryRunner runner,
     DocumentOptions limits,
     WriteOptions options)
 {
     private const string Missing = "The collection has no index with that name.";
-
-    private const string StaysUnique = "The index is defined as unique, and nothing was changed. For a plain one, DELETE it first.";
-
-    private const string KeepsFilter =
-        "The index keeps its 'filter', which covers all documents that this 'where' selects, and may cover more. "
-        + "To change the index, create it under another name, and then delete the old one.";
 
     /// <summary>The share of its timeout that a request waits for a unique index. A node that forwards it needs the rest.</summary>
     private const double WaitingShare = 0.9;
@@ -57,19 +53,20 @@ public sealed class IndexHandler(
 
         if (request.Unique is not { } unique)
         {
-            var plain = new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level);
-            var hint = reader.Constraints[collection].Find(name) is null ? request.Hint : StaysUnique;
-            var defined = await writes.Execute(context, new DocumentWriteRequest(plain, conditions, hint));
-            return hint is null && defined is WriteResponse stored ? WithArrayHint(plain, request.Paths, stored, context) : defined;
+            return await Define(new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level));
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
-        var covering = FindCovering(collection, name, unique);
-        var definition = covering ?? unique;
+        var definition = FindCovering(collection, name, unique) ?? unique;
         var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
-        var write = new DocumentWriteRequest(put, conditions, covering is null ? request.Hint : KeepsFilter);
-        var answer = await writes.Execute(context, write);
+        var answer = await Define(put);
         return answer is WriteResponse written ? await WaitForCheck(put, written, deadline, context) : answer;
+
+        async Task<IResult> Define(Change change)
+        {
+            var index = new NewIndex(change, request, mayRead: ApiKey.Of(context)?.Has(KeyScopes.Read) != false, reader, runner);
+            return await writes.Execute(context, new NewIndexRequest(change, index, conditions));
+        }
     }
 
     public async Task<IResult> Delete(string collection, string name, HttpContext context)
@@ -103,28 +100,23 @@ public sealed class IndexHandler(
             ? index.Definition
             : null;
 
-    /// <summary>The hint tells of stored documents, so a key that may only write gets none.</summary>
-    private WriteResponse WithArrayHint(Change.PutIndex put, IndexPaths paths, WriteResponse written, HttpContext context)
-    {
-        var mayRead = ApiKey.Of(context)?.Has(KeyScopes.Read) != false;
-        return mayRead && IndexHints.OfArrays(paths, DocumentSample.Read(reader, put.Collection)) is { } hint
-            ? written with { Body = WriteResponse.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) }
-            : written;
-    }
-
     private List<IndexBody> Describe(string collection, IEnumerable<StoredIndex> indexes)
     {
-        var sample = new Lazy<DocumentSample>(() => DocumentSample.Read(reader, collection));
-        return [.. indexes.Select(index => IndexBody.Of(index) with { Hint = OfHolders(collection, index.Name, sample) })];
+        var sample = DocumentSample.Read(reader, collection);
+        return [.. indexes.Select(index => IndexBody.Of(index) with { Hint = HintOf(collection, index, sample) })];
     }
 
-    /// <summary>Returns a hint if the index is unique, and the collection has documents, of which none holds a value.</summary>
-    private string? OfHolders(string collection, string name, Lazy<DocumentSample> sample) =>
-        reader.Constraints[collection].Find(name) is { Row.State: not (ConstraintState.Checking or ConstraintState.Failed) } index
-        && !reader.HasUniqueEntries(index.Row.Number)
-        && sample.Value.Count > 0
-            ? IndexHints.OfNoHolders(index.Definition, sample.Value)
-            : null;
+    /// <summary>Returns a hint if no document holds a value of a unique index, or if an index does not look into an array.</summary>
+    private string? HintOf(string collection, StoredIndex stored, DocumentSample sample)
+    {
+        var unique = reader.Constraints[collection].Find(stored.Name);
+        if (unique is { Row.State: ConstraintState.Ready } && !reader.HasUniqueEntries(unique.Row.Number) && sample.Count > 0)
+        {
+            return IndexHints.OfNoHolders(unique.Definition, sample);
+        }
+
+        return IndexHints.OfArrays(IndexPaths.Parse(string.Join(',', stored.Paths))!, sample);
+    }
 
     private Problem? ReadConditions(
         string collection, string name, ReadOnlyMemory<byte> body, HttpContext context, out WriteConditions conditions)
@@ -164,14 +156,7 @@ public sealed class IndexHandler(
             return written with { Status = StatusCodes.Status202Accepted, Location = location, ETag = null };
         }
 
-        if (OfHolders(put.Collection, put.Name, new(() => DocumentSample.Read(reader, put.Collection))) is not { } explained)
-        {
-            return written;
-        }
-
-        // The explanation names fields of stored documents.
-        var hint = ApiKey.Of(context)?.Has(KeyScopes.Read) == false ? IndexHints.NoHolders : explained;
-        return written with { Body = WriteResponse.Json(new WrittenBody(put.Name, written.At.ToString(), hint)) };
+        return written;
 
         ConstraintRow? Find() => reader.Constraints[put.Collection].Find(put.Name)?.Row;
     }

@@ -40,8 +40,8 @@ internal sealed class IndexRequest
     /// <summary>Null for a plain index.</summary>
     public UniqueDefinition? Unique { get; }
 
-    /// <summary>A hint at a possible mistake in the request; null if there is none.</summary>
-    public string? Hint { get; private set; }
+    /// <summary>The paths that seem to be in the syntax of another system, each with what to write instead.</summary>
+    public Dictionary<FieldPath, string> ForeignPaths { get; } = [];
 
     private IndexPaths? ReadPaths()
     {
@@ -67,10 +67,14 @@ internal sealed class IndexRequest
 
         var text = value.GetString()!;
         var hint = IndexHints.OfPath(text);
-        Hint ??= hint;
         if (FieldPath.ParseSorted(text, out var why) is not { } path)
         {
             return Refuse<FieldPath>($"{why} {hint}".TrimEnd(), pointer);
+        }
+
+        if (hint is not null)
+        {
+            ForeignPaths[path] = hint;
         }
 
         // The log has the canonical text, and nodes of earlier releases stop if that is too long.
@@ -100,7 +104,6 @@ internal sealed class IndexRequest
             return Refuse<UniqueDefinition>("""A unique index takes no [folded]. For A to Z, there is "ignoreCase": true.""", "");
         }
 
-        Hint ??= IndexHints.OfWhere(where);
         return Paths.Paths.FirstOrDefault(path => path.IsMetadata) is { } other
             ? Refuse<UniqueDefinition>($"A unique index is on fields of the document, and {other} is not one.", "")
             : new UniqueDefinition(Paths, ignoresCase, where);

@@ -28,7 +28,7 @@ public static class AggregationDocs
                 ".zone",
                 "query",
                 "The time zone whose periods group the times that have an offset: a name from the tz database, or +05:30. "
-                + "Times without an offset are grouped by their string. Filters do not use the zone.",
+                + "Times without an offset are grouped by their string. The bounds of ranges are in the zone, unless they have an offset.",
                 "Europe/Berlin"),
             new("sum", "query", "Up to 8 paths of numbers to add up.", "pages") { Prefilled = "\"pages\"" },
             new("min", "query", "Up to 8 paths of numbers. The minimum of each is returned.", "price"),
@@ -100,7 +100,7 @@ public static class AggregationDocs
 /// <param name="Min">Up to 8 paths of numbers. The minimum of each is returned.</param>
 /// <param name="Max">Up to 8 paths of numbers. The maximum of each is returned.</param>
 /// <param name="Avg">Up to 8 paths of numbers. The average of each is returned in 'avg', and its sum in 'sum'.</param>
-/// <param name="Zone">The time zone whose periods group the times: a name from the tz database, or +05:30.</param>
+/// <param name="Zone">The time zone of the groups, and of bounds without an offset: a name from the tz database, or +05:30.</param>
 /// <param name="Cursor">'next' of the previous page. The other fields must be the same.</param>
 /// <param name="At">A time, or the position in a Replica-At header, to read the history.</param>
 /// <param name="Sort">Up to 4 fields of the groups, such as <c>-count</c> or <c>-sum.price</c>.</param>

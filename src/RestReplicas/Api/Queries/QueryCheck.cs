@@ -27,7 +27,7 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
     private DocumentSample Sample => field ??= DocumentSample.Read(reader, list.Query, cost);
 
     /// <summary>Whether a page may be refused, whatever it contains.</summary>
-    public static bool MayBeMisread(QueryRequest list) => MisreadingsOf(list).Any();
+    public static bool MayBeMisread(QueryRequest list) => MisreadingsOf(list).Any() || FieldsWithMinus(list).Any();
 
     /// <summary>The paths of the sort at which the documents at both ends of a page have no value to compare.</summary>
     public static IEnumerable<FieldPath> UnsortedPaths(QueryRequest list, IReadOnlyList<StoredDocument> page) =>
@@ -36,7 +36,9 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
             : list.Query.Order.ValuePaths.Where(path => !path.IsMetadata && HasNoValue(page[0], path) && HasNoValue(page[^1], path));
 
     public Problem? OfPage(QueryResult.Page page) =>
-        OfValues(new DocumentSample(page.Items)) ?? (page.Items is [] ? OfParameters(ForeignParameters.ForList) : OfSort(page.Items));
+        OfValues(new DocumentSample(page.Items))
+        ?? OfFields()
+        ?? (page.Items is [] ? OfParameters(ForeignParameters.ForList) : OfSort(page.Items));
 
     public Problem? OfSort(IReadOnlyList<StoredDocument> page) => OfPaths("sort", UnsortedPaths(list, page), takesArrays: false);
 
@@ -48,6 +50,9 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
 
     private static bool HasNoValue(StoredDocument document, FieldPath path) =>
         document.ToListed().KeyAt(path) is [(byte)ValueKey.Kind.Missing or (byte)ValueKey.Kind.Array];
+
+    private static IEnumerable<FieldPath> FieldsWithMinus(QueryRequest list) =>
+        list.Fields?.Where(path => path.Names is [['-', ..], ..]).Take(MaxPaths) ?? [];
 
     /// <summary>A bound in quotes is meant as a string, as when a client pages by id.</summary>
     private static IEnumerable<Misreading> MisreadingsOf(QueryRequest list)
@@ -76,6 +81,11 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
 
         return null;
     }
+
+    private Problem? OfFields() => FieldsWithMinus(list).FirstOrDefault(path => IsNowhere(path, ValueTest.Exists)) is { } unwanted
+        ? Problems.InvalidRequest(
+            "fields", $"To leave a field out, write .omit={unwanted.Text[2..]} in place of 'fields'. In a body, it is named 'omit'.")
+        : null;
 
     private Problem? OfParameters(Func<string, string?> advise)
     {

@@ -38,7 +38,8 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
             };
         }
 
-        var violation = _schema.Value?.ExplainViolation(put.Body);
+        var violation = _schema.Value?.ExplainViolation(put.Body)
+            ?? (bulkChange.Operation is BulkPatch ? _constraints.ExplainIgnoredArray(put.Body, () => document.Body) : null);
         var isInvalid = violation is not null;
         if (isInvalid && !bulkChange.Operation.WritesInvalidDocuments)
         {

@@ -13,7 +13,6 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
 {
     private static readonly QueryLimits Quick = new(Documents: 1, Rows: 16, Bytes: 16 << 10) { Keys = 16 };
     private static readonly QueryLimits Thorough = new(Documents: 1, Rows: 1000, Bytes: 4 << 20) { Keys = 1000 };
-    private static readonly ValueTest IsArray = new ValueTest.InRanges([KeyRange.OfType(ValueKey.Kind.Array)]);
 
     /// <summary>
     /// Returns a refusal if a match has an unindexed array, or if too many documents have unindexed arrays to check them all.
@@ -21,13 +20,12 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
     /// <exception cref="WorkBudgetException">The search is too long for a quick budget.</exception>
     public DocumentRefusal.Unclear? Check(Filter where, WorkBudget work)
     {
-        var candidates = index.Definition.Paths.Paths.Where(path => !path.IsEach).SelectMany(WithEachArray).ToList();
-        if (candidates is [])
+        var hasArray = index.IgnoredArrays.Filter;
+        if (hasArray.Alternatives is [])
         {
             return null;
         }
 
-        var hasArray = Filter.Any(candidates.Select(HasArray));
         var found = Search([.. where.Conjuncts, hasArray], work);
         if (found is { Items: [], Next: not null })
         {
@@ -39,31 +37,17 @@ internal sealed class UnindexedArrays(UniqueIndex index, DocumentReader reader)
             found = Search([hasArray], work);
         }
 
-        if (found is not { Items: [var document, ..] } || !index.Definition.Where.Holds(document.ToListed()))
+        if (found is not { Items: [var document, ..] } || index.IgnoredArrays.FindIn(document.Body) is not { } needed)
         {
             return null;
         }
 
-        var needed = candidates.First(path => FilterEvaluator.Holds([HasArray(path)], document.ToListed()));
         return new DocumentRefusal.Unclear(
             "upsert",
             $"The document '{document.Id}' has an array in '{needed.Array}', which the unique index '{index.Row.Name}' does not look into. "
             + "So the upsert could create a second match, and nothing was changed. "
             + $"Correct such documents, or create an index with the path '{needed}', and delete the old index.");
     }
-
-    /// <summary>Returns the path with <c>[]</c> after each name that no position follows.</summary>
-    private static IEnumerable<FieldPath> WithEachArray(FieldPath path) => Enumerable.Range(1, path.Names.Count)
-        .Where(names => names == path.Names.Count || path.PositionAt(names) is null)
-        .Select(path.WithArrayAt);
-
-    /// <summary>An array without a value at the path matches no upsert. PHP writes <c>[]</c> for an empty object.</summary>
-    private static Filter HasArray(FieldPath path) => Filter.All(
-    [
-        new Filter.Field(path.Array, IsArray),
-        new Filter.Negation(new Filter.Field(path.Array, new ValueTest.Size(0))),
-        new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true },
-    ]);
 
     private QueryResult.Page? Search(IReadOnlyList<Filter> filters, WorkBudget work)
     {

@@ -24,7 +24,7 @@ public sealed class CompiledSchema
         _root = root;
         UnknownKeywords = compiler.UnknownKeywords;
         Level = compiler.Level;
-        Hint = HintOf(compiler);
+        PatternHints = compiler.PatternHints;
     }
 
     /// <summary>
@@ -33,8 +33,11 @@ public sealed class CompiledSchema
     /// </summary>
     public IReadOnlyList<string> UnknownKeywords { get; }
 
-    /// <summary>The likely mistakes in the schema, for its author; null if there are none.</summary>
-    public string? Hint { get; }
+    /// <summary>The advice for patterns whose syntax has another meaning here than their author may expect.</summary>
+    public IReadOnlyList<string> PatternHints { get; }
+
+    /// <summary>The keywords that restrict values.</summary>
+    public static IReadOnlyCollection<string> Rules => Draft.Rules;
 
     /// <summary>The lowest level of a cluster at which every leader can compile the schema.</summary>
     public int Level { get; }
@@ -97,20 +100,4 @@ public sealed class CompiledSchema
 
     /// <summary>Whether the schema names the field at a path.</summary>
     public bool Declares(IReadOnlyList<string> names) => DeclaredFields.Contain(_root, names);
-
-    private static string? HintOf(SchemaCompiler compiler)
-    {
-        List<string> hints = [.. compiler.PatternHints];
-        if (compiler.UnknownKeywords.Count > 0)
-        {
-            hints.Add($"These keywords have no effect: {string.Join(", ", compiler.UnknownKeywords)}.");
-        }
-
-        if (compiler.UnknownKeywords.Contains("schema"))
-        {
-            hints.Add("""Nothing inside "schema" is enforced. PUT takes the schema itself; only _validate takes {"schema": …}.""");
-        }
-
-        return hints is [] ? null : string.Join(' ', hints);
-    }
 }

@@ -29,6 +29,21 @@ internal sealed record CollectionConstraints(long Schema, ImmutableArray<UniqueI
     public int CountValues(byte[] body) => Enforced.Sum(index =>
         index.Definition.Paths.HasEach ? index.Definition.KeysOf(body)?.Count ?? UniqueDefinition.MaxValues : 1);
 
+    /// <summary>Returns why a write is refused that adds or changes an array which an index ignores; null if it does not.</summary>
+    /// <inheritdoc cref="IgnoredArrays.FindChanged"/>
+    public string? ExplainIgnoredArray(ReadOnlyMemory<byte> body, Func<byte[]?> before)
+    {
+        foreach (var index in Enforced)
+        {
+            if (index.IgnoredArrays.FindChanged(body, before) is { } path)
+            {
+                return index.IgnoredArrays.Explain(index.Row.Name, path);
+            }
+        }
+
+        return null;
+    }
+
     public CollectionConstraints With(ConstraintRow row)
     {
         if (row.Name == ConstraintChange.SchemaId)
@@ -46,6 +61,8 @@ internal sealed record CollectionConstraints(long Schema, ImmutableArray<UniqueI
 
 internal sealed record UniqueIndex(ConstraintRow Row, UniqueDefinition Definition)
 {
+    public IgnoredArrays IgnoredArrays { get; } = new(Definition);
+
     public static UniqueIndex Of(ConstraintRow row) => new(
         row,
         UniqueDefinition.Parse(Encoding.UTF8.GetString(row.Definition))

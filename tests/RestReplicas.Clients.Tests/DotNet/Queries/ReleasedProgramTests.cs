@@ -91,10 +91,9 @@ public sealed class ReleasedProgramTests(ServedCluster cluster) : OlderDocumentT
         {
             var accounts = store.Collection<Account>(Name);
             await accounts.PutIndexAsync("email", a => a.Email, unique: true, false, where, Cancelled);
-            var answer = await PutIndex($"\"where\":\"{released}\"");
+            await PutIndex($"\"where\":\"{released}\"");
             await accounts.PutIndexAsync("email", a => a.Email, unique: true, false, where, Cancelled);
 
-            Assert.Contains("keeps its 'filter'", answer.Read(WireFormat.Default.ConstraintResponse).Hint, StringComparison.Ordinal);
             Assert.Equal("not-unique", await ProblemOf(Put("2", """{"email":"a","deletedAt":null}""")));
             await Store.Send(IndexRequest(HttpMethod.Delete), Cancelled);
         }

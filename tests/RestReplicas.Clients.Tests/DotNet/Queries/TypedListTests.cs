@@ -65,10 +65,7 @@ public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluste
 
         await articles.ListAsync($"{nameof(Article.Price)}=1", cancellationToken: Cancelled).ToListAsync(Cancelled);
         await articles.Where("Price=1").GetPageAsync(1, cancellationToken: Cancelled);
-        await articles.SummarizeAsync("sum=Price", cancellationToken: Cancelled);
+        await articles.SummarizeAsync("Price=1&sum=price", cancellationToken: Cancelled);
         Assert.Equal(3, Warnings.Count(line => line.Contains("They have 'price'", StringComparison.Ordinal)));
-
-        await articles.PutSchemaAsync("""{"requierd":["price"]}""", Cancelled);
-        Assert.Contains("requierd", Warnings.Last(), StringComparison.Ordinal);
     }
 }

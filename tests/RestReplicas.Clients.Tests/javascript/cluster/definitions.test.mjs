@@ -18,8 +18,8 @@ test('An index can have several paths', async () => {
   same((await stays.getIndexes())[0].paths, ['guest', 'at']);
 });
 
-test('putIndex returns a hint for a path that contains a comma', async () => {
-  same((await newCollection().putIndex('both', 'room,n')).hint?.includes('paths'), true);
+test('putIndex is refused for a path that contains a comma', async () => {
+  same((await refused(newCollection().putIndex('both', 'room,n'))).message.includes('paths'), true);
 });
 
 test('A unique index is refused with the ids of duplicates, until its filter excludes one of them', async () => {
@@ -52,10 +52,10 @@ test('restore and its preview name the documents that a unique index keeps out',
 
 test('A schema is stored, read and deleted, and the error for a violation points to the field', async () => {
   const rooms = newCollection();
-  const schema = { properties: { beds: { type: 'integer' } }, requierd: ['beds'] };
+  const schema = { properties: { beds: { type: 'integer' } } };
   same(await rooms.getSchema(), null);
-  const { version, hint } = await rooms.putSchema(schema, { ifVersion: null });
-  same([await rooms.getSchema(), hint?.includes('requierd')], [{ value: schema, version }, true]);
+  const { version } = await rooms.putSchema(schema, { ifVersion: null });
+  same(await rooms.getSchema(), { value: schema, version });
   const { problem, errors } = await refused(rooms.put('a', { beds: 'two' }));
   same([problem, errors.length, errors[0].pointer], ['schema-violation', 1, '#/beds']);
   same([await rooms.deleteSchema(), await rooms.deleteSchema()], [true, false]);

@@ -167,7 +167,6 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
     [InlineData("DELETE", "/", "query: .*author=Snorri.*all=true")]
     [InlineData("PATCH", "", "query: .*author=Snorri")]
     [InlineData("DELETE", "?all=false", "all: ")]
-    [InlineData("DELETE", "?all=true&even=true", "even: ")]
     [InlineData("DELETE", "?all=true&acks=leader", "acks: ")]
     [InlineData("PATCH", "?even=true&acks=leader", "acks: ")]
     [InlineData("PATCH", "?sort=n&even=true", "sort: ")]

@@ -70,7 +70,7 @@ public sealed class GuardSampleTests : FolderTest
         using (await seats.Take(ClientId.OfKey("other"), seats.Seats, Cancelled))
         {
             (await node.PostQuery("c/_delete", Mistake)).Is(429);
-            (await node.PostQuery("c/_delete", """{"where":{"plan":{"$ne":"pro"}},"limit":1}""")).Is(200);
+            (await node.PostQuery("c/_delete", """{"where":{"values":{"$ne":5}},"limit":1}""")).Is(200);
         }
 
         (await node.PostQuery("c/_delete", Mistake)).Is(400).AssertDetailContains("1999 documents");

@@ -1,3 +1,4 @@
+using RestReplicas.Tests.Api.History;
 using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.BulkChanges;

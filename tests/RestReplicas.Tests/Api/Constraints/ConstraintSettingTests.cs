@@ -37,17 +37,14 @@ public sealed class ConstraintSettingTests : FolderTest
     }
 
     [Fact]
-    public async Task The_hint_for_a_unique_index_names_stored_fields_only_to_a_key_that_can_read()
+    public async Task The_refusal_of_a_unique_index_names_stored_fields_only_to_a_key_that_can_read()
     {
         const string Misspelt = """{"path":"diagnosi","unique":true}""";
         await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("all", "read,write"), .. Keys.Setting("writer", "write")]);
         (await node.Put("/v1/c/a", """{"diagnosis":1}""", Keys.Header("all"))).Is(201);
 
-        var toWriter = (await node.DefineIndex("c", Misspelt, Keys.Header("writer"))).Is(201);
-        var toReader = (await node.DefineIndex("c", Misspelt, Keys.Header("all"))).Is(200);
-
-        Assert.Equal("None of the stored documents holds a value of this index.", toWriter.Field("hint"));
-        Assert.Contains("They have 'diagnosis'", toReader.Field("hint"), StringComparison.Ordinal);
+        (await node.DefineIndex("c", Misspelt, Keys.Header("all"))).Is(400).AssertDetailContains("They have 'diagnosis'");
+        (await node.DefineIndex("c", Misspelt, Keys.Header("writer"))).Is(201);
     }
 
     [Fact]

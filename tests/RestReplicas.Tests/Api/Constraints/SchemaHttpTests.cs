@@ -1,3 +1,4 @@
+using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.History;
 using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
@@ -135,13 +136,15 @@ public sealed class SchemaHttpTests(ConstraintNode fixture) : IClassFixture<Cons
         Assert.Equal(UpToTen, (await Node.Get(Url)).Text);
     }
 
-    [Fact]
-    public async Task Unknown_schema_keywords_are_accepted_with_a_hint()
+    [Theory]
+    [InlineData("""{"requierd":["n"]}""", "Write required")]
+    [InlineData("""{"properties":{"n":{"min_length":1}}}""", "Write minLength")]
+    [InlineData("""{"schema":{"required":["n"]}}""", "the schema itself")]
+    public async Task A_misspelt_keyword_is_refused_and_annotations_are_accepted(string schema, string advice)
     {
-        var misspelt = (await Node.Put(Url, """{"requierd":["n"],"title":"Known"}""")).Is(201);
-        var correct = (await Node.Put(Url, """{"required":["n"],"title":"Known"}""")).Is(200);
+        (await Node.Put(Url, schema)).IsProblem(400, "invalid-schema").AssertDetailContains(advice);
 
-        Assert.Equal(("These keywords have no effect: requierd.", null), (misspelt.Field("hint"), correct.Field("hint")));
+        (await Node.Put(Url, """{"x-requierd":1,"note":"a","nullable":true,"example":1,"format":"uri"}""")).Is(201);
     }
 
     [Theory]
@@ -149,15 +152,15 @@ public sealed class SchemaHttpTests(ConstraintNode fixture) : IClassFixture<Cons
     [InlineData("^[_[:^digit:]]$", "_]", "POSIX")]
     [InlineData("^b{,}$", "b{,}", "without a minimum")]
     [InlineData("^[a-z]{,3}$", "a{,3}", "{0,3}")]
-    public async Task A_pattern_of_another_dialect_keeps_its_meaning_and_every_PUT_has_a_hint(string pattern, string match, string advice)
+    public async Task A_pattern_of_another_dialect_is_refused_unless_its_schema_is_stored(string pattern, string match, string advice)
     {
         var schema = JsonSerializer.Serialize(new { properties = new { n = new { pattern } } });
 
-        var hint = (await Node.Put(Url, schema)).Is(201).Field("hint");
+        (await Node.Put(Url, schema)).IsProblem(400, "invalid-schema").AssertDetailContains(pattern, advice);
 
-        Assert.Contains(pattern, hint, StringComparison.Ordinal);
-        Assert.Contains(advice, hint, StringComparison.Ordinal);
-        Assert.Equal(hint, (await Node.Put(Url, schema)).Is(200).Field("hint"));
+        var stored = new ConstraintChange.PutSchema(_c, Condition: null, Encoding.UTF8.GetBytes(schema));
+        await Node.Node.Write(new Command(Key: null, [stored]), Acks.Majority, Eventually.Limit, Cancelled);
+        (await Node.Put(Url, schema)).Is(200);
         (await Node.PutN(_c, "a", "\"b\"")).IsProblem(422, "schema-violation");
         (await Node.PutN(_c, "a", $"\"{match}\"")).Is(201);
     }
@@ -166,8 +169,8 @@ public sealed class SchemaHttpTests(ConstraintNode fixture) : IClassFixture<Cons
     [InlineData("[A-Za-z0-9]{0,3}")]
     [InlineData(@"a\{,3}[{,3}]")]
     [InlineData(@"[\[:alnum:][[:]")]
-    public async Task A_pattern_that_only_resembles_another_dialect_has_no_hint(string pattern) =>
-        Assert.Null((await Node.Put(Url, JsonSerializer.Serialize(new { pattern }))).Is(201).Field("hint"));
+    public async Task A_pattern_that_only_resembles_another_dialect_is_accepted(string pattern) =>
+        (await Node.Put(Url, JsonSerializer.Serialize(new { pattern }))).Is(201);
 
     [Fact]
     public async Task Filtering_by_schema_validity_selects_the_documents_that_violate_the_schema_in_lists_aggregations_and_patches()

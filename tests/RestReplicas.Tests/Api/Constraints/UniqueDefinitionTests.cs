@@ -62,15 +62,16 @@ public sealed class UniqueDefinitionTests(ConstraintNode fixture) : IClassFixtur
     }
 
     [Theory]
-    [InlineData("""{"path":"emial","unique":true}""", true)]
-    [InlineData("""{"path":"tags","unique":true}""", true)]
+    [InlineData("""{"path":"login","unique":true}""", true)]
     [InlineData("""{"path":"email","unique":true,"where":"deletedAt=null"}""", true)]
     [InlineData("""{"path":"email","unique":true}""", false)]
     public async Task A_unique_index_for_which_no_stored_document_has_a_value_gets_a_hint(string definition, bool hasHint)
     {
         (await Node.Put($"/v1/{_c}/a", """{"email":"a@example.org","tags":["x"]}""")).Is(201);
 
-        Assert.Equal(hasHint, (await Node.DefineIndex(_c, definition)).Is(201).Field("hint") is not null);
+        (await Node.DefineIndex(_c, definition)).Is(201);
+
+        Assert.Equal(hasHint, (await Node.Index(_c)).Field("hint") is not null);
     }
 
     [Fact]
@@ -127,9 +128,8 @@ public sealed class UniqueDefinitionTests(ConstraintNode fixture) : IClassFixtur
         (await Node.PutN(_c, "a", 1)).Is(201);
         (await Node.DefineIndex(_c)).Is(201);
 
-        var plain = (await Node.DefineIndex(_c, """{"path":"n"}""")).Is(200);
+        (await Node.DefineIndex(_c, """{"path":"n"}""")).Is(200);
 
-        Assert.Contains("unique", plain.Field("hint"), StringComparison.Ordinal);
         (await Node.PutN(_c, "b", 1)).IsUniqueConflictWith("a");
     }
 

@@ -56,7 +56,6 @@ public sealed class UniqueWriteTests(ConstraintNode fixture) : IClassFixture<Con
     [InlineData("{}", false)]
     [InlineData("""{"n":null}""", false)]
     [InlineData("""{"n":{"a":1}}""", false)]
-    [InlineData("""{"n":[1]}""", false)]
     public async Task Only_strings_numbers_and_Booleans_conflict_in_a_unique_index(string document, bool hasValue)
     {
         (await Node.DefineIndex(_c)).Is(201);

@@ -71,8 +71,8 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
 
     [Fact]
     public async Task A_schema_gets_its_hint_even_without_documents() => Assert.Equal(
-        """{"checked":0,"invalid":0,"examples":[],"next":null,"hint":"These keywords have no effect: requierd."}""",
-        (await Validate("""{"requierd":["n"]}""")).Is(200).Text);
+        """{"checked":0,"invalid":0,"examples":[],"next":null,"hint":"These keywords have no effect: nullable."}""",
+        (await Validate("""{"nullable":true}""")).Is(200).Text);
 
     [Fact]
     public async Task A_misspelt_field_or_collection_gets_a_hint()
@@ -84,14 +84,6 @@ public sealed class ValidationTests(ValidationTests.SmallPages fixture) : IClass
 
         Assert.Contains("has a field 'N'", ofField.Field("hint"), StringComparison.Ordinal);
         Assert.Contains($"'{_collection}'", ofCollection.Field("hint"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_PUT_of_the_same_body_gets_a_hint_about_its_wrapper()
-    {
-        var stored = await Node.Put($"{Url}/_schema", $$"""{"schema":{{UpToTen}}}""");
-
-        Assert.Contains("PUT takes the schema itself", stored.Field("hint"), StringComparison.Ordinal);
     }
 
     [Theory]

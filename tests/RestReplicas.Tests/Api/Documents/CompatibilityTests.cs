@@ -26,7 +26,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("title[prefix]=E", "a b")]
     [InlineData("title[exists]=false", "d")]
     [InlineData("tags.0=old", "a")]
-    [InlineData("tags=old", "")]
+    [InlineData("tags=old", "a")]
     [InlineData("status=a,%20b", "b")]
     [InlineData("status[in]=%22a, b%22,open", "b c")]
     [InlineData("c,d=3", "b")]
@@ -34,7 +34,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("_type=book", "b")]
     [InlineData("limit[eq]=5", "a")]
     [InlineData("price=%229.5%22", "")]
-    [InlineData("page=2", "")]
+    [InlineData("page[eq]=2", "")]
     public async Task List_queries_return_the_same_documents_and_fields_as_in_the_first_releases(string query, string ids)
     {
         await Store();

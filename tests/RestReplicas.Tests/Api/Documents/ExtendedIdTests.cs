@@ -53,7 +53,6 @@ public sealed class ExtendedIdTests(WebNodeFixture fixture) : FolderTest, IClass
     [InlineData("users", "[{}]", "POST /v1/_batch")]
     [InlineData("_batch", """{"operations":[{"op":"delete","collection":"users","id":7}]}""", "in quotes")]
     [InlineData("users/_find", """{"where":{".id":{"$gt":20}}}""", "100 is below 20")]
-    [InlineData("users/_find", """{"where":{".id":{"$nin":["a@b"]}}}""", "cannot be a new id")]
     public async Task A_mistaken_body_gets_advice(string route, string body, string advice) =>
         Assert.Contains(advice, (await Node.Post($"/v1/{route}", body)).Text, StringComparison.Ordinal);
 

@@ -1,4 +1,5 @@
 using RestReplicas.Tests.Api.History;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.FirstMatches;
 
@@ -56,7 +57,7 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
 
         (await Node.Update(_c, UpdateRequests.UpsertOf("""{"login.id":1}"""))).Is(201);
 
-        (await Node.Put($"/v1/{_c}/c", """{"login":[{"id":2}]}""")).Is(201);
+        await Node.StoreUnchecked(_c, "c", """{"login":[{"id":2}]}""");
         (await Node.Update(_c, UpdateRequests.UpsertOf("""{"login.id":2}"""))).Is(400).AssertDetailContains("'c'");
     }
 }

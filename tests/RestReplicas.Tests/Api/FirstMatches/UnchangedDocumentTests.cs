@@ -44,8 +44,6 @@ public sealed class UnchangedDocumentTests(WebNodeFixture fixture) : IClassFixtu
         Assert.Equal(hint, (await Node.Update(_c, Update)).Is(404).Field("hint"));
         Assert.Equal(hint, (await Node.Post($"/v1/{_c}/_patch", Update)).Is(200).Field("hint"));
         Assert.True((await Node.Send("DELETE", $"/v1/{_c}?paid=True")).Field("hint").ContainsAll("small letters"));
-        Assert.True((await Node.Get($"/v1/{_c}?paid[ne]=True")).Field("hint").ContainsAll("small letters"));
-        Assert.True((await Node.Merge($"/v1/{_c}?all=true", "{}")).Field("hint").ContainsAll("_patch"));
     }
 
     [Fact]

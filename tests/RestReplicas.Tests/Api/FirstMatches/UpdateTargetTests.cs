@@ -1,5 +1,6 @@
 using RestReplicas.Tests.Api.Constraints;
 using RestReplicas.Tests.Api.History;
+using RestReplicas.Tests.Api.Queries;
 using static RestReplicas.Tests.Api.FirstMatches.UpdateRequests;
 
 namespace RestReplicas.Tests.Api.FirstMatches;
@@ -42,8 +43,8 @@ public sealed class UpdateTargetTests(WebNodeFixture fixture) : IClassFixture<We
     public async Task An_upsert_whose_index_cannot_see_the_match_names_the_index_that_can(string path, string stored, string needed)
     {
         var upsert = UpsertOf($$"""{"{{path}}":"1"}""");
-        (await Node.Put(Url, stored)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/one", $$"""{"path":"{{path}}","unique":true}""")).Is(201);
+        await Node.StoreUnchecked(_c, "a", stored);
 
         (await Node.Update(_c, upsert)).IsProblem(400, "invalid-request").AssertDetailContains($"'{needed}'");
         (await Node.Batch(OperationOf(_c, upsert))).Is(400);

@@ -33,7 +33,7 @@ public sealed class CompoundIndexHttpTests
     }
 
     [Fact]
-    public async Task An_invalid_index_definition_gets_400_and_a_likely_mistake_gets_a_hint()
+    public async Task An_invalid_index_definition_gets_400()
     {
         await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
         var node = await cluster.Leader();
@@ -56,10 +56,8 @@ public sealed class CompoundIndexHttpTests
             Assert.Equal(path, refusal.Field("path"));
         }
 
-        Assert.Contains("Several paths", (await node.Put("/v1/things/_indexes/i", """{"path":"a,b"}""")).Is(201).Field("hint"));
+        (await node.Put("/v1/things/_indexes/i", """{"path":null,"paths":["a\\,b"]}""")).Is(201);
         Assert.Equal("""["a\\,b"]""", (await node.Get("/v1/things/_indexes/i")).Field("paths"));
-        Assert.Contains("no direction", (await node.Put("/v1/things/_indexes/j", """{"paths":["a","-b"]}""")).Is(201).Field("hint"));
-        Assert.Null((await node.Put("/v1/things/_indexes/k", """{"path":null,"paths":["a\\,b"]}""")).Is(201).Field("hint"));
     }
 
     [Fact]

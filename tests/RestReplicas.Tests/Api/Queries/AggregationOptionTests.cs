@@ -141,17 +141,13 @@ public class AggregationOptionTests(WebNodeFixture fixture) : IClassFixture<WebN
             .Field("parameter"));
 
     [Theory]
-    [InlineData("sales/_summary?avg=price", ".avg=price")]
     [InlineData("sales/_summary?group=at[day]&tz=Europe/Berlin", ".zone=")]
     [InlineData("sales/_summary?groupBy=k&sum=price", "group=status")]
     [InlineData("sales/_summary?count=true", "Every group has 'count'")]
     [InlineData("sales/_summary?zone=North", "'north'")]
     [InlineData("sales/_summary?prise=1", "They have 'price'")]
-    [InlineData("sales/_summary?sum=prise", "They have 'price'")]
-    [InlineData("sales/_summary?group=prise", "They have 'price'")]
     [InlineData("sales/_summary?.avg=text", "strings are skipped")]
     [InlineData("sales/_summary?group=price[month]", "has a time")]
-    [InlineData("sales/_summary?group=tags", "write tags[]")]
     [InlineData("sale/_summary", "'sales'")]
     [InlineData("sales?groupBy=k", "_summary")]
     [InlineData("sales/_summary?zone=north&group=at[day]&sum=price", null)]

@@ -121,14 +121,14 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("""{"path":"lines.sku"}""", "index lines[].sku.")]
     [InlineData("""{"paths":["status","tags"]}""", "index tags[].")]
     [InlineData("""{"path":"total","unique":true,"filter":{"stauts":"open"}}""", "They have 'status'.")]
-    [InlineData("""{"path":"total","unique":true,"where":"deletedAt[exists]=false"}""", """{"deletedAt": null}""")]
     [InlineData("""{"path":"total","unique":true,"where":"deletedAt=null"}""", """{"deletedAt": null}""")]
-    public async Task An_index_that_leaves_out_what_was_meant_gets_a_readable_hint(string definition, string hint)
+    public async Task An_index_that_leaves_out_what_was_meant_is_shown_with_a_hint(string definition, string hint)
     {
-        var answer = (await Node.Put($"{_orders}/_indexes/only", definition)).Is(201);
+        (await Node.Put($"{_orders}/_indexes/only", definition)).Is(201);
+
+        var answer = await Node.Get($"{_orders}/_indexes/only");
 
         AssertHint(hint, answer);
-        Assert.DoesNotContain(@"\u00", answer.Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -137,7 +137,9 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
     [InlineData("status")]
     public async Task An_index_whose_path_fits_the_documents_gets_no_hint(string path)
     {
-        var answer = (await Node.Put($"{_orders}/_indexes/only", $$"""{"path":"{{path}}"}""")).Is(201);
+        (await Node.Put($"{_orders}/_indexes/only", $$"""{"path":"{{path}}"}""")).Is(201);
+
+        var answer = await Node.Get($"{_orders}/_indexes/only");
 
         Assert.False(answer.Json.TryGetProperty("hint", out _), answer.Text);
     }

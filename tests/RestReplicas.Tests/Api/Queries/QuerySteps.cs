@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using RestReplicas.Documents.Maintenance;
+using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Api.Queries;
@@ -26,6 +27,13 @@ internal static partial class QuerySteps
         {
             await collection.Write(batch);
         }
+    }
+
+    /// <summary>Stores a document without the leader's checks, as a restore does.</summary>
+    public static async Task StoreUnchecked(this WebNode node, string collection, string id, string json)
+    {
+        var put = new Change.Put(collection, id, Condition: null, Encoding.UTF8.GetBytes(json));
+        await node.Node.Write(new Command(Key: null, [put]), Acks.Majority, Eventually.Limit, Cancelled);
     }
 
     /// <summary>Sets <c>Documents:MaxScan</c>, which ends a query as its timeout does.</summary>

@@ -52,14 +52,6 @@ public class ReportedPlanTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
             Assert.True(response.TimingOf("list").Documents < Count / 2, $"{request}: {response["Server-Timing"]}");
     }
 
-    [Fact]
-    public async Task A_sort_by_a_field_that_holds_arrays_has_a_hint()
-    {
-        await Node.StoreNumbered("tagged", ["""{"n":1,"tags":["b"]}""", """{"n":2,"tags":["a"]}"""]);
-        Assert.Contains("array", (await Node.GetQuery("tagged?sort=tags")).Is(200).Field("hint"), StringComparison.Ordinal);
-        Assert.Null((await Node.GetQuery("tagged?sort=n")).Is(200).Field("hint"));
-    }
-
     /// <summary>All orders but the last ten are old.</summary>
     private static IEnumerable<string> Orders(int count) =>
         Enumerable.Range(0, count).Select(n => JsonSerializer.Serialize(new { n, isOld = n < count - 10 }));

@@ -201,25 +201,14 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     }
 
     [Theory]
-    [InlineData("""{"path":"lines.sku","unique":true}""", "write lines[].sku")]
-    [InlineData("""{"path":"tags","unique":true}""", "write tags[]")]
+    [InlineData("""{"path":"lines.sku","unique":true}""", "'lines[].sku'")]
+    [InlineData("""{"path":"tags","unique":true}""", "'tags[]'")]
     [InlineData("""{"path":"/mail","unique":true}""", "written with dots: mail")]
     [InlineData("""{"path":"mail","unique":true,"where":"status='active'"}""", "status=active")]
     [InlineData("""{"path":"mail","unique":true,"where":"zip>=1"}""", """{"zip": {"$gte": 1}}""")]
     [InlineData("""{"path":"mail","unique":true,"where":"deleted=False"}""", "deleted=false")]
-    public async Task Every_answer_about_a_unique_index_that_enforces_nothing_says_why(string definition, string advice)
-    {
-        string?[] hints =
-        [
-            (await Node.Put($"{_orders}/_indexes/only", definition)).Is(201).Field("hint"),
-            (await Node.Put($"{_orders}/_indexes/only", definition)).Is(200).Field("hint"),
-            (await Node.Get($"{_orders}/_indexes/only")).Field("hint"),
-            (await Node.Get($"{_orders}/_indexes")).Json.GetProperty("indexes")[0].GetProperty("hint").GetString(),
-        ];
-
-        Assert.All(hints, hint => Assert.StartsWith("None of the stored documents holds a value", hint, StringComparison.Ordinal));
-        Assert.All(hints, hint => Assert.Contains(advice, hint, StringComparison.Ordinal));
-    }
+    public async Task A_unique_index_that_would_enforce_nothing_is_refused(string definition, string advice) =>
+        (await Node.Put($"{_orders}/_indexes/only", definition)).IsProblem(400, "invalid-request").AssertDetailContains(advice);
 
     [Fact]
     public async Task A_unique_index_with_a_filter_for_null_keeps_a_document_whose_field_is_set_to_null()

@@ -17,11 +17,11 @@ internal sealed record IndexSet(string Kind, string[] Lists, string Options = ""
         new("compound", ["n,name", "n,at", "a,b", "b,a.b", "n,tags[]", "tags[],at", "lines[].sku,n", "lines.sku,name", "b,n,name"]),
         new("folded", ["name[folded]", "n,name[folded]", "tags[],name[folded]"]),
 
-        // Only one document holds values, so none is refused. Lists have to find the others, too.
+        // No document holds values, so none is refused. Lists have to find them all the same.
         new(
             "unique",
             ["name", "a", "tags[]", "lines[].sku", "lines[].size,lines[].price", "n,at"],
-            ""","unique":true,"ignoreCase":true,"filter":{"serial":3}"""),
+            ""","unique":true,"ignoreCase":true,"filter":{"serial":-1}"""),
     ];
 
     public IReadOnlyList<string[]> Paths { get; } = Array.ConvertAll(Lists, list => list.Split(','));

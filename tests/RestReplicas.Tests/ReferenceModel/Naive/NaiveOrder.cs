@@ -24,12 +24,19 @@ internal static class NaiveOrder
 
     /// <summary>Whether a node may refuse the sort, because two documents have long strings with the same beginning.</summary>
     public static bool HasTwins(IReadOnlyList<SampleDocument> documents, string sort) =>
-        sort.Split(',', StringSplitOptions.RemoveEmptyEntries)
-            .Select(path => documents.Select(document => ValueAt(document, path.TrimStart('-'))).ToList())
-            .Any(values => values.Exists(one => values.Exists(other => NaiveValues.AreTwins(one, other))));
+        ValuesOf(documents, sort).Any(values => values.Exists(one => values.Exists(other => NaiveValues.AreTwins(one, other))));
 
+    /// <summary>Whether a page is the rightful refusal of twins, or of a path that leads only to arrays.</summary>
     public static bool IsRefusal(TestResponse page, IReadOnlyList<SampleDocument> selected, string sort) =>
-        page.Status == 400 && page.Field("parameter") == "sort" && HasTwins(selected, sort);
+        page.Status == 400 && page.Field("parameter") == "sort"
+        && (HasTwins(selected, sort) || ValuesOf(selected, sort).Any(values => !values.Exists(IsSingle)));
+
+    private static bool IsSingle(JsonElement value) =>
+        value.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null or JsonValueKind.Array);
+
+    private static IEnumerable<List<JsonElement>> ValuesOf(IReadOnlyList<SampleDocument> documents, string sort) =>
+        sort.Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(path => documents.Select(document => ValueAt(document, path.TrimStart('-'))).ToList());
 
     private static JsonElement ValueAt(SampleDocument document, string path)
     {

@@ -54,7 +54,7 @@ internal static partial class FieldHints
 
     private static string? OfOtherApi(string path) => Spelling.PlainName(path) switch
     {
-        "id" or "key" or "uuid" => "A document's id is .id, with the dot: .id=edda.",
+        "id" or "key" or "uuid" => "A document's id is \".id\", with the dot: .id=edda.",
         "or" or "and" or "not" => "In JSON, filters are combined with $or, $and and $nor.",
         "updatedby" => "A document's last author is .updatedBy.",
         "version" or "rev" or "revision" or "etag" => "A document's version is .version.",

@@ -26,7 +26,14 @@ internal sealed partial record Misreading(string Parameter, Filter Shown, string
             "False" or "0" => ["false"],
             _ => [],
         };
-        return meant is [] ? null : Of(given, meant, $"{given.Value} is no Boolean here. Write {given.Name}={meant[0]}.");
+        if (meant is [])
+        {
+            return null;
+        }
+
+        var isOther = new ValueTest.InRanges([KeyRange.OfType(ValueKey.Kind.Number), KeyRange.OfType(ValueKey.Kind.String)]);
+        var hasOtherType = Filter.Any(given.Filter.Fields.Select(field => field with { Test = isOther }));
+        return Of(given, meant, $"{given.Value} is no Boolean here. Write {given.Name}={meant[0]}.") with { AsWritten = hasOtherType };
     }
 
     /// <summary>Returns the second meaning of a range of ids whose bound is a number without padding.</summary>

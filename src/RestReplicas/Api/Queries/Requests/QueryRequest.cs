@@ -86,7 +86,7 @@ public sealed record QueryRequest(
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "documents") ?? options.PageSize;
         var sort = query.Text("sort");
         var order = new QueryOrder(ReadSort(query, sort));
-        var fields = ReadFields(query);
+        var fields = query.Text("fields") is { } text ? ReadPaths(query, "fields", text, Projection.MaxPaths) : null;
         var cursor = query.Text("cursor");
         var rest = query.Rest();
         var filters = ReadFilters(query, rest, rules);
@@ -121,24 +121,6 @@ public sealed record QueryRequest(
         }
 
         return new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
-    }
-
-    private static List<FieldPath>? ReadFields(QueryStringReader query)
-    {
-        if (query.Text("fields") is not { } text)
-        {
-            return null;
-        }
-
-        if (FieldPath.SplitList(text).Any(path => path.StartsWith('-')))
-        {
-            query.Refuse(
-                "fields",
-                "To leave a field out, write .omit=text in place of 'fields'. In a body, it is named 'omit'. "
-                + @"A name that begins with a minus is written \-name.");
-        }
-
-        return ReadPaths(query, "fields", text, Projection.MaxPaths);
     }
 
     private static JsonFilter? ReadWhere(QueryStringReader query, FilterRules rules)

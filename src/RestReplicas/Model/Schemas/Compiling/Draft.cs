@@ -33,7 +33,7 @@ internal sealed class Draft
         ["$recursiveRef"] = UsePointer,
     };
 
-    private static readonly HashSet<string> Rules =
+    public static readonly HashSet<string> Rules =
     [
         "type", "enum", "const", "multipleOf", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "minLength", "maxLength",
         "pattern", "format", "prefixItems", "items", "additionalItems", "contains", "minContains", "maxContains", "minItems", "maxItems",

@@ -214,14 +214,8 @@ export class SchemaDraft {
     /** @type {Record<string, string>} */
     const condition = this.#version ? { 'If-Match': `"${this.#version}"` } : { 'If-None-Match': '*' };
     const options = { method: 'PUT', headers: { ...JSON_BODY, ...condition }, body: compact(this.#text.value) };
-    const { hint } = await (await call(schemaPath(collection), options)).json();
-    const saved = `Saved the schema of ${collection}.`;
-    if (hint) {
-      new Message(make('p', {}, `${saved} ${hint}`));
-    } else {
-      new Message().finish(saved);
-    }
-
+    await call(schemaPath(collection), options);
+    new Message().finish(`Saved the schema of ${collection}.`);
     if (!signal.aborted) {
       releaseChanges();
       this.#close();

@@ -46,9 +46,8 @@ export async function showIndexes(root, page) {
 
   const form = new IndexForm(page, definition => change(async () => {
     replace(answer, busy(definition.unique ? 'Checking the documents …' : 'Creating the index …'));
-    const { hint } = await createIndex(page, definition);
+    await createIndex(page, definition);
     form.reset();
-    return hint ? make('p', { class: 'warning' }, hint) : undefined;
   }));
   replace(showFrame(root, page).content,
     list, make('section', { class: 'panel rules' }, make('h3', {}, 'New index'), answer, form.element));

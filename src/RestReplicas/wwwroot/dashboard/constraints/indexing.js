@@ -41,15 +41,14 @@ export async function readIndexes({ collection, signal }) {
  * Creates an index under a name that is free, so that it replaces no other one.
  * @param {Page} page
  * @param {Definition} definition
- * @returns {Promise<{ name: string, hint?: string }>}
+ * @returns {Promise<{ name: string }>}
  */
 export async function createIndex(page, definition) {
   const name = freeName(definition, await readIndexes(page));
   const { paths, ...rule } = definition;
   const body = JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : definition); // level 4 has no paths
-  const response = await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
-  const { hint } = await response.json();
-  return { name, hint };
+  await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
+  return { name };
 }
 
 /**
