@@ -47,6 +47,11 @@ internal sealed partial class LocalTimeBound : TimeBound
 
     public override ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key)
     {
+        if (Keys.Contains(key) && key.Length > Keys.From.Length && !IsInPeriod(ValueKey.TextOf(key)))
+        {
+            return Keys.To; // a string like 1000-01-A, which follows the bound
+        }
+
         if (!InstantKey.MayBeTime(key) || !_near.Contains(TimeSeparator.WithT(key)))
         {
             return key;
@@ -64,6 +69,12 @@ internal sealed partial class LocalTimeBound : TimeBound
 
         return Canonical(_zone is null ? text : Encoding.UTF8.GetString(ValueKey.TextOf(inZone)), time);
     }
+
+    /// <summary>Whether a text that begins with a month is a date, with or without a time of day or an offset.</summary>
+    private static bool IsInPeriod(ReadOnlySpan<byte> text) =>
+        text[MonthLength..] is [(byte)'-', >= (byte)'0' and <= (byte)'3', >= (byte)'0' and <= (byte)'9', .. var rest]
+        && rest is [] or [(byte)'Z'] or [_, _, _, (byte)':', _, _]
+            or [(byte)'T' or (byte)'t' or (byte)' ', >= (byte)'0' and <= (byte)'9', ..];
 
     /// <summary>Returns the key of a time without its offset and trailing zeros, so that equal times have equal keys.</summary>
     /// <param name="minute">A text that begins with the time's minute.</param>

@@ -30,18 +30,36 @@ internal abstract partial class TimeBound
 
     protected static byte[] KeyOf(string text) => ValueKey.OfString(Encoding.UTF8.GetBytes(text));
 
-    [GeneratedRegex(@"^[0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]|^[0-9]{4}[-/][0-9]\z|[0-9]:[0-9]{2}")]
+    [GeneratedRegex(@"^[0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]|^[0-9]{4}[-/][0-9]\z|[0-9]:[0-9]{2}|^[0-9]{4}-W[0-9]|[0-9], [0-9]{4}\z")]
     private static partial Regex LooksLikeTime();
 
-    /// <summary>The beginning of a time, such as <c>2026-13</c> or <c>2026-12-22T18</c>, or a time before or after all others.</summary>
-    [GeneratedRegex(@"^(000[01]|9999)-|^[0-9]{4}(-[0-9]{2}){1,2}([Tt ]([0-9]{2}(:[0-9]{2}){0,2}(\.[0-9]+)?)?)?[^0-9A-Za-z]*\z")]
+    /// <summary>
+    /// The beginning of a time, such as <c>2026-13</c> or <c>2026-12-22T18</c>, a time before or after all others, or a name that begins
+    /// with a date.
+    /// </summary>
+    [GeneratedRegex(
+        @"^(000[01]|9999)-|^[0-9]{4}(-[0-9]{2}){1,2}([Tt ]([0-9]{2}(:[0-9]{2}){0,2}(\.[0-9]+)?)?)?[^0-9A-Za-z]*\z"
+        + @"|^[0-9]{4}(-[0-9]{2}){2}[^Tt 0-9][^:]*\z")]
     private static partial Regex SortsAsTime();
 }
 
 /// <summary>A time as Java, Go or Ruby print it, or one like <c>2026-3-1</c>. It is compared as text, but never with RFC 3339.</summary>
 internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
 {
+    private const int MaxProbes = 4;
+
     public override KeyRange Keys { get; } = KeyRange.Of(KeyOf(text));
+
+    /// <summary>Returns a filter for each path with such a bound. It matches nothing, but throws where the bound would.</summary>
+    public static IEnumerable<Filter.Field> ProbesOf(IEnumerable<Filter> filters)
+    {
+        var probes =
+            from field in filters.SelectMany(filter => filter.Fields)
+            let bound = (field.Test as ValueTest.InRanges)?.Time
+            where bound is ForeignTimeBound
+            select field with { Test = new Probe(bound) };
+        return probes.DistinctBy(probe => probe.Path).Take(MaxProbes);
+    }
 
     /// <exception cref="RefusedQueryException">The stored value is a time in the form of RFC 3339, with or without an offset.</exception>
     public override ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key)
@@ -57,5 +75,14 @@ internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
             : "Write a date as 2026-03-01, and a time as 2026-03-01T18:27:00Z or 2026-03-01T18:27:00+01:00.";
         var subject = path.Names.Count > 0 ? $"The time for '{path}'" : "A time in the filter";
         throw new RefusedQueryException("where", $"{subject} differs in form from the stored ones, and would be compared as text. {advice}");
+    }
+
+    private sealed record Probe(TimeBound Bound) : ValueTest.TextSearch(Text: [])
+    {
+        public override bool Finds(ReadOnlySpan<byte> key)
+        {
+            Bound.Prepare(key);
+            return false;
+        }
     }
 }

@@ -20,6 +20,8 @@ internal readonly partial record struct TimePeriod(long From, long End)
     public static readonly long Earliest = DateTimeOffset.MinValue.ToUnixTimeMilliseconds();
     public static readonly long Latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
+    private static readonly long LatestInAllZones = DateTimeOffset.MaxValue.AddDays(-1).ToUnixTimeMilliseconds();
+
     /// <summary>The keys of the times of writes. A negative time has no key, and precedes every write.</summary>
     public KeyRange Keys => new(ValueKey.OfTime(Math.Max(0, From)), ValueKey.OfTime(Math.Max(0, End)));
 
@@ -61,8 +63,11 @@ internal readonly partial record struct TimePeriod(long From, long End)
         var from = Convert(From);
         return new(from, IsWithinDay ? from + End - From : Convert(End));
 
-        long Convert(long time) =>
-            Instant.FromUnixTimeMilliseconds(time).InUtc().LocalDateTime.InZoneLeniently(zone).ToInstant().ToUnixTimeMilliseconds();
+        long Convert(long time)
+        {
+            var clock = Instant.FromUnixTimeMilliseconds(Math.Min(time, LatestInAllZones)).InUtc().LocalDateTime;
+            return clock.InZoneLeniently(zone).ToInstant().ToUnixTimeMilliseconds();
+        }
     }
 
     private static TimePeriod? Of(Match match)

@@ -10,8 +10,7 @@ public sealed partial class DocumentReader
 {
     // The limits of MeetStoredTimes.
     private const int MetTimes = 20;
-    private const int MaxPathsForTimes = 4;
-    private const long MaxRowsForTimes = 100_000;
+    private const long MaxRowsForTimes = 10_000;
 
     /// <summary>Called on the reading thread with the number of an index that does not match the documents.</summary>
     public Action<long>? IndexDamaged { get; init; }
@@ -65,9 +64,7 @@ public sealed partial class DocumentReader
     /// </summary>
     private void MeetStoredTimes(DocumentQuery query, CancellationToken cancelled)
     {
-        var fields = query.At is null ? query.Filters.SelectMany(filter => filter.Fields) : [];
-        var foreign = fields.Where(field => field.Test is ValueTest.InRanges { Time: ForeignTimeBound });
-        foreach (var field in foreign.DistinctBy(field => field.Path).Take(MaxPathsForTimes))
+        foreach (var field in ForeignTimeBound.ProbesOf(query.At is null ? query.Filters : []))
         {
             var mayBeTime = field with { Test = new ValueTest.InRanges([InstantKey.Candidates]) };
             var limits = query.Limits with { Documents = MetTimes, Rows = Math.Min(query.Limits.Rows ?? MaxRowsForTimes, MaxRowsForTimes) };

@@ -61,6 +61,32 @@ public sealed class TimeRangeTests(WebNodeFixture fixture) : IClassFixture<WebNo
         }
     }
 
+    [Theory]
+    [InlineData("lte", "1000-01", "0 3")]
+    [InlineData("gt", "1000-01", "1 2 4")]
+    [InlineData("gte", "1000-01", "0 1 2 3 4")]
+    [InlineData("lte", "1000-01-15", "0 3")]
+    [InlineData("gt", "1000-01-15", "1 2 4")]
+    public async Task A_string_that_only_begins_like_a_date_is_a_plain_string(string relation, string bound, string expected)
+    {
+        foreach (var name in await Store(["1000-01", "1000-01-A", "1000-02", "1000-01-15", "1000-01-15-hello"]))
+        {
+            var page = await Node.GetQuery($"{name}?at[{relation}]={bound}", QuerySteps.ExactCount);
+
+            Assert.Equal((expected, expected.Split(' ').Length), (page.IdNumbers(), page.CountOfMatches().Count));
+        }
+    }
+
+    [Fact]
+    public async Task The_latest_time_is_a_bound_in_a_western_zone()
+    {
+        await Write();
+
+        var totals = await Node.GetQuery($"{_c}/_summary?.updatedAt[lte]=9999-12-31T23:59:59.9999999&.zone=America/New_York");
+
+        Assert.Equal(1, totals.PageItems().Sum(CountOf));
+    }
+
     [Fact]
     public async Task A_zone_applies_to_the_time_of_a_write()
     {

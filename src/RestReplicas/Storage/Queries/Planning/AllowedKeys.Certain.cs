@@ -64,6 +64,7 @@ internal sealed partial class AllowedKeys
         {
             budget.Spend(DaysCost);
             doubtful.AddRange(bounds.SelectMany(InstantKey.DaysAround));
+            doubtful.AddRange(PeriodAtBound(test));
         }
 
         return doubtful;

@@ -168,8 +168,15 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
             return ranges;
         }
 
-        return [.. ranges.SelectMany(range => range.IsPoint && !isConverting ? [range] : WithDays(range))];
+        return [.. ranges.SelectMany(range => range.IsPoint && !isConverting ? [range] : WithDays(range)), .. PeriodAtBound(test)];
     }
+
+    /// <summary>The keys of a bound's day or month, unless they all pass or all fail. Those that are no times follow the period.</summary>
+    private static KeyRange[] PeriodAtBound(ValueTest.InRanges test) =>
+        test is { Time: LocalTimeBound { Keys: var period }, Ranges: [var range] }
+        && (range.From.AsSpan().SequenceEqual(period.To) || range.To.AsSpan().SequenceEqual(period.To))
+            ? [period]
+            : [];
 
     private bool HasSameForm(FieldPath indexed, ValueTest.InRanges test) =>
         test.Time is not LocalTimeBound
