@@ -32,6 +32,12 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
             return null;
         }
 
+        // A refusal of the time must not wait for a later step.
+        foreach (var probe in ForeignTimeBound.ProbesOf(list.Query.Filters))
+        {
+            await sample.FindMatch(probe, !IsLimited);
+        }
+
         var patched = new PatchedValues(patch, sample.FirstMatch);
         var refusal = meansAll
             ? await FindIgnoredField(sample)
@@ -51,7 +57,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     {
         const string Advice = "To filter by it, write all[eq]=true. To confirm the filters, POST them in a body, with \"all\": true.";
         var mayBeCondition = !list.IsFromBody && !list.Filters.Any(given => given.Filter is Filter.Negation || given.Name == "all[eq]");
-        return mayBeCondition && await sample.FindMatch(Having("all")) is { } match
+        return mayBeCondition && await sample.FindMatch(Having("all"), isThorough: false) is { } match
             ? new("all", $"all=true is no filter, but the document '{match.Id}' has a field 'all', so nothing was changed. {Advice}")
             : null;
     }
@@ -73,7 +79,7 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
     {
         foreach (var misreading in await sample.InTurn(() => ListMisreadings(patched)))
         {
-            var shown = await (misreading.IsOfMatches ? sample.FindMatch(misreading.Shown) : sample.Find(misreading.Shown));
+            var shown = await (misreading.IsOfMatches ? sample.FindMatch(misreading.Shown, !IsLimited) : sample.Find(misreading.Shown));
             if (shown is not null && (misreading.AsWritten is null || await sample.Find(misreading.AsWritten) is null))
             {
                 var confirmation = $"If you mean the request as it is, {HowToConfirm}.";
@@ -86,7 +92,8 @@ internal sealed class BulkChangeGuard(QueryRequest list, bool meansAll, BulkPatc
 
     private List<Misreading> ListMisreadings(PatchedValues patched)
     {
-        var misreadings = Misreading.OfValues(list.Filters).ToList<Misreading?>();
+        var ofValues = Misreading.OfValues(list.Filters).ToList();
+        List<Misreading?> misreadings = [.. ofValues, .. ofValues.Select(first => ExcludedSpellings.After(first, patched))];
         foreach (var (parameter, filter) in list.AllFilters)
         {
             misreadings.Add(ExcludedSpellings.Of(parameter, filter, patched));

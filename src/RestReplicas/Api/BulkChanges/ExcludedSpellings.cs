@@ -2,7 +2,10 @@ using RestReplicas.Api.Queries.Requests;
 
 namespace RestReplicas.Api.BulkChanges;
 
-/// <summary>Finds the documents that an exclusion fails to spare: they have its string in another case, or as an escaped id.</summary>
+/// <summary>
+/// Finds the documents that an exclusion fails to spare: they have its string in another case, with other spaces around it, or as an
+/// escaped id.
+/// </summary>
 internal static class ExcludedSpellings
 {
     /// <summary>Returns null if the filter excludes no strings.</summary>
@@ -14,6 +17,12 @@ internal static class ExcludedSpellings
             + "To spare it, exclude its spelling, too.";
         return shown is [] ? null : new Misreading(parameter, Filter.Any(shown), advice) { IsOfMatches = true };
     }
+
+    /// <summary>Like <see cref="Of"/>, for what an exclusion with another mistake has meant.</summary>
+    public static Misreading? After(Misreading first, PatchedValues patched) =>
+        first.Meant is { } meant && Of(first.Parameter, meant, patched) is { } second
+            ? second with { Advice = $"{first.Advice} {second.Advice}", AsWritten = first.AsWritten }
+            : null;
 
     private static IEnumerable<Filter.Field> ExclusionsIn(Filter filter) => filter switch
     {
@@ -38,7 +47,7 @@ internal static class ExcludedSpellings
         return test.Excluded.Count == 0 ? null : exclusion with { Test = test };
     }
 
-    private static string TextOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(ValueKey.TextOf(key));
+    private static string TextOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(ValueKey.TextOf(key)).Trim();
 
     /// <param name="IsId">Whether a value may have the escapes of import, such as <c>~40</c> for <c>@</c>.</param>
     private sealed record IsOtherSpelling(HashSet<string> Excluded, ValueTest.InRanges Written, bool IsId) : ValueTest.TextSearch(Text: [])

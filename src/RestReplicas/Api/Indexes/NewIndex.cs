@@ -47,7 +47,7 @@ internal sealed class NewIndex(Change put, IndexRequest request, bool mayRead, D
         foreach (var path in request.Paths!.Paths.Where(path => !path.IsMetadata))
         {
             var hasField = new Filter.Field(path.Plain, ValueTest.Exists) { CrossesArrays = true };
-            if ((request.ForeignPaths.GetValueOrDefault(path) ?? ExplainSlip(path, sample)) is { } mistake && Find(hasField) is null)
+            if ((request.ForeignPaths.GetValueOrDefault(path) ?? ExplainOtherStyle(path, sample)) is { } mistake && Find(hasField) is null)
             {
                 return new("path", $"{mistake} {IfMeant}");
             }
@@ -76,8 +76,8 @@ internal sealed class NewIndex(Change put, IndexRequest request, bool mayRead, D
     }
 
     /// <summary>A plain index on a misspelt field changes no result.</summary>
-    private string? ExplainSlip(FieldPath path, DocumentSample sample) =>
-        mayRead && request.Unique is not null && FieldHints.OfSlip(path, sample, takesArrays: true) is { } spelling
+    private string? ExplainOtherStyle(FieldPath path, DocumentSample sample) =>
+        mayRead && request.Unique is not null && FieldHints.OfOtherStyle(path, sample, takesArrays: true) is { } spelling
             ? $"No document has a field '{path}', so the index would enforce nothing.{spelling}"
             : null;
 }

@@ -54,17 +54,8 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
     private static IEnumerable<FieldPath> FieldsWithMinus(QueryRequest list) =>
         list.Fields?.Where(path => path.Names is [['-', ..], ..]).Take(MaxPaths) ?? [];
 
-    /// <summary>A bound in quotes is meant as a string, as when a client pages by id.</summary>
-    private static IEnumerable<Misreading> MisreadingsOf(QueryRequest list)
-    {
-        var ofIds =
-            from given in list.Filters
-            where given.Value is not ['"', ..] && given.Field is not null
-            let range = Misreading.OfIdRange(given.Name, given.Field!)
-            where range is not null
-            select range with { Advice = $"{range.Advice} To compare strings, put the bound in double quotes." };
-        return Misreading.OfValues(list.Filters).Concat(list.Filters.Select(Misreading.OfBoolean).OfType<Misreading>()).Concat(ofIds);
-    }
+    private static IEnumerable<Misreading> MisreadingsOf(QueryRequest list) =>
+        Misreading.OfValues(list.Filters).Concat(list.Filters.Select(Misreading.OfBoolean).OfType<Misreading>());
 
     /// <param name="matches">The documents of a page; null for an aggregation.</param>
     private Problem? OfValues(DocumentSample? matches)
@@ -110,7 +101,7 @@ internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits 
                 return Problems.InvalidRequest(parameter, $"No document has a single value in '{path}'.{advice}");
             }
 
-            if (FieldHints.OfSlip(path, Sample, takesArrays) is { } spelling && IsNowhere(path, ValueTest.Exists))
+            if (FieldHints.OfOtherStyle(path, Sample, takesArrays) is { } spelling && IsNowhere(path, ValueTest.Exists))
             {
                 return Problems.InvalidRequest(parameter, $"No document has a field '{path}'.{spelling}");
             }

@@ -46,7 +46,7 @@ public sealed class GuardSample(
         }
 
         // The length of the first page depends on the request's limit, and on the node's load.
-        var page = await SearchEnds([filter]);
+        var page = await SearchEnds([filter], Oldest);
         var isDecided = page.Items.Count > 0 || page.Next is null || HasAllMatches;
         return FirstOf(isDecided ? page : await Search([filter, .. query.Filters], query.Order, Matching));
     }
@@ -69,8 +69,14 @@ public sealed class GuardSample(
     });
 
     /// <summary>Like <see cref="Find"/>, among the documents that the bulk change selects.</summary>
-    public async ValueTask<StoredDocument?> FindMatch(Filter filter) =>
-        await FindOnFirstPage(filter) ?? (HasAllMatches ? null : FirstOf(await SearchEnds([filter, .. query.Filters])));
+    /// <param name="isThorough">Whether to search between the oldest and the newest, too. That pays if the request takes them all.</param>
+    public async ValueTask<StoredDocument?> FindMatch(Filter filter, bool isThorough)
+    {
+        var onPage = await FindOnFirstPage(filter);
+        return onPage is not null || HasAllMatches
+            ? onPage
+            : FirstOf(await SearchEnds([filter, .. query.Filters], isThorough ? Matching : Oldest));
+    }
 
     /// <summary>Does other work of the guard in one turn.</summary>
     public ValueTask<T> InTurn<T>(Func<T> work) => Run(_ => work());
@@ -78,12 +84,12 @@ public sealed class GuardSample(
     private static StoredDocument? FirstOf(QueryResult.Page page) => page.Items is [var first, ..] ? first : null;
 
     /// <summary>Searches the newest documents, and the oldest unless that has decided.</summary>
-    private async ValueTask<QueryResult.Page> SearchEnds(IReadOnlyList<Filter> filters)
+    private async ValueTask<QueryResult.Page> SearchEnds(IReadOnlyList<Filter> filters, QueryLimits oldest)
     {
         var page = await Search(filters, NewestFirst, Newest);
         if (page is { Items: [], Next: not null })
         {
-            page = await Search(filters, query.Order, Oldest);
+            page = await Search(filters, query.Order, oldest);
         }
 
         Cost = page.Cost;

@@ -139,7 +139,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("owner[ne]=(64b1,b)")]
     public async Task A_list_in_brackets_that_fails_to_exclude_a_document_needs_all(string filter)
     {
-        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?{filter}"), "misjudge the document 'd00", "owner[nin]=", "all=true");
+        IsRefused(await Node.Send("DELETE", $"/v1/{_c}?{filter}"), "for the document 'd00", "owner[nin]=", "all=true");
 
         Assert.Equal("2", (await Node.Merge($"/v1/{_c}?owner[nin]=(a,b)", """{"x":1}""")).Is(200).Field("patched"));
         Assert.Equal("2", (await Node.Send("DELETE", $"/v1/{_c}?{filter}&all=true")).Is(200).Field("deleted"));
@@ -153,7 +153,7 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     {
         var target = $"/v1/{_c}?shop=a&author[{relation}]={value}";
         (await Node.Put($"/v1/{_c}/other", $$"""{"shop":"a","author":"{{inner}}"}""")).Is(201);
-        IsRefused(await Node.Send("DELETE", target), "misjudge the document 'other'");
+        IsRefused(await Node.Send("DELETE", target), "for the document 'other'");
 
         (await Node.Put($"/v1/{_c}/kept", $$"""{"shop":"a","author":"{{value}}"}""")).Is(201);
 

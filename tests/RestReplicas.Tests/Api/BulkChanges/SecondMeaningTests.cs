@@ -38,6 +38,8 @@ public sealed class SecondMeaningTests(WebNodeFixture fixture) : IClassFixture<W
 
     [Theory]
     [InlineData("status[ne]=Open", "'3'", 4)]
+    [InlineData("status[ne]=open%0D", "'3'", 4)]
+    [InlineData("status[ne]=Open,Paid", "another spelling", 4)]
     [InlineData("email[ne]=ann+shop@example.org", "%2B", 4)]
     [InlineData("email[nin]=bo@example.org,ann+shop@example.org", "%2B", 3)]
     [InlineData(".id[lt]=20", "100 is below 20", 1)]
@@ -78,12 +80,15 @@ public sealed class SecondMeaningTests(WebNodeFixture fixture) : IClassFixture<W
     public async Task A_patch_may_correct_the_spelling_of_the_value_that_it_excludes() =>
         Assert.Equal("2", (await Node.Merge($"/v1/{_c}?owner=ann&status[ne]=Open", """{"status":"Open"}""")).Is(200).Field("patched"));
 
-    [Fact]
-    public async Task A_document_beyond_the_first_step_is_found()
+    [Theory]
+    [InlineData(900, 600)]
+    [InlineData(111_000, 89_500)] // 100,500 ids precede it as strings
+    public async Task A_document_beyond_the_first_step_is_found(int count, int kept)
     {
-        await Node.StoreNumbered(_c, Enumerable.Range(0, 900).Select(i => i == 600 ? """{"state":"Kept"}""" : """{"state":"old"}"""));
+        var documents = Enumerable.Range(0, count).Select(i => i == kept ? """{"state":"Kept"}""" : """{"state":"old"}""");
+        await Node.StoreNumbered(_c, documents);
 
-        (await Delete("state[ne]=kept")).IsProblem(400, "invalid-request").AssertDetailContains("'00600'");
+        (await Delete("state[ne]=kept&timeout=60000")).IsProblem(400, "invalid-request").AssertDetailContains($"'{kept:D5}'");
     }
 
     [Theory]
@@ -92,7 +97,6 @@ public sealed class SecondMeaningTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("email[ne]=ann+shop@example.org", "%2B")]
     [InlineData("paid[ne]=True", "paid[ne]=true")]
     [InlineData("paid[nin]=0", "paid[nin]=false")]
-    [InlineData(".id[lt]=20", "double quotes")]
     public async Task A_read_by_such_a_filter_is_refused(string filter, string advice)
     {
         (await Node.GetQuery($"{_c}?{filter}")).IsProblem(400, "invalid-request").AssertDetailContains(advice);
@@ -100,8 +104,8 @@ public sealed class SecondMeaningTests(WebNodeFixture fixture) : IClassFixture<W
     }
 
     [Fact]
-    public async Task A_bound_in_quotes_compares_ids_as_strings() =>
-        Assert.Equal("100", (await Node.GetQuery($"{_c}?.id[lt]=%2220%22")).JoinItemField("id"));
+    public async Task A_read_compares_ids_as_strings() =>
+        Assert.Equal("100", (await Node.GetQuery($"{_c}?.id[lt]=20")).JoinItemField("id"));
 
     [Fact]
     public async Task All_beside_a_filter_never_empties_the_collection_and_never_hides_a_condition()

@@ -84,7 +84,7 @@ public sealed class IgnoredArrayTests(WebNodeFixture fixture) : IClassFixture<We
     }
 
     [Theory]
-    [InlineData("""{"path":"emial","unique":true}""", "They have 'email'")]
+    [InlineData("""{"path":"Email","unique":true}""", "They have 'email'")]
     [InlineData("""{"path":"lower(email)","unique":true}""", "ignoreCase")]
     [InlineData("""{"path":"email,n"}""", "Several paths")]
     [InlineData("""{"paths":["email","-n"]}""", "no direction")]

@@ -13,6 +13,7 @@ public sealed class ForeignTimeTests(WebNodeFixture fixture) : IClassFixture<Web
         [
             InJava, "2026-12-22 07:00:00 -0500 EST", "2026-12-22 07:00:00 -0500", "2026-12-22 07:00:00 UTC-5", "2026-12-22 07:00:00 EST",
             "2026-3-1", "2026-3", "2026-12-22 7:00", "6/1/2026", "22.12.2026", "Tue Dec 22 2026 07:00:00 GMT-0500", "2026-02-30T00:00:00Z",
+            "March 10, 2026", "2026-W11",
         ],
         [false, true]);
 
@@ -52,6 +53,18 @@ public sealed class ForeignTimeTests(WebNodeFixture fixture) : IClassFixture<Web
         Assert.Equal("1", (await After(Advised)).IdNumbers());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_deletion_is_refused_before_its_first_step_if_only_a_late_time_is_in_RFC_3339(bool isIndexed)
+    {
+        await Store(isIndexed, [.. Enumerable.Repeat("2026-3-5", 1500), "2027-03-05T10:00:00Z"]);
+
+        (await Node.Send("DELETE", $"/v1/{_c}?at[gte]=2026-3-1&all=true")).IsProblem(400, "invalid-request");
+
+        (await Node.Get($"/v1/{_c}/00000")).Is(200);
+    }
+
     [Fact]
     public async Task A_bound_for_the_elements_of_an_array_is_refused()
     {
@@ -64,6 +77,7 @@ public sealed class ForeignTimeTests(WebNodeFixture fixture) : IClassFixture<Web
     [Theory]
     [InlineData("2026-12-22 06:00:00 -0500", "2026-12-22 08:00:00 -0500", "2026-12-22 07:00:00 -0500")]
     [InlineData("2026-12-22T07:00:00Z#1", "2026-12-22T07:00:00Z#2", "2026-12-22T07:00:00Z#1")]
+    [InlineData("2026-03-10", "2026-03-10-world", "2026-03-10-hello")]
     [InlineData("1.2.3", "1.2.5", "1.2.4")]
     [InlineData("2026-12-22T06:00:00Z", "2027-01-01T08:00:00Z", "2026-13")]
     [InlineData("2026-12-22T06:00:00Z", "2026-12-22T08:00:00Z", "2026-12-22T07")]

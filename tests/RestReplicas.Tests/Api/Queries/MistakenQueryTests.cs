@@ -36,7 +36,7 @@ public sealed class MistakenQueryTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("?fields=-text", ".omit=text")]
     [InlineData("/_summary?group=tags", "tags[]")]
     [InlineData("/_summary?sum=lines.price", "lines[].price")]
-    [InlineData("/_summary?sum=totla", "'total'")]
+    [InlineData("/_summary?sum=Total", "'total'")]
     public async Task The_refusal_says_what_to_write(string target, string advice) =>
         (await Node.Get($"/v1/{_c}{target}")).IsProblem(400, "invalid-request").AssertDetailContains(advice);
 
@@ -44,7 +44,7 @@ public sealed class MistakenQueryTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("?page[eq]=1")]
     [InlineData("-empty?page=1")]
     [InlineData("?sort=-pinnedAt")]
-    [InlineData("?sort=total2")]
+    [InlineData("?sort=totals")]
     [InlineData("/_summary?sum=refund")]
     public async Task A_field_that_no_document_has_yet_is_accepted(string target) => (await Node.Get($"/v1/{_c}{target}")).Is(200);
 

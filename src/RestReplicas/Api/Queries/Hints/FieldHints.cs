@@ -5,9 +5,6 @@ namespace RestReplicas.Api.Queries.Hints;
 /// <summary>Suggests what a path may have meant that no document has. A suggestion begins with a space, or is empty.</summary>
 internal static partial class FieldHints
 {
-    /// <summary>In a shorter name, one other letter often makes another word.</summary>
-    private const int MinLengthForSlip = 5;
-
     public static string None(FieldPath path, long documents) => $"None of the {documents} documents examined has a field '{path}'.";
 
     /// <summary>Returns a hint for one of the paths that no document has, preferably for one that was probably misspelt.</summary>
@@ -22,23 +19,16 @@ internal static partial class FieldHints
         return Alike(path, known) ?? $"{Similar(path, known)} {ofParameter ?? OfOtherApi(path.Plain.Text)}".TrimEnd();
     }
 
-    /// <summary>Returns a suggestion only if the path is hardly the name of another field; otherwise null.</summary>
+    /// <summary>Returns a suggestion only for a stored name in another style. With another letter, it may be another field.</summary>
     /// <param name="takesArrays">Whether the path may have <c>[]</c>, which that of a sort may not.</param>
-    public static string? OfSlip(FieldPath path, DocumentSample sample, bool takesArrays)
+    public static string? OfOtherStyle(FieldPath path, DocumentSample sample, bool takesArrays)
     {
         var known = sample.Paths.Where(other => takesArrays || !other.IsEach).ToList();
-        if (!takesArrays && Direction().IsMatch(path.Text))
-        {
-            return $" {ForeignParameters.ForList("sort")}";
-        }
-
-        var mayBeSlip = path.Text.Length >= MinLengthForSlip && !path.Text.Any(char.IsAsciiDigit);
-        var meant = mayBeSlip ? known.Find(other => Spelling.DiffersByOneSlip(path.Plain.Text, other.Plain.Text)) : null;
-        return Alike(path, known) ?? (meant is null ? null : Had(meant));
+        return !takesArrays && Direction().IsMatch(path.Text) ? $" {ForeignParameters.ForList("sort")}" : Alike(path, known);
     }
 
     /// <summary>Returns how to write a path that meets an array without <c>[]</c>; null if it meets none.</summary>
-    /// <inheritdoc cref="OfSlip"/>
+    /// <inheritdoc cref="OfOtherStyle"/>
     public static string? OfArray(FieldPath path, DocumentSample sample, bool takesArrays)
     {
         if (path.IsEach || sample.IntoArray(path) is not { } each || !sample.Has(each))

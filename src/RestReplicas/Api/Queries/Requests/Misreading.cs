@@ -8,7 +8,10 @@ internal sealed partial record Misreading(string Parameter, Filter Shown, string
     private const int MaxAdvisedLength = 100;
 
     /// <summary>The filter for documents which show that the value is meant as it is written; null if no document can.</summary>
-    public Filter? AsWritten { get; private init; }
+    public Filter? AsWritten { get; init; }
+
+    /// <summary>The exclusion in its second meaning; null for other filters.</summary>
+    public Filter? Meant { get; private init; }
 
     /// <summary>Whether the documents of <see cref="Shown"/> count only if the request selects them.</summary>
     public bool IsOfMatches { get; init; }
@@ -51,7 +54,7 @@ internal sealed partial record Misreading(string Parameter, Filter Shown, string
             : new(parameter, field with { Test = new IsOnOtherSide(range, asText) }, Advice);
     }
 
-    public string Explain(string id) => $"'{Parameter}' would misjudge the document '{id}'. {Advice}";
+    public string Explain(string id) => $"'{Parameter}' may not do what you mean for the document '{id}'. {Advice}";
 
     private static Misreading? OfList(GivenFilter given)
     {
@@ -93,6 +96,7 @@ internal sealed partial record Misreading(string Parameter, Filter Shown, string
         return new(given.Name, shown, $"{advice} For a string as it is, put it in double quotes.")
         {
             AsWritten = isOneValue ? hasWritten : null,
+            Meant = given.ExcludesValues ? new Filter.Negation(hasMeant) : null,
             IsOfMatches = given.ExcludesValues,
         };
     }
