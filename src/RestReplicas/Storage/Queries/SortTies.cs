@@ -49,6 +49,16 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
     private static bool IsCut(StoredDocument document, FieldPath path) =>
         document.ToListed().SortKeyAt(path, InstantForms.None) is { Length: ValueKey.MaxLength } and [(byte)ValueKey.Kind.String, ..];
 
+    /// <summary>Returns a filter for at least the documents with a sort key; null if the key is not the stored value.</summary>
+    private static Filter.Field? Tying(StoredDocument document, FieldPath path, byte[] key)
+    {
+        var isPlain = path is { IsFolded: false, IsMetadata: false } && !InstantKey.MayBeInstant(key);
+        var range = IsCut(document, path) ? KeyRange.WithPrefix(key) : KeyRange.Of(key);
+        return isPlain && key is [(byte)ValueKey.Kind.Number or (byte)ValueKey.Kind.String, ..]
+            ? new(path, new ValueTest.InRanges([range]))
+            : null;
+    }
+
     private QueryPosition PositionOf(StoredDocument document) => query.Order.PositionOf(document.ToListed());
 
     private bool Ties(StoredDocument one, StoredDocument other, int part) =>
@@ -74,12 +84,11 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
     /// <summary>Returns the next match in an order, at least if it ties with the document.</summary>
     private StoredDocument? FindNext(StoredDocument document, QueryOrder order, int part, Filter[] filters)
     {
-        var path = order.Paths[part].Path;
         var position = PositionOf(document);
-        var beginning = new ValueTest.InRanges([KeyRange.WithPrefix(position.Keys[part])]);
+        var tying = Enumerable.Range(0, part + 1).Select(each => Tying(document, order.Paths[each].Path, position.Keys[each]));
         var result = read(query with
         {
-            Filters = [.. path.IsFolded ? [] : (Filter[])[new Filter.Field(path, beginning)], .. filters, .. query.Filters],
+            Filters = [.. tying.OfType<Filter>(), .. filters, .. query.Filters],
             Order = order,
             After = position,
             Offset = 0,

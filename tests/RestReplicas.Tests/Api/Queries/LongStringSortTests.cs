@@ -1,3 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
+using RestReplicas.Model.Lists;
+using RestReplicas.Model.Values;
+using RestReplicas.Storage.Queries;
+using RestReplicas.Storage.Reader;
+
 namespace RestReplicas.Tests.Api.Queries;
 
 /// <summary>A sort gives the right order, or refuses strings that differ only after the bytes that it compares.</summary>
@@ -39,6 +45,19 @@ public sealed class LongStringSortTests(WebNodeFixture fixture) : IClassFixture<
         var target = $"{_c}?sort=path&limit=1";
 
         Assert.Equal("1 0 2 4 3", (await Node.ReadToLastPage(target, await Node.GetQuery(target))).IdNumbers());
+    }
+
+    [Fact]
+    public async Task A_sort_with_an_index_reads_only_the_documents_that_tie()
+    {
+        var documents = Enumerable.Range(0, 3000).Select(n => $$"""{"n":{{n}},"path":"{{Beginning}}"}""");
+        await Node.StoreNumbered(_c, documents, "n,path");
+        var order = new QueryOrder([new(FieldPath.Of("n"), Descending: false), new(FieldPath.Of("path"), Descending: false)]);
+        var query = new DocumentQuery(_c, [], order, After: null) { Limits = new(Documents: 10, Rows: 500, Bytes: null) };
+
+        var (_, result) = Node.Services.GetRequiredService<DocumentReader>().List(query, CancellationToken.None);
+
+        Assert.Equal(10, Assert.IsType<QueryResult.Page>(result).Items.Count);
     }
 
     private Task Store(bool isIndexed, params string[] paths) =>
