@@ -41,7 +41,8 @@ internal static class MistakenPatches
 
     /// <summary>Returns why an object is refused as a merge patch; null if it is accepted, or the JSON is not an object.</summary>
     /// <param name="placeOfUpdate">The place of an update in the request, such as "the body".</param>
-    public static string? Explain(ReadOnlyMemory<byte> json, string placeOfUpdate)
+    /// <param name="mayBeUsersValue">Whether clients have no way to send it literally, so that nested fields may lack a name.</param>
+    public static string? Explain(ReadOnlyMemory<byte> json, string placeOfUpdate, bool mayBeUsersValue = true)
     {
         if (JsonSlice.KindOf(json.Span) != JsonValueKind.Object)
         {
@@ -54,7 +55,7 @@ internal static class MistakenPatches
             return NeedsArray;
         }
 
-        return FindInstruction(json.Span) switch
+        return FindInstruction(json.Span, mayBeUsersValue) switch
         {
             null => null,
             "" => Nameless,
@@ -74,8 +75,8 @@ internal static class MistakenPatches
 
     private static List<string> NamesOf(JsonTree patch) => patch.ChildrenOf(JsonTree.Root).ToList().ConvertAll(patch.StringOf);
 
-    /// <summary>Returns the name of a stored field that is an operator or empty, at any depth, or a misspelt operator at the top.</summary>
-    private static string? FindInstruction(ReadOnlySpan<byte> json)
+    /// <summary>Returns the name of a stored field that is empty or an operator, even a misspelt one.</summary>
+    private static string? FindInstruction(ReadOnlySpan<byte> json, bool mayBeUsersValue)
     {
         if (!UpdateOperators.MayBeIn(json) && json.IndexOf("\"\""u8) < 0)
         {
@@ -93,8 +94,9 @@ internal static class MistakenPatches
             var name = reader.GetString()!;
             reader.Read();
             var isPlaceOfOperator = reader is { CurrentDepth: 1, TokenType: JsonTokenType.StartObject };
-            var isMisspelt = isPlaceOfOperator && name.StartsWith('$') && !DataNames.Contains(name);
-            if (reader.TokenType != JsonTokenType.Null && (name is "" || UpdateOperators.Names.Contains(name) || isMisspelt))
+            var isMisspelt = name is "$incr" or "$increment" || (isPlaceOfOperator && name.StartsWith('$') && !DataNames.Contains(name));
+            var isLost = name is "" && (reader.CurrentDepth == 1 || !mayBeUsersValue);
+            if (reader.TokenType != JsonTokenType.Null && (isLost || UpdateOperators.Names.Contains(name) || isMisspelt))
             {
                 return name;
             }

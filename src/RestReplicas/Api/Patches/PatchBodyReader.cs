@@ -135,7 +135,7 @@ public sealed class PatchBodyReader(RequestBodyReader bodies, RequestWork work, 
             return ReadUpdate(body, "", where, arrayFilters: null);
         }
 
-        if (isPlainJson && MistakenPatches.Explain(body, "the body") is { } advice)
+        if (isPlainJson && MistakenPatches.Explain(body, "the body", mayBeUsersValue: false) is { } advice)
         {
             return Problems.InvalidPatch(new($"{advice} To store such a field, send Content-Type: {MergePatchType}.", 0, ""));
         }

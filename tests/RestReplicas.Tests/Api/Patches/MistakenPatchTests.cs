@@ -54,7 +54,7 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
     [InlineData("""{"$inc":{"n":1},"note":"sold"}""", "store $inc")]
     [InlineData("""{"a":1,"$incr":{"n":5}}""", "store $incr")]
     [InlineData("""{"":{"n":5}}""", "single quotes")]
-    [InlineData("""{"m":{"":5}}""", "single quotes")]
+    [InlineData("""{"m":{"$incr":5}}""", "store $incr")]
     public async Task A_misplaced_operator_is_refused_by_every_route_and_stored_by_a_merge_patch(string patch, string advice)
     {
         (await Node.Put(Url, Stored)).Is(201);
@@ -69,6 +69,18 @@ public sealed class MistakenPatchTests(WebNodeFixture fixture) : IClassFixture<W
 
         (await Node.Merge(Url, patch)).Is(200);
         await AssertMerged(patch);
+    }
+
+    [Fact]
+    public async Task A_nested_field_without_a_name_is_data_where_clients_have_no_literal_form()
+    {
+        const string Patch = """{"m":{"":5}}""";
+        (await Node.Put(Url, Stored)).Is(201);
+
+        (await PatchAsJson(Url, Patch)).IsProblem(400, "invalid-patch").AssertDetailContains("single quotes");
+        (await Node.Post($"/v1/{_collection}/_patch", $$"""{"all":true,"patch":{{Patch}}}""")).Is(200);
+
+        await AssertMerged(Patch);
     }
 
     [Fact]
