@@ -5,8 +5,8 @@ import { writeRequest } from './writing.js';
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options } from '../types.js' */
 
-/** Member names separated by dots. A backslash escapes the next character. */
-const MEMBER_PATH = /^(?:[^.\\[\]]|\\.)+(?:\.(?:[^.\\[\]]|\\.)+)*$/s;
+/** Member names separated by dots. A backslash escapes a special character. */
+const MEMBER_PATH = /^(?:[^.\\[\]]|\\[\\.[\],$-])+(?:\.(?:[^.\\[\]]|\\[\\.[\],$-])+)*$/;
 
 /**
  * Returns the JSON Patch that adds amounts to members, as text.
@@ -50,7 +50,8 @@ export async function patchAndRead(connection, path, patch, options) {
 /** @param {string} path as in a filter */
 function pointerOfPath(path) {
   if (!MEMBER_PATH.test(path)) {
-    throw invalid('The path of an amount', path, "Separate the names of fields with dots: 'stock.lamps'.");
+    const advice = "Separate the names of fields with dots: 'stock.lamps'. Write a backslash in a name twice.";
+    throw invalid('The path of an amount', path, advice);
   }
 
   const names = path.match(/(?:[^.\\]|\\.)+/gs) ?? [];

@@ -99,6 +99,7 @@ const REFUSED = [
   ["'previev' is not an option", books => books.restore(AT, {}, { previev: true })],
   ["amount for 'n' is \"1\"", books => books.increment('a', { n: '1' })],
   ['{ views: 1 }', books => books.increment('a', 'n')],
+  ['backslash in a name', books => books.increment('a', { 'CORP\\bob': 1 })],
   ["'uniqe' is not a field", books => books.putIndex('email', { path: 'email', uniqe: true })],
   ["'unique' is not an option", books => books.putIndex('email', 'email', { unique: true })],
   ["'ttl' is 30", (_, store) => store.lease('report', { ttl: 30 })],
