@@ -106,9 +106,7 @@ internal sealed class DefinitionSender(ReplicaStore store, bool replaces, Import
         catch (ReplicaStoreException refusal) when ((int?)refusal.StatusCode is 400 or 409 or 413 or 422)
         {
             var verb = definition is Definition.Removal ? "deleted" : "defined";
-            var mayBeUnknown = refusal.StatusCode == HttpStatusCode.BadRequest && definition is not Definition.Index { IsSimple: true };
-            var advice = mayBeUnknown ? " If the nodes have an earlier release, upgrade them, and run the same command again." : "";
-            report.AddUndefined($"{subject} was not {verb}: {refusal.Message}{advice}");
+            report.AddUndefined($"{subject} was not {verb}: {refusal.Message}");
         }
     }
 
