@@ -1,6 +1,6 @@
 namespace RestReplicas.Clients.Tests;
 
-/// <summary>The cluster of the one command, while its developer visits other pages.</summary>
+/// <summary>The cluster of the one command, whose nodes have the default access, while its developer visits other pages.</summary>
 [Tier(Tier.Full)]
 public sealed class ForeignOriginTests(ForeignOriginTests.LocalCluster local) : BrowserTest, IClassFixture<ForeignOriginTests.LocalCluster>
 {

@@ -7,9 +7,6 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
     /// <summary>A time without a leader is reported only if it lasts this long.</summary>
     private static readonly TimeSpan IgnoredGap = TimeSpan.FromSeconds(2);
 
-    private static readonly (string Name, string Host)[] LoopbackHosts =
-        [("localhost", "localhost"), ("ipv4", "127.0.0.1"), ("ipv6", "[::1]")];
-
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
     private DateTime _lastSeen = DateTime.UtcNow;
 
@@ -74,15 +71,6 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
             ["Node__PeerUrl"] = member.PeerUrl,
             ["Node__DataDirectory"] = member.Directory,
         };
-
-        // Any web page can make a browser on this machine send requests here, so accept only local hosts and origins. The keys are
-        // names, because users number their own entries.
-        foreach (var (name, host) in LoopbackHosts)
-        {
-            settings[$"Access__Hosts__{name}"] = host;
-            settings[$"Access__Origins__http_{name}"] = $"http://{host}:*";
-            settings[$"Access__Origins__https_{name}"] = $"https://{host}:*";
-        }
 
         foreach (var voter in plan.Members)
         {

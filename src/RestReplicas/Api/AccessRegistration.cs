@@ -86,13 +86,13 @@ public static class AccessRegistration
     /// </summary>
     private static void ConfigureCors(CorsPolicyBuilder policy, AccessOptions access, AccessGate gate)
     {
-        if (access.Origins.Count == 0)
+        if (access.LimitsPages)
         {
-            policy.AllowAnyOrigin();
+            policy.SetIsOriginAllowed(gate.Knows);
         }
         else
         {
-            policy.SetIsOriginAllowed(gate.Knows);
+            policy.AllowAnyOrigin();
         }
 
         string[] exposed =

@@ -18,6 +18,11 @@ public sealed record AccessOptions
     /// <summary>True even if the keys file is empty, so that removing the last key does not let everybody in.</summary>
     public bool NeedsKey => Keys.Count > 0 || KeysFile is not null;
 
+    /// <summary>Whether only some web pages may use documents. With keys, a foreign page gets nothing without one.</summary>
+    internal bool LimitsPages => !NeedsKey || Origins.Count > 0;
+
+    internal bool LimitsHosts => !NeedsKey || Hosts.Count > 0;
+
     /// <summary>Returns null if the text is neither an address, written in full, nor a network.</summary>
     internal static IPNetwork? ReadNetwork(string text)
     {

@@ -52,9 +52,17 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
         return refusal;
     }
 
-    /// <summary>Whether the origin belongs to a node or is allowed by the settings.</summary>
-    public bool Knows(string? origin) =>
-        WebOrigin.Parse(origin) is { } page && (_origins.Exists(pattern => pattern.Matches(page)) || FindNodes().Contains(page));
+    /// <summary>Whether the origin is in the settings, or a node's. Without keys, pages from the user's machine count, too.</summary>
+    public bool Knows(string? origin)
+    {
+        if (WebOrigin.Parse(origin) is not { } page)
+        {
+            return false;
+        }
+
+        var isLocal = !access.NeedsKey && page.Scheme is "http" or "https" && HostKinds.IsLoopback(page.Host);
+        return isLocal || _origins.Exists(pattern => pattern.Matches(page)) || FindNodes().Contains(page);
+    }
 
     protected internal override Task Poll(CancellationToken stopping) => Task.FromResult(FindNodes());
 
@@ -81,7 +89,18 @@ public sealed class AccessGate(AccessOptions access, NodeOptions options, Node n
     }
 
     /// <summary>Requests without a host are allowed: only HTTP/1.0 permits them, which no browser uses.</summary>
-    private bool IsAllowedHost(string host) => access.Hosts.Count == 0 || host.Length == 0 || HostString.MatchesAny(host, _hosts);
+    private bool IsAllowedHost(string host)
+    {
+        if (!access.LimitsHosts || host.Length == 0 || HostString.MatchesAny(host, _hosts))
+        {
+            return true;
+        }
+
+        var name = new HostString(host).Host;
+        return !access.NeedsKey && (!HostKinds.MayBeForeign(name) || IsOfNode(name));
+    }
+
+    private bool IsOfNode(string host) => FindNodes().Any(origin => host.Equals(origin?.Host, StringComparison.OrdinalIgnoreCase));
 
     private bool IsForeign(HttpRequest request)
     {

@@ -6,8 +6,8 @@ public static class PageRequests
     /// <summary>Browsers send this header only over https or to localhost. Pages cannot set it.</summary>
     public const string Site = "Sec-Fetch-Site";
 
-    /// <summary>With <c>Access:Origins</c>, every request needs the check; otherwise only those that change or copy the cluster.</summary>
-    public static bool NeedsOriginCheck(HttpRequest request, AccessOptions access) => access.Origins.Count > 0 || IsAdministrative(request);
+    /// <summary>Even if all pages may use documents, requests that change or copy the cluster need the check.</summary>
+    public static bool NeedsOriginCheck(HttpRequest request, AccessOptions access) => access.LimitsPages || IsAdministrative(request);
 
     /// <summary>
     /// Whether the request changes the cluster or copies all its data. Ignores case and a trailing slash, as routing does.

@@ -44,9 +44,9 @@ public static class OpenApiEndpoints
                     + "Every error is a problem (RFC 9457), whose `outcome` says whether a write happened: "
                     + "503, 429 and 507 mean that it certainly did not; 502 and 504 that it may have. "
                     + "An unsupported method gets 405 with `Allow`; OPTIONS returns 204 with the same header. "
-                    + "Web pages of any origin (if `Access:Origins` is set, only of those) may send requests without cookies, "
-                    + "and read every header (CORS). "
-                    + "Only the nodes' own pages and those in `Access:Origins` may change or copy the cluster. "
+                    + "The nodes' own web pages and those in `Access:Origins` may send requests without cookies, "
+                    + "and read every header (CORS). Without API keys, so may pages on loopback. "
+                    + "With keys and an empty `Access:Origins`, any page may do that, except change or copy the cluster. "
                     + $"To generate a client in C# or Java, use `/swagger/{Version}/generators.json`: the same routes, "
                     + "with one type for all problems.",
             });

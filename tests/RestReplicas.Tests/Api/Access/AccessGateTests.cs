@@ -4,10 +4,12 @@ using RestReplicas.Telemetry;
 
 namespace RestReplicas.Tests.Api.Access;
 
-/// <summary>What browsers send for pages, to a node that names whom it answers, and to one that does not.</summary>
+/// <summary>What browsers send for pages, to a node with keys, and to one without.</summary>
 public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture<AccessGateTests.Nodes>
 {
     private const string Evil = "http://evil.example";
+
+    private static readonly (string, string) Key = ("X-Api-Key", Keys.Of("ops"));
 
     /// <summary>Headers as <c>Name: value; Name: value</c>; OWN is the address of the node.</summary>
     [Theory]
@@ -48,16 +50,25 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("GET", "/v1/books", "Host: evil.example:8081", 200, 403)] // a name of a stranger that stands for this address
     [InlineData("GET", "/v1/books", "Host: localhost.evil.example", 200, 403)]
     [InlineData("GET", "/v1/books", "Host: LOCALHOST:1", 200, 200)]
+    [InlineData("GET", "/v1/books", "Host: shop.localhost", 200, 200)]
+    [InlineData("GET", "/v1/books", "Host: haproxy:8080", 200, 200)]
+    [InlineData("GET", "/v1/books", "Host: 10.0.0.1:8081", 200, 200)]
+    [InlineData("GET", "/v1/books", "Host: 10.0.0.1.evil.example", 200, 403)]
+    [InlineData("GET", "/v1/books", "Host: evil.", 200, 403)]
+    [InlineData("GET", "/v1/books", "Origin: https://[::1]:5173", 200, 200)]
+    [InlineData("GET", "/v1/books", "Origin: http://10.0.0.1", 200, 403)]
+    [InlineData("GET", "/v1/books", "Origin: http://evillocalhost", 200, 403)]
+    [InlineData("GET", "/cluster/backup?no=1", "Host: evil.example", 400, 403)]
     [InlineData("GET", "/v1/books", "Host: [::1]:8081", 200, 200)]
     [InlineData("GET", "/v1/books", "Host: localhost:x", 400, 400)] // no host at all
     [InlineData("GET", "/", "Host: evil.example", 200, 403)]
     [InlineData("GET", "/health/ready", "Host: restreplicas", 200, 200)]
     public async Task Requests_from_foreign_hosts_or_origins_are_allowed_or_refused_according_to_the_access_settings(
-        string method, string path, string headers, int withoutSettings, int withSettings)
+        string method, string path, string headers, int withKeys, int withoutKeys)
     {
-        foreach (var (node, status) in new[] { (nodes.Open, withoutSettings), (nodes.Local, withSettings) })
+        foreach (var (node, status) in new[] { (nodes.Open, withKeys), (nodes.Local, withoutKeys) })
         {
-            var answer = await node.Send(method, path, Headers(headers.Replace("OWN", node.Url, StringComparison.Ordinal)));
+            var answer = await node.Send(method, path, [Key, .. Headers(headers.Replace("OWN", node.Url, StringComparison.Ordinal))]);
 
             Assert.Equal(status, answer.Status);
         }
@@ -67,7 +78,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     public async Task A_403_for_a_foreign_host_or_origin_names_the_rejected_header_value_and_the_setting_that_would_allow_it()
     {
         var host = (await nodes.Local.Get("/v1/books", ("Host", "evil.example:8081"))).IsProblem(403, "foreign-host")
-            .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url, "Access__Hosts__3=evil.example");
+            .AssertDetailContains("'evil.example:8081'", "Access:Hosts", nodes.Local.Url, "Access__Hosts__0=evil.example");
         Assert.Equal("Host", host.Field("parameter"));
 
         var page = (await nodes.Open.Send("POST", "/cluster/transfer", ("Origin", Evil))).IsProblem(403, "foreign-page")
@@ -115,8 +126,8 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     {
         var target = path + "?no=1"; // the route would say that it takes no parameters
 
-        (await nodes.Open.SendRaw("GET", target)).Is(leadsThere ? 400 : 404);
-        (await nodes.Open.SendRaw("GET", target, ("Origin", Evil))).Is(leadsThere ? 403 : 404);
+        (await nodes.Open.SendRaw("GET", target, Key)).Is(leadsThere ? 400 : 404);
+        (await nodes.Open.SendRaw("GET", target, Key, ("Origin", Evil))).Is(leadsThere ? 403 : 404);
         (await nodes.Local.SendRaw("GET", target, ("Origin", Evil))).Is(403);
     }
 
@@ -128,9 +139,9 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
     [InlineData("GET", "/cluster/backup", Evil, null, null)]
     [InlineData("GET", "/cluster", Evil, "*", null)]
     public async Task A_CORS_preflight_gets_204_for_an_allowed_origin_and_403_otherwise(
-        string method, string path, string page, string? withoutSettings, string? withSettings)
+        string method, string path, string page, string? withKeys, string? withoutKeys)
     {
-        foreach (var (node, allowed) in new[] { (nodes.Open, withoutSettings), (nodes.Local, withSettings) })
+        foreach (var (node, allowed) in new[] { (nodes.Open, withKeys), (nodes.Local, withoutKeys) })
         {
             var preflight = await node.Send("OPTIONS", path, ("Origin", page), ("Access-Control-Request-Method", method));
 
@@ -153,19 +164,16 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
 
     public sealed class Nodes : FolderTest, IAsyncLifetime
     {
-        /// <summary>Without settings: any name, and documents for all pages.</summary>
+        /// <summary>With a key: any name, and documents for all pages.</summary>
         internal WebNode Open { get; private set; } = null!;
 
-        /// <summary>Only for this machine.</summary>
+        /// <summary>Without settings: only for this machine.</summary>
         internal WebNode Local { get; private set; } = null!;
 
         public async ValueTask InitializeAsync()
         {
-            Open = Own(await WebNode.StartAlone(Path.Combine(Folder, "open")));
-            Local = Own(await WebNode.StartAlone(
-                Path.Combine(Folder, "local"),
-                ("Access:Hosts:0", "localhost"), ("Access:Hosts:1", "127.0.0.1"), ("Access:Hosts:2", "[::1]"),
-                ("Access:Origins:0", "http://localhost:*"), ("Access:Origins:1", "http://127.0.0.1:*")));
+            Open = Own(await WebNode.StartAlone(Path.Combine(Folder, "open"), Keys.Settings("ops", "read,write,monitor,admin")));
+            Local = Own(await WebNode.StartAlone(Path.Combine(Folder, "local")));
         }
     }
 }

@@ -10,22 +10,27 @@ public sealed class AccessOfNodesTests : FolderTest
     private const string Transfer = "/cluster/transfer?to=n9"; // refused by whoever leads
     private const string Shop = "https://shop.example";
 
+    /// <summary>Without a key, every page on loopback would be allowed.</summary>
+    private static readonly (string, string)[] WithKey = [.. WebCluster.LongTimeouts, .. Keys.Settings("ops", "read,write,monitor,admin")];
+
+    private static readonly (string, string) Key = ("X-Api-Key", Keys.Of("ops"));
+
     [Fact]
     public async Task Admin_requests_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
     {
-        await using var cluster = await WebCluster.Start(3, [.. WebCluster.LongTimeouts, ("Access:Origins:0", Shop)]);
+        await using var cluster = await WebCluster.Start(3, [.. WithKey, ("Access:Origins:0", Shop)]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
 
-        var redirect = (await follower.Send("POST", Transfer, ("Origin", follower.Url), ("Sec-Fetch-Site", "same-origin"))).Is(307);
+        var redirect = (await follower.Send("POST", Transfer, Key, ("Origin", follower.Url), ("Sec-Fetch-Site", "same-origin"))).Is(307);
         Assert.Equal(leader.Url + Transfer, redirect["Location"]);
-        var refused = (await leader.Send("POST", Transfer, ("Origin", follower.Url), ("Sec-Fetch-Site", "same-site"))).IsProblem(409, "refused");
+        var refused = (await leader.Send("POST", Transfer, Key, ("Origin", follower.Url), ("Sec-Fetch-Site", "same-site"))).IsProblem(409, "refused");
         Assert.Equal(follower.Url, refused["Access-Control-Allow-Origin"]);
-        (await leader.Send("POST", Transfer, ("Origin", "http://127.0.0.1:1"))).IsProblem(403, "foreign-page");
+        (await leader.Send("POST", Transfer, Key, ("Origin", "http://127.0.0.1:1"))).IsProblem(403, "foreign-page");
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.Services.GetRequiredService<AccessGate>().Poll(TestContext.Current.CancellationToken))); // as they do every second
         await cluster.Stop(leader.Name);
         await cluster.Leader();
-        Assert.All(await Task.WhenAll(cluster.Nodes.Select(node => node.Send("POST", Transfer, ("Origin", leader.Url)))), answer => answer.IsProblem(409, "refused"));
+        Assert.All(await Task.WhenAll(cluster.Nodes.Select(node => node.Send("POST", Transfer, Key, ("Origin", leader.Url)))), answer => answer.IsProblem(409, "refused"));
     }
 
     /// <summary>After a redirect from one foreign address to another, its browser would call it 'null'.</summary>
@@ -44,12 +49,12 @@ public sealed class AccessOfNodesTests : FolderTest
     }
 
     [Fact]
-    public async Task By_default_a_follower_redirects_cross_origin_writes_but_refuses_cross_origin_admin_requests()
+    public async Task With_keys_a_follower_redirects_cross_origin_writes_but_refuses_cross_origin_admin_requests()
     {
-        await using var cluster = await WebCluster.Start(3, WebCluster.LongTimeouts);
+        await using var cluster = await WebCluster.Start(3, WithKey);
         var follower = await cluster.Follower();
 
-        Assert.Equal("*", (await follower.Put("/v1/books/edda", "{}", ("Origin", Shop))).Is(307)["Access-Control-Allow-Origin"]);
+        Assert.Equal("*", (await follower.Put("/v1/books/edda", "{}", Key, ("Origin", Shop))).Is(307)["Access-Control-Allow-Origin"]);
         (await follower.Send("POST", Transfer, ("Origin", Shop))).IsProblem(403, "foreign-page");
     }
 

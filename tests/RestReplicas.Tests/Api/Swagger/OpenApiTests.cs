@@ -190,16 +190,16 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
 
     /// <summary>A browser that is redirected asks the leader for permission, and every node gives the same.</summary>
     [Fact]
-    public async Task CORS_allows_any_origin_by_default_and_exposes_the_response_headers()
+    public async Task CORS_allows_pages_on_loopback_by_default_and_exposes_the_response_headers()
     {
         var preflight = await fixture.Node.Send(
             "OPTIONS", "/v1/books/x", ("Origin", "http://localhost:3000"), ("Access-Control-Request-Method", "PUT"), ("Access-Control-Request-Headers", "content-type,if-match"));
         Assert.Equal(204, preflight.Status);
-        Assert.Equal(("*", "PUT", "content-type,if-match"), (preflight["Access-Control-Allow-Origin"], preflight["Access-Control-Allow-Methods"], preflight["Access-Control-Allow-Headers"]));
+        Assert.Equal(("http://localhost:3000", "PUT", "content-type,if-match"), (preflight["Access-Control-Allow-Origin"], preflight["Access-Control-Allow-Methods"], preflight["Access-Control-Allow-Headers"]));
 
         foreach (var answer in new[] { await Ask("/v1/none/none"), await Ask("/health/live"), await Ask("/nowhere"), await Ask("/swagger/v1/swagger.json") })
         {
-            Assert.Equal("*", answer["Access-Control-Allow-Origin"]);
+            Assert.Equal("http://localhost:3000", answer["Access-Control-Allow-Origin"]);
             Assert.All(
                 (string[])["Replica-Position", "Replica-Staleness", "Replica-Cluster", "ETag", "Location", "Link", "Retry-After"],
                 name => Assert.Contains(name, answer["Access-Control-Expose-Headers"]!.Split(',')));
