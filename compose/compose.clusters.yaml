@@ -26,6 +26,8 @@ x-replica: &replica
 
 x-settings: &settings
   Node__PeerListen: http://0.0.0.0:9081
+  # For trials: clients need no key, and the ports are published only on loopback.
+  Access__Anonymous: "true"
   Cluster__SecretFile: /run/secrets/cluster_secret
   Lease__Redis__0: redis:6379
   Writes__OnFollower: Forward

@@ -34,6 +34,8 @@ x-replica: &replica
 
 x-settings: &settings
   Node__PeerListen: http://0.0.0.0:9081
+  # For trials: clients need no key, and the ports are published only on loopback.
+  Access__Anonymous: "true"
   Cluster__Name: restreplicas
   Cluster__SecretFile: /run/secrets/cluster_secret
   Cluster__Voters__n1: http://n1:9081

@@ -57,10 +57,7 @@ public static class AccessRegistration
         var gate = app.Services.GetRequiredService<AccessGate>();
         app.UseWhen(context => NeedsCors(context.Request, gate), pages => pages.UseCors());
         app.Use((context, next) => gate.Check(context.Request) is { } problem ? problem.ExecuteAsync(context) : next(context));
-        Warn(
-            app.Services.GetRequiredService<Node>(),
-            app.Services.GetRequiredService<NodeOptions>(),
-            app.Services.GetRequiredService<AccessOptions>());
+        Warn(app.Services.GetRequiredService<Node>(), app.Services.GetRequiredService<NodeOptions>());
         return app;
     }
 
@@ -107,17 +104,8 @@ public static class AccessRegistration
     private static bool NeedsCors(HttpRequest request, AccessGate gate) =>
         request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(request) && gate.Check(request) is not null);
 
-    private static void Warn(Node node, NodeOptions options, AccessOptions access)
+    private static void Warn(Node node, NodeOptions options)
     {
-        if (!access.NeedsKey && !options.PublicListener.Addresses.All(address => address.IsLoopback))
-        {
-            var diagnostic = new Diagnostic(
-                "No key is required, so anyone who reaches a node can read and change everything.",
-                "Set Access:KeysFile or Access:Keys ('key create' makes a key), keep others away from the public port, "
-                + "or listen on loopback only (Node:PublicListen).");
-            node.Warnings.Set(Topics.Access, diagnostic);
-        }
-
         if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address)
             && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
         {

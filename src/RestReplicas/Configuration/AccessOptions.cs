@@ -15,6 +15,8 @@ public sealed record AccessOptions
 
     public string? KeysFile { get; init; }
 
+    public bool Anonymous { get; init; }
+
     /// <summary>True even if the keys file is empty, so that removing the last key does not let everybody in.</summary>
     public bool NeedsKey => Keys.Count > 0 || KeysFile is not null;
 

@@ -70,7 +70,6 @@ public static class Topics
     public static readonly Topic OtherClusters = new("other clusters", Check.Backups);
     public static readonly Topic RevokedKeysBackup = new("revoked-keys-backup", Check.Backups);
 
-    public static readonly Topic Access = new("access", Check.Credentials);
     public static readonly Topic Keys = new("keys", Check.Credentials);
     public static readonly Topic KeysDiffer = new("keys-differ", Check.Credentials);
     public static readonly Topic RevocationList = new("revocation-list", Check.Credentials);

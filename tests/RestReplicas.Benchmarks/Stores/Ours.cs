@@ -140,6 +140,11 @@ internal sealed class Ours(
             ["Node__DataDirectory"] = Folder(member),
             ["Cluster__Secret"] = "only for this benchmark",
         };
+        if (!Testbed.ForClients(member).IsLoopback)
+        {
+            environment["Access__Anonymous"] = "true";
+        }
+
         if (HasRedis)
         {
             environment["Lease__Redis__0"] = _redis;

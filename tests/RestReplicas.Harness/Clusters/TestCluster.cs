@@ -118,6 +118,7 @@ internal sealed class TestCluster
             if (Spaces is not null)
             {
                 node.Settings["Cluster__Secret"] = "only for these tests"; // the peers' listeners are not on loopback
+                node.Settings["Access__Anonymous"] = "true";
             }
 
             foreach (var (name, url) in peers)

@@ -145,7 +145,7 @@ public class SettingsTests
     [InlineData("Unrelated:Thing", "x", null)]
     public void An_invalid_setting_gives_one_error_line_that_starts_with_its_key(string key, string value, string? fault)
     {
-        var lines = Faults((key, value));
+        var lines = Faults((key, value), ("Access:Anonymous", "true"));
 
         Assert.Equal(fault is null ? 0 : 1, lines.Length);
         Assert.All(lines, line => Assert.Matches($"^{fault}", line));

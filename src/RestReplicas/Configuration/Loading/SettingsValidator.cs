@@ -65,6 +65,10 @@ public static class SettingsValidator
             (!settings.Cluster.HasSecret && !forPeers.All(address => address.IsLoopback),
                 "Cluster:Secret is required when the peer listener is not on loopback: without it, anybody who can reach the listener "
                 + "could act as a node. Cluster:SecretFile reads it from a file."),
+            (settings.Access is { NeedsKey: false, Anonymous: false } && !forClients.All(address => address.IsLoopback),
+                $"Access:KeysFile is required when {publicKey} is not on loopback: without keys, anybody who can reach the node could "
+                + "read and change everything. Make that file with 'key create NAME --scopes read,write --file keys.json'. "
+                + "If anonymous access is what you mean, set Access:Anonymous to true instead."),
         ];
 
         static IEnumerable<(bool, string)> FindTwice(string key, IReadOnlyList<Uri> addresses) => addresses.Select((one, i) => (

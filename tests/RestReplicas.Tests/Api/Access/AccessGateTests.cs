@@ -9,7 +9,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
 {
     private const string Evil = "http://evil.example";
 
-    private static readonly (string, string) Key = ("X-Api-Key", Keys.Of("ops"));
+    private static readonly (string, string) Key = Keys.Header("ops");
 
     /// <summary>Headers as <c>Name: value; Name: value</c>; OWN is the address of the node.</summary>
     [Theory]
@@ -172,7 +172,7 @@ public sealed class AccessGateTests(AccessGateTests.Nodes nodes) : IClassFixture
 
         public async ValueTask InitializeAsync()
         {
-            Open = Own(await WebNode.StartAlone(Path.Combine(Folder, "open"), Keys.Settings("ops", "read,write,monitor,admin")));
+            Open = Own(await WebNode.StartAlone(Path.Combine(Folder, "open"), Keys.Setting("ops", "read,write,monitor,admin")));
             Local = Own(await WebNode.StartAlone(Path.Combine(Folder, "local")));
         }
     }

@@ -11,9 +11,9 @@ public sealed class AccessOfNodesTests : FolderTest
     private const string Shop = "https://shop.example";
 
     /// <summary>Without a key, every page on loopback would be allowed.</summary>
-    private static readonly (string, string)[] WithKey = [.. WebCluster.LongTimeouts, .. Keys.Settings("ops", "read,write,monitor,admin")];
+    private static readonly (string, string)[] WithKey = [.. WebCluster.LongTimeouts, .. Keys.Setting("ops", "read,write,monitor,admin")];
 
-    private static readonly (string, string) Key = ("X-Api-Key", Keys.Of("ops"));
+    private static readonly (string, string) Key = Keys.Header("ops");
 
     [Fact]
     public async Task Admin_requests_are_allowed_from_the_origin_of_any_node_even_after_that_node_stops()
@@ -70,15 +70,16 @@ public sealed class AccessOfNodesTests : FolderTest
     }
 
     [Theory]
-    [InlineData("http://127.0.0.1:{0}", false)]
-    [InlineData("http://localhost:{0}", false)]
-    [InlineData("http://0.0.0.0:{0}", true)]
-    [InlineData("http://127.0.0.1:{0};http://0.0.0.0:{1}", true)]
-    public async Task A_node_without_API_keys_warns_if_it_listens_on_a_non_loopback_address(string listen, bool warns)
+    [InlineData("http://0.0.0.0:{0}")]
+    [InlineData("http://127.0.0.1:{0};http://0.0.0.0:{1}")]
+    public async Task A_node_without_API_keys_listens_beyond_loopback_only_if_anonymous_access_is_meant(string addresses)
     {
-        await using var node = await WebNode.StartAlone(
-            Folder,
-            ("Node:PublicListen", string.Format(CultureInfo.InvariantCulture, listen, Ports.Free(), Ports.Free())));
-        Assert.Equal(warns, node.Node.Warnings.Messages.Any(message => message.ContainsAll("Access:KeysFile", "Node:PublicListen")));
+        var listen = ("Node:PublicListen", string.Format(CultureInfo.InvariantCulture, addresses, Ports.Free(), Ports.Free()));
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => WebNode.StartAlone(Folder, listen));
+        Assert.True(refusal.Message.ContainsAll("Access:KeysFile", "Access:Anonymous"), refusal.Message);
+
+        await using var node = await WebNode.StartAlone(Folder, listen, ("Access:Anonymous", "true"));
+        Assert.True(node.Status.Leads);
     }
 }

@@ -24,6 +24,7 @@ public sealed class DerivedSettingsTests
     public void Derived_settings_are_valid()
     {
         var configuration = Configure("--Cluster:Voters:n3.example=http://n3:9081");
+        configuration["Access:Anonymous"] = "true";
 
         DerivedSettings.AddTo(configuration, "n2");
 
