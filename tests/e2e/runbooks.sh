@@ -122,7 +122,8 @@ wait_for_archive
 page docs/operate/restore.md 'Read an earlier state' 1 >/tmp/opened &
 opened=$!
 until_true 60 grep 'shows the state' /tmp/opened
-[[ $(curl -sf "$(grep -o 'http://[0-9.:]*' /tmp/opened)/v1/books" | grep -oP '"id":"\K[^"]+' | xargs) == 'edda saga tale' ]]
+opened_books=$(curl -sf -H "X-Api-Key: $(grep -o 'rr_.*' /tmp/opened)" "$(grep -o 'http://[0-9.:]*' /tmp/opened)/v1/books")
+[[ $(echo "$opened_books" | grep -oP '"id":"\K[^"]+' | xargs) == 'edda saga tale' ]]
 stop $opened
 for i in 1 2 3; do block docs/operate/restore.md 'Go back to an earlier time' 1 | run_on $i; done
 block docs/operate/restore.md 'Go back to an earlier time' 2 | here | run_on 1

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Local.LocalCluster;
@@ -78,6 +80,11 @@ internal sealed class DataFolder : IDisposable
         if (!exists)
         {
             File.WriteAllText(cluster.ExtendedIdsFile, "While this file exists, the replicas start with Documents:ExtendedIds.\n");
+        }
+
+        if (!File.Exists(cluster.SecretFile))
+        {
+            AtomicFile.Write(cluster.SecretFile, RandomNumberGenerator.GetHexString(64, lowercase: true) + "\n");
         }
 
         @lock.Position = 0;

@@ -77,6 +77,12 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
             settings[$"Cluster__Voters__{voter.Name}"] = voter.PeerUrl;
         }
 
+        const string SecretFile = "Cluster__SecretFile";
+        if ((Environment.GetEnvironmentVariable("Cluster__Secret") ?? Environment.GetEnvironmentVariable(SecretFile)) is null)
+        {
+            settings[SecretFile] = Path.GetFullPath(plan.SecretFile);
+        }
+
         const string ExtendedIds = "Documents__ExtendedIds";
         if (File.Exists(plan.ExtendedIdsFile) && Environment.GetEnvironmentVariable(ExtendedIds) is null)
         {

@@ -38,6 +38,8 @@ internal sealed record ClusterPlan(string Name, int Port, string Data, int Repli
     /// <summary>The file that turns on <c>Documents:ExtendedIds</c>. Only a new cluster gets it, so an upgrade changes nothing.</summary>
     public string ExtendedIdsFile => Path.Combine(Data, "extended-ids");
 
+    public string SecretFile => Path.Combine(Data, "cluster-secret");
+
     public IReadOnlyList<Member> Members { get; } =
     [
         .. Enumerable.Range(0, Replicas).Select(i =>

@@ -76,6 +76,8 @@ public sealed class RestoreDrillTests(CephServer ceph) : ClusterTest, IClassFixt
             await opened.WaitForLine("shows the state");
             var ready = opened.Output.Single(line => line.Contains("shows the state", StringComparison.Ordinal)); // warnings may follow it
             using var http = new HttpClient { BaseAddress = new(ready.Split(' ')[0]) };
+            var apiKey = opened.Output.Single(line => line.StartsWith("API key: ", StringComparison.Ordinal)).Split(' ')[^1];
+            http.DefaultRequestHeaders.Add("X-Api-Key", apiKey);
             Assert.Equal(digest, await Digest(http));
             Assert.Equal("{}", await http.GetStringAsync("/v1/drill/brief", Cancelled)); // it has expired since
         }

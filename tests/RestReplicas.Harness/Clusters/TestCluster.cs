@@ -135,6 +135,12 @@ internal sealed class TestCluster
             {
                 node.Settings[key] = value;
             }
+
+            var hasKeys = shape.Settings.Keys.Any(key => key.StartsWith("Access__Keys", StringComparison.Ordinal));
+            if (hasKeys && !shape.Settings.ContainsKey("Cluster__SecretFile"))
+            {
+                node.Settings.TryAdd("Cluster__Secret", "only for these tests");
+            }
         }
     }
 

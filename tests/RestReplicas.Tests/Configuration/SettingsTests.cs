@@ -121,6 +121,7 @@ public class SettingsTests
     [InlineData("Node:PublicListen", "127.0.0.1:8081", "Node:PublicListen .*http")]
     [InlineData("Node:PublicListen", "http://*:9081", "Node:PeerUrl .*Node:PublicListen")]
     [InlineData("Node:PeerListen", "http://0.0.0.0:9081", "Cluster:Secret .*loopback")]
+    [InlineData("Access:KeysFile", "keys.json", "Cluster:Secret .*API keys")]
     [InlineData("Node:PeerListen", "http://+:9081", "Cluster:Secret .*loopback")]
     [InlineData("Node:PeerListen", "http://127.0.0.1:9081;http://10.1.2.3:9082", "Cluster:Secret .*loopback")]
     [InlineData("Node:PeerListen", "http://n1:9081", "Cluster:Secret .*loopback")]

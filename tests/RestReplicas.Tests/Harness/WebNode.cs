@@ -87,6 +87,10 @@ internal sealed class WebNode : IAsyncDisposable
     public static Task<WebNode> Start(string name, string directory, IReadOnlyDictionary<string, string> voters, params (string Key, string Value)[] settings) =>
         Start(name, directory, voters, TimeSpan.Zero, settings);
 
+    private static bool NeedsSecret((string Key, string Value)[] settings) =>
+        settings.Any(setting => setting.Key.StartsWith("Access:Keys", StringComparison.Ordinal))
+        && !settings.Any(setting => setting.Key.StartsWith("Cluster:Secret", StringComparison.Ordinal));
+
     /// <param name="ahead">By how much the node's wall clock is ahead.</param>
     public static async Task<WebNode> Start(
         string name, string directory, IReadOnlyDictionary<string, string> voters, TimeSpan ahead, params (string Key, string Value)[] settings)
@@ -97,6 +101,7 @@ internal sealed class WebNode : IAsyncDisposable
             $"--Node:Name={name}", $"--Node:PublicUrl={url}", $"--Node:PeerUrl={voters.GetValueOrDefault(name) ?? $"http://127.0.0.1:{Ports.Free()}"}", $"--Node:DataDirectory={Path.Combine(directory, name)}",
             "--Logging:LogLevel:Default=None",
             .. DefaultArguments,
+            .. NeedsSecret(settings) ? ["--Cluster:Secret=only for these tests"] : (string[])[],
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
             .. settings.Where(s => s != KeepsLeading && s.Key is not (nameof(StaysAtLevel) or nameof(WindowBatches)))

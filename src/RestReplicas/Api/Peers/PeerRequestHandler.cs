@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using RestReplicas.Api.Access;
 using RestReplicas.Api.Limits;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Common.Tracing;
@@ -26,6 +27,8 @@ internal sealed class PeerRequestHandler(
     OtherClusterMonitor otherClusters,
     PeerSecret secret,
     NodeCredentials credentials,
+    NodeOptions options,
+    ClusterOptions cluster,
     ReplicationOptions replication,
     ILogger<PeerRequestHandler> log)
 {
@@ -36,6 +39,12 @@ internal sealed class PeerRequestHandler(
     {
         // The token is taken before the secret is checked, so that a stream misses no change.
         var credentialsChanged = credentials.ChangedForPeers;
+        if (string.IsNullOrEmpty(credentials.ClusterSecret) && MayBeOfPage(context.Request))
+        {
+            context.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return;
+        }
+
         if (!IsAuthenticated(context))
         {
             context.Response.StatusCode = StatusCodes.Status401Unauthorized;
@@ -235,6 +244,16 @@ internal sealed class PeerRequestHandler(
             context.Abort(); // the peer has stopped sending
             return null;
         }
+    }
+
+    /// <summary>Whether a browser may have sent the request. Without a secret, a page could send all that a node does.</summary>
+    private bool MayBeOfPage(HttpRequest request)
+    {
+        var host = request.Host.Host;
+        var isForeign = HostKinds.MayBeForeign(host) && !cluster.Voters.Values.Append(options.PeerUrl).Any(HasHost);
+        return isForeign || request.Headers.Origin.Count > 0 || request.Headers.ContainsKey(PageRequests.Site);
+
+        bool HasHost(string url) => new Uri(url).Host.Equals(host, StringComparison.OrdinalIgnoreCase);
     }
 
     private bool IsAuthenticated(HttpContext context)

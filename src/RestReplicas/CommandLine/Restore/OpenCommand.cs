@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.AspNetCore.Connections;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Backups.Restore;
+using RestReplicas.CommandLine.Keys;
 using RestReplicas.CommandLine.Parsing;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
@@ -18,11 +19,14 @@ internal static class OpenCommand
     /// <summary>The name of the replica and of its cluster, which its pages show.</summary>
     private const string Name = "opened";
 
+    /// <summary>All scopes, so that a refused write says that the replica is read-only.</summary>
+    private const string Scopes = "read,write,monitor,admin";
+
     private const string Examples = """
         --from is required. The replica listens on 127.0.0.1 until Ctrl-C.
         The settings and the exit codes are those of 'recover', whose --help explains them.
 
-        No cluster is contacted or changed. Every user of this machine can read the replica. Its data is in the folder for temporary
+        No cluster is contacted or changed. Requests need the API key that the command prints. The data is in the folder for temporary
         files (TMPDIR), not encrypted, until the command ends or its terminal is closed. After kill -9, the next 'open' removes the data.
 
         Examples:
@@ -80,11 +84,13 @@ internal static class OpenCommand
             throw new StartupException("The standard output is closed, so nobody can read the replica's address. It is not started.");
         }
 
-        await using var app = await Start(host, temporary);
+        var key = KeyEntries.Add([], Name, Scopes);
+        await using var app = await Start(host, temporary, key);
         var node = app.Services.GetRequiredService<Node>();
         await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
         var url = node.Status.Address.PublicUrl;
         var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);
+        Console.WriteLine($"API key: {key}");
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{url} shows the state after {state.Last}, of {time:yyyy-MM-dd HH:mm:ss} UTC. Ctrl-C ends and removes it."));
@@ -100,12 +106,12 @@ internal static class OpenCommand
     }
 
     /// <summary>Another program can take a free port before the replica binds it. The replica then tries other ports.</summary>
-    private static async Task<WebApplication> Start(CommandHost host, TemporaryData temporary)
+    private static async Task<WebApplication> Start(CommandHost host, TemporaryData temporary, string key)
     {
         const int Attempts = 5;
         for (var attempt = 1; ; attempt++)
         {
-            var app = Build(host, temporary.Data);
+            var app = Build(host, temporary.Data, key);
             try
             {
                 app.Services.GetRequiredService<Node>().StopsTime = true;
@@ -126,7 +132,7 @@ internal static class OpenCommand
         }
     }
 
-    private static WebApplication Build(CommandHost host, string data)
+    private static WebApplication Build(CommandHost host, string data, string key)
     {
         var url = FreeUrl();
         var peerUrl = FreeUrl();
@@ -137,6 +143,9 @@ internal static class OpenCommand
         {
             ["Cluster:Name"] = Name,
             [$"Cluster:Voters:{Name}"] = peerUrl,
+            ["Cluster:Secret"] = RandomNumberGenerator.GetHexString(64),
+            [$"Access:Keys:{Name}:Hash"] = KeyEntries.HashOf(key),
+            [$"Access:Keys:{Name}:Scopes"] = Scopes,
             ["Node:Name"] = Name,
             ["Node:PublicUrl"] = url,
             ["Node:PeerUrl"] = peerUrl,

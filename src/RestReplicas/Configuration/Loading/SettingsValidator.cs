@@ -62,9 +62,9 @@ public static class SettingsValidator
                 $"{peerKey} must not be the address for clients ({publicKey})."),
             .. FindTwice(publicKey, forClients),
             .. FindTwice(peerKey, forPeers),
-            (!settings.Cluster.HasSecret && !forPeers.All(address => address.IsLoopback),
-                "Cluster:Secret is required when the peer listener is not on loopback: without it, anybody who can reach the listener "
-                + "could act as a node. Cluster:SecretFile reads it from a file."),
+            (!settings.Cluster.HasSecret && (settings.Access.NeedsKey || !forPeers.All(address => address.IsLoopback)),
+                "Cluster:Secret is required with API keys, and when the peer listener is not on loopback: without it, anybody who can "
+                + "reach that listener could act as a node, and read all documents. Cluster:SecretFile reads it from a file."),
             (settings.Access is { NeedsKey: false, Anonymous: false } && !forClients.All(address => address.IsLoopback),
                 $"Access:KeysFile is required when {publicKey} is not on loopback: without keys, anybody who can reach the node could "
                 + "read and change everything. Make that file with 'key create NAME --scopes read,write --file keys.json'. "

@@ -159,7 +159,7 @@ def use_level_6():
 
 def use_level_7(directory):
     """Revokes an API key, and returns it. Only a node that requires keys can do that, so this starts its own."""
-    settings = []
+    settings = ["--Cluster:Secret=only-for-this-script"]
     for name, key in API_KEYS.items():
         settings.append(f"--Access:Keys:{name}:Hash={hashlib.sha256(key.encode()).hexdigest()}")
         settings.append(f"--Access:Keys:{name}:Scopes=read,write,monitor,admin")
