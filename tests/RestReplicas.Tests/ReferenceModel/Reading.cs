@@ -83,7 +83,9 @@ internal sealed class Reading(World world)
         }
 
         CheckStaleness(answer, level);
-        Assert.Equal(answer.Status >= 400 ? "no-store" : answer["Set-Cookie"] is null ? "no-cache" : "no-cache, private", answer["Cache-Control"]);
+        var ofCookie = answer["Set-Cookie"] is null ? "" : ", private";
+        var ofExpiry = answer["Expires"] is null ? "" : ", max-age=0";
+        Assert.Equal(answer.Status >= 400 ? "no-store" : $"no-cache{ofExpiry}{ofCookie}", answer["Cache-Control"]);
         return answer;
     }
 

@@ -40,7 +40,9 @@ public sealed class ResponseBuilder(RouteDocs docs, OperationFilterContext conte
             "The newest position that the client has seen; Secure where X-Forwarded-Proto says https.",
             "replica-position=7.48213.5f0c2f4e9a7b4f0e8d1c6b5a49382716; path=/v1; samesite=lax; httponly"),
         CacheControl = new(
-            "Cache-Control", "no-cache for reads, with private if the response sets a cookie; no-store for everything else.", "no-cache"),
+            "Cache-Control",
+            "no-cache for reads, with private for an API key or a cookie, and max-age=0 beside Expires; no-store for everything else.",
+            "no-cache"),
         Via = new("Via", "The node that forwarded the request to the leader. The response is the leader's.", "1.1 n2");
 
     private readonly bool _isHead = context.ApiDescription.HttpMethod == "HEAD";

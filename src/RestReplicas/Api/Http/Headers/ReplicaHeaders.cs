@@ -1,3 +1,4 @@
+using RestReplicas.Api.Access;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
@@ -97,17 +98,26 @@ public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, Ht
             return;
         }
 
-        // A cache must revalidate the response before it uses it, because it does not know of writes.
-        var cacheable = read.InSession && session?.Read(context, _position!.Value) == true ? "no-cache, private" : "no-cache";
+        var setsCookie = read.InSession && session?.Read(context, _position!.Value) == true;
         if (headers.CacheControl.Count == 0)
         {
-            headers.CacheControl = cacheable;
+            headers.CacheControl = CacheControlOf(isPrivate: setsCookie || ApiKey.Of(context) is not null, headers.Expires.Count > 0);
         }
 
         if (staleness is { } age)
         {
             headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
         }
+    }
+
+    /// <summary>
+    /// A cache must revalidate a read, because it does not know of writes. Some ignore <c>no-cache</c>, but for all of them
+    /// <c>max-age</c> overrides <c>Expires</c> (RFC 9111 §5.3).
+    /// </summary>
+    private static string CacheControlOf(bool isPrivate, bool hasExpires)
+    {
+        var directives = hasExpires ? "no-cache, max-age=0" : "no-cache";
+        return isPrivate ? $"{directives}, private" : directives;
     }
 
     /// <summary>Prefixes the paths in the response, even a forwarded one, with the path under which a proxy publishes this node.</summary>
