@@ -89,7 +89,9 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
             accessKey = Ask("The access key ID");
         }
 
-        var secret = secretPath is null ? SecretPrompt.Ask("The secret access key (not shown)") : SecretFile.Read(secretPath);
+        var secret = secretPath is null
+            ? SecretPrompt.Ask("The secret access key (not shown)")
+            : SecretFile.Read("--s3-secret-file", secretPath);
         settings["S3Endpoint"] = endpoint;
         settings["S3Region"] = region ?? defaultRegion;
         settings["S3AccessKey"] = accessKey;

@@ -107,7 +107,7 @@ internal sealed class NodeFolder(string root)
 
         if (Settings.Backups.S3SecretFile is { } secret)
         {
-            SecretFile.Read(secret);
+            SecretFile.Read("Backups:S3SecretFile", secret);
         }
 
         return new NodeCredentials(Settings.Tls, Settings.Cluster);

@@ -33,6 +33,12 @@ internal static class CommandOption
     /// <returns>The address with a slash at its end, so that relative addresses are resolved below it.</returns>
     private static Uri? ParseUrl(ArgumentResult result, string text, string what)
     {
+        if (text.Contains('@', StringComparison.Ordinal))
+        {
+            result.AddError($"{Name(result)} takes {what} without a password. For a proxy's login, set RESTREPLICAS_AUTHORIZATION");
+            return null;
+        }
+
         var withSlash = text.TrimEnd('/') + "/";
         if (Uri.TryCreate(withSlash, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "" })
         {

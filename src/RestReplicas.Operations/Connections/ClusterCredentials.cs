@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography.X509Certificates;
 using RestReplicas.Client;
+using RestReplicas.Common.Credentials;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Replication.Peers.Transport;
@@ -55,7 +56,9 @@ internal sealed record ClusterCredentials(string? Key, X509Certificate2Collectio
         var credentials = Trusting(string.IsNullOrEmpty(authorityFile) ? defaultAuthority : authorityFile);
         if (parsed.GetValue(KeyFile) is { } file)
         {
-            return credentials.WithKeyFile(file);
+            return Path.Exists(file)
+                ? credentials.WithKeyFile(file)
+                : throw new UserErrorException(SecretText.ExplainMissing(KeyFile.Name, file));
         }
 
         if (Variable(KeyVariable) is { Length: > 0 } key)

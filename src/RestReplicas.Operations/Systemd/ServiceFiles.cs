@@ -21,7 +21,9 @@ internal sealed class ServiceFiles(FolderDelivery delivery)
         {
             if (!File.Exists(file))
             {
-                return $"The service would look for {setting} at {file}, where there is no file. {Advice}";
+                return setting is "Backups:KeyFile" || setting.EndsWith("SecretFile", StringComparison.Ordinal)
+                    ? $"{SecretText.ExplainMissing(setting, file)} {Advice}"
+                    : $"The service would look for {setting} at {file}, where there is no file. {Advice}";
             }
         }
 

@@ -1,3 +1,4 @@
+using RestReplicas.Common.Credentials;
 using RestReplicas.Configuration.Loading;
 
 namespace RestReplicas.CommandLine;
@@ -21,14 +22,14 @@ internal static class CommandErrors
         }
         catch (Exception e) when (StartupErrors.Explain(e) is { } sentences)
         {
-            return (fail ?? Fail)(sentences);
+            return (fail ?? Fail)(SecretText.Hide(sentences));
         }
     }
 
     /// <summary>Prints an error, and returns its exit code.</summary>
     public static int Fail(string message)
     {
-        Console.Error.WriteLine(Printable.Lines(message));
+        Console.Error.WriteLine(Printable.Lines(SecretText.Hide(message)));
         return 1;
     }
 }

@@ -16,7 +16,8 @@ internal static class BackupEncryption
     private const int ChunkBytes = 1 << 16;
 
     /// <returns>Null if backups are not encrypted.</returns>
-    public static string? ReadKey(BackupOptions options) => options.KeyFile is { } file ? SecretFile.Read(file, MinKeyLength) : null;
+    public static string? ReadKey(BackupOptions options) =>
+        options.KeyFile is { } file ? SecretFile.Read("Backups:KeyFile", file, MinKeyLength) : null;
 
     /// <summary>
     /// Whether a file is encrypted. SQLite files begin with a letter; in OpenPGP files, the first bit is set unless they are armored.

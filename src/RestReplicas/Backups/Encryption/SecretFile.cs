@@ -1,3 +1,5 @@
+using RestReplicas.Common.Credentials;
+
 namespace RestReplicas.Backups.Encryption;
 
 /// <summary>
@@ -5,8 +7,9 @@ namespace RestReplicas.Backups.Encryption;
 /// </summary>
 internal static class SecretFile
 {
+    /// <param name="source">The setting or option that names the file.</param>
     /// <exception cref="StartupException">The file cannot be read, or has no secret.</exception>
-    public static string Read(string file, int minLength = 1)
+    public static string Read(string source, string file, int minLength = 1)
     {
         try
         {
@@ -20,7 +23,7 @@ internal static class SecretFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"'{file}' cannot be read: {e.Message}", e);
+            throw new StartupException(SecretText.ExplainUnreadable(source, file, e));
         }
     }
 
@@ -29,7 +32,7 @@ internal static class SecretFile
     /// </summary>
     public static bool IsSameForGpg(string file)
     {
-        var secret = Encoding.UTF8.GetBytes(Read(file));
+        var secret = Encoding.UTF8.GetBytes(Read("Backups:KeyFile", file));
         var content = File.ReadAllBytes(file).AsSpan();
         return content.StartsWith(secret) && (content.Length == secret.Length || content[secret.Length] == '\n');
     }

@@ -25,7 +25,7 @@ internal static class S3Client
             throw new StartupException("Backups:S3AccessKey and Backups:S3SecretFile are required for s3://.");
         }
 
-        var credentials = new BasicAWSCredentials(options.S3AccessKey, SecretFile.Read(options.S3SecretFile));
+        var credentials = new BasicAWSCredentials(options.S3AccessKey, SecretFile.Read("Backups:S3SecretFile", options.S3SecretFile));
         var client = new AmazonS3Client(credentials, Configure(options));
         client.AfterResponseEvent += (_, answer) => RefusePage((WebServiceResponseEventArgs)answer);
         return client;

@@ -68,6 +68,6 @@ internal sealed record RestoreArguments(string Data, string? From, NodeName Name
     public IEnumerable<string> ReadKeys()
     {
         var files = KeyFiles.Count == 0 || File.Exists(Backups.KeyFile) ? KeyFiles.Append(Backups.KeyFile) : KeyFiles;
-        return files.Where(file => !string.IsNullOrEmpty(file)).Select(file => SecretFile.Read(file!)).Distinct();
+        return files.Where(file => !string.IsNullOrEmpty(file)).Select(file => SecretFile.Read("Backups:KeyFile", file!)).Distinct();
     }
 }

@@ -33,8 +33,8 @@ public sealed class NodeCredentials
         _forClients = Certificate(tls.Certificate, tls.Key);
         _forPeers = tls.PeerCertificate is null ? Certificate(tls.Certificate, tls.Key) : Certificate(tls.PeerCertificate, tls.PeerKey);
         _authority = tls.Authority is { } file ? CertificateAuthority.Load(file) : null;
-        _secret = Secret(cluster.SecretFile, canBeEmpty: false);
-        _previousSecret = Secret(cluster.PreviousSecretFile, canBeEmpty: true);
+        _secret = Secret("Cluster:SecretFile", cluster.SecretFile, canBeEmpty: false);
+        _previousSecret = Secret("Cluster:PreviousSecretFile", cluster.PreviousSecretFile, canBeEmpty: true);
         _toPeers = CreateToPeers();
     }
 
@@ -215,8 +215,12 @@ public sealed class NodeCredentials
             : new(text => CertificateWithKey.Read(text[0], text[1], certificate, key), certificate, key);
     }
 
-    private static FileValue<string>? Secret(string? file, bool canBeEmpty) =>
-        file is null ? null : new(text => ReadSecret(text[0], file, canBeEmpty), file);
+    private static FileValue<string>? Secret(string setting, string? file, bool canBeEmpty) => file switch
+    {
+        null => null,
+        _ when !Path.Exists(file) => throw new StartupException(SecretText.ExplainMissing(setting, file)),
+        _ => new(text => ReadSecret(text[0], file, canBeEmpty), file),
+    };
 
     /// <summary>Reads a secret from the text of a file. Omits the line end after the secret, as shells do.</summary>
     private static string ReadSecret(string text, string file, bool canBeEmpty)

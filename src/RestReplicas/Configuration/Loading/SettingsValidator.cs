@@ -208,6 +208,8 @@ public static class SettingsValidator
         [
             (backups is { IsGuarded: true, To: null }, "Backups:To is required, because Backups:GuardBootstrap is set."),
             (isS3 && backups.To!.Length == BackupOptions.S3Scheme.Length, "Backups:To must name a bucket: s3://bucket/prefix."),
+            (isS3 && backups.To!.Split('/')[2].AsSpan().ContainsAny(':', '@'),
+                "Backups:To takes no credentials and no port. Set Backups:S3AccessKey, Backups:S3SecretFile and Backups:S3Endpoint."),
             (isS3 && backups.S3AccessKey is null, "Backups:S3AccessKey is required, because Backups:To is s3://."),
             (isS3 && backups.S3SecretFile is null, "Backups:S3SecretFile is required, because Backups:To is s3://."),
             (backups.S3Endpoint is { } endpoint && !IsAddress(endpoint, "http", "https"),

@@ -22,7 +22,7 @@ public sealed class BackupEncryptionTests : FolderTest
         var (encrypted, key) = (Path.Combine(Folder, "backup.db.gpg"), Path.Combine(Folder, "key"));
         await File.WriteAllBytesAsync(encrypted, Encrypted(), Cancelled);
         await File.WriteAllTextAsync(key, file, Cancelled);
-        Assert.Equal((Key, isSame), (SecretFile.Read(key), SecretFile.IsSameForGpg(key)));
+        Assert.Equal((Key, isSame), (SecretFile.Read("Backups:KeyFile", key), SecretFile.IsSameForGpg(key)));
 
         using var gpg = Process.Start(Needs.Program("gpg"), ["--homedir", Folder, "--no-autostart", "--quiet", "--batch", "--pinentry-mode", "loopback", "--passphrase-file", key, "--output", Path.Combine(Folder, "backup.db"), "--decrypt", encrypted]);
         await gpg.WaitForExitAsync(Cancelled);

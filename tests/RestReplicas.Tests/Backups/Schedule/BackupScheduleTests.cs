@@ -218,13 +218,13 @@ public sealed class BackupScheduleTests : BackupTest
     }
 
     [Theory]
-    [InlineData("absent")]
-    [InlineData("short")]
-    public async Task A_node_does_not_start_if_its_backup_key_file_is_missing_or_the_key_is_too_short(string file)
+    [InlineData("absent", "Backups:KeyFile names no file")]
+    [InlineData("short", "short' must be a secret")]
+    public async Task A_node_does_not_start_if_its_backup_key_file_is_missing_or_the_key_is_too_short(string file, string reason)
     {
         Write("short", "123456789012345\nand more");
         var refusal = await Assert.ThrowsAsync<StartupException>(() => WebNode.StartAlone(Folder, ("Backups:To", Folder), ("Backups:KeyFile", Path.Combine(Folder, file))));
-        Assert.Contains($"'{Path.Combine(Folder, file)}'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Writes to the current leader: backups keep all nodes busy, and a slow leader hands over.</summary>
