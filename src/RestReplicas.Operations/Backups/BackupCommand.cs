@@ -29,18 +29,24 @@ internal static class BackupCommand
         DefaultValueFactory = _ => ".",
     };
 
+    private static readonly Option<bool> OwnState = new("--own-state")
+    {
+        Description = "Save what that node has, even if it lacks acknowledged writes; for a cluster without a majority",
+    };
+
     public static Command Create()
     {
         var command = new CommandWithExamples("backup", "Copies the data of a running cluster to a file, and checks it.", Examples)
         {
-            From, Output,
+            From, Output, OwnState,
         };
         ClusterCredentials.AddOptions(command);
         command.SetAction(async (parsed, stop) =>
         {
             var target = ClusterTarget.Of(parsed, From);
             using var http = target.Credentials.CreateClient(Timeout.InfiniteTimeSpan);
-            return await new BackupDownload(http, await target.ChooseNode(stop), parsed.GetValue(Output)!).Run(stop);
+            var node = await target.ChooseNode(stop);
+            return await new BackupDownload(http, node, parsed.GetValue(Output)!) { TakesOwnState = parsed.GetValue(OwnState) }.Run(stop);
         });
         return command;
     }

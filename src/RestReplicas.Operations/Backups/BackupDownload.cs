@@ -16,6 +16,8 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
     private long _total;
     private long _received;
 
+    public bool TakesOwnState { get; init; }
+
     public async Task<int> Run(CancellationToken stop)
     {
         try
@@ -63,7 +65,8 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         }
 
         target.Complete();
-        return (file == target, $"{name} has all writes up to {position} ({_received / 1e6:0.0#} MB), and is checked.");
+        var limitation = TakesOwnState ? " Other nodes may have later writes." : "";
+        return (file == target, $"{name} has all writes up to {position} ({_received / 1e6:0.0#} MB), and is checked.{limitation}");
     }
 
     /// <summary>
@@ -71,7 +74,7 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
     /// </summary>
     private async Task<HttpResponseMessage> Request(CancellationToken stop)
     {
-        var url = new Uri(node, "cluster/backup");
+        var url = new Uri(node, TakesOwnState ? "cluster/backup?ownState=true" : "cluster/backup");
         var redirects = 0;
         while (true)
         {

@@ -47,7 +47,7 @@ public static class ClusterEndpoints
         cluster.MapPost("/revocations", (HttpContext context, RevocationHandler revocations) => revocations.Post(context))
             .WithMetadata(RevocationDocs.Post, KeyRequirement.Admin, new NoParameters());
         cluster.MapGet("/backup", (HttpContext context, BackupHandler backups) => backups.Answer(context))
-            .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin, new NoParameters());
+            .WithMetadata(ClusterDocs.Backup, KeyRequirement.Admin);
         cluster.MapPost("/compact/{name}", (string name, HttpContext context, CompactionHandler handler) => handler.Post(name, context))
             .WithMetadata(ClusterDocs.Compact, KeyRequirement.Admin);
         cluster.MapMethods("/queries", Read, (HttpContext context, QueryStatisticsHandler queries) => queries.Get(context))

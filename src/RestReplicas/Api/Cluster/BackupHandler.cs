@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Limits;
 using RestReplicas.Backups.Files;
 using RestReplicas.Replication;
@@ -13,9 +14,15 @@ namespace RestReplicas.Api.Cluster;
 /// needs disk space for its file until it is sent.
 /// </summary>
 [LogCategory("RestReplicas.Api.Cluster.BackupHandler")]
-public sealed partial class BackupHandler(Node node, BackupCreator creator, Admission admission, ILogger<BackupHandler> log)
+public sealed partial class BackupHandler(
+    Node node, BackupCreator creator, Admission admission, ReadOptions options, ILogger<BackupHandler> log)
 {
+    public const string OwnState = "ownState";
     public const string MediaType = "application/vnd.sqlite3";
+
+    internal static readonly Problem Unconfirmed = Problems.NoQuorum(
+        "This node could not confirm in time that it has all acknowledged writes. Retry, or ask another node. To save a cluster "
+        + "without a majority, ask for this node's own state with ownState=true, or with 'backup --own-state'.");
 
     private const int PieceBytes = 30 * 16 * 1024;
 
@@ -35,6 +42,13 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
 
     private async Task<IResult> MakeBackup(HttpContext context)
     {
+        var query = new QueryStringReader(context.Request);
+        var takesOwnState = query.OneOf(OwnState, "true", "false") == "true";
+        if (query.Finish() is { } fault)
+        {
+            return fault;
+        }
+
         if (node.AwaitsData)
         {
             return Problems.NoData();
@@ -43,6 +57,11 @@ public sealed partial class BackupHandler(Node node, BackupCreator creator, Admi
         if (admission.Hold(context, Resource.Backups) is { } full)
         {
             return full;
+        }
+
+        if (!takesOwnState && node.Status.Damage is null && await node.ConfirmRead(options.TimeLimit, context.RequestAborted) is null)
+        {
+            return Unconfirmed;
         }
 
         return await creator.Create(files: 1, context.RequestAborted) switch

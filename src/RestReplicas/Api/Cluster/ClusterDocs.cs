@@ -117,9 +117,13 @@ public static class ClusterDocs
     public static readonly RouteDocs Backup = new(
         "getBackup",
         "Download a backup",
-        "A consistent copy of the committed state as a SQLite file, without the node's identity. Writes continue meanwhile. "
-        + "'recover --from FILE' creates a cluster from it. `Reads:Backups` limits concurrent downloads.")
+        "A SQLite file with every write that a majority had acknowledged before the request, and without the node's identity. "
+        + "Writes continue meanwhile. 'recover --from FILE' creates a cluster from it. `Reads:Backups` limits concurrent downloads.")
     {
+        Parameters =
+        [
+            new(BackupHandler.OwnState, "query", "true: this node's state, even if it lacks writes.", "false", ["true", "false"]),
+        ],
         Responses =
         [
             new(
@@ -132,7 +136,11 @@ public static class ClusterDocs
                 Text = (BackupHandler.MediaType, null),
             },
         ],
-        Problems = [ResourceLimit.Example(Resource.Backups), Problems.NoData(), Problems.DamagedState(), Problems.StorageFull()],
+        Problems =
+        [
+            ResourceLimit.Example(Resource.Backups), Problems.NoData(), BackupHandler.Unconfirmed, Problems.DamagedState(),
+            Problems.StorageFull(),
+        ],
     };
 
     public static readonly RouteDocs Compact = new(

@@ -176,6 +176,11 @@ internal sealed partial class BackupSchedule(
     private async Task TryBackup(IBackupStore store, BackupNodeState state, BackupKey key, CancellationToken stop)
     {
         var begun = Now;
+        if (await node.ConfirmCommitIndex(stop) is null)
+        {
+            return; // the state may lack acknowledged writes, so the backup stays due
+        }
+
         var earlier = location.Backups.Find(state.Id)?.Backups ?? [];
         var isFirstOfPeriod = earlier.All(backup => backup.Name.Period(options.Every) != PeriodNow);
         try
