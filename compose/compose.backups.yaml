@@ -9,8 +9,6 @@ services:
   n1: &backups
     environment:
       Backups__To: /backups
-      # Nodes that have lost their volumes wait for a restore, instead of starting an empty cluster beside the backups.
-      Backups__GuardBootstrap: UnlessEmpty
     volumes: ["${RESTREPLICAS_BACKUPS:-/var/backups/restreplicas}:/backups"]
   n2: *backups
   n3: *backups

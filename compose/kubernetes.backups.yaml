@@ -12,5 +12,3 @@ data:
   Backups__S3AccessKey: YOUR-ACCESS-KEY
   Backups__S3SecretFile: /run/restreplicas/s3-secret
   Backups__KeyFile: /run/restreplicas/backup.key
-  # Pods that have lost their volumes wait for a restore, instead of starting an empty cluster beside the backups.
-  Backups__GuardBootstrap: UnlessEmpty

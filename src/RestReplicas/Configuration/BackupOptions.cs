@@ -28,7 +28,7 @@ public sealed record BackupOptions
     public string? KeyFile { get; init; }
 
     [EnumDataType(typeof(BootstrapGuardMode))]
-    public BootstrapGuardMode GuardBootstrap { get; init; }
+    public BootstrapGuardMode GuardBootstrap { get; init; } = BootstrapGuardMode.UnlessEmpty;
 
     public string? S3Endpoint { get; init; }
 
@@ -41,7 +41,7 @@ public sealed record BackupOptions
 
     public string? S3SecretFile { get; init; }
 
-    internal bool IsGuarded => GuardBootstrap != BootstrapGuardMode.False;
+    internal bool IsGuarded => To is not null && GuardBootstrap != BootstrapGuardMode.False;
 
     /// <summary>
     /// The delay between the attempts of two nodes to make a due backup, and before a node's next attempt after a failure.
@@ -58,6 +58,6 @@ public enum BootstrapGuardMode
     /// <summary>If the backup location has data or cannot be read, or if it is empty although the nodes are not new.</summary>
     True,
 
-    /// <summary>If the backup location has data or cannot be read. This is for platforms, on which every empty volume looks new.</summary>
+    /// <summary>If the backup location has data or cannot be read.</summary>
     UnlessEmpty,
 }

@@ -41,7 +41,10 @@ public sealed class DashboardFindingTests : BrowserTest
     public async Task A_cluster_that_began_empty_has_that_as_its_headline()
     {
         var backups = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
-        ClusterShape shape = new() { Settings = { ["Backups__To"] = backups, ["Backups__LogEvery"] = "00:00:01" } };
+        var shape = new ClusterShape
+        {
+            Settings = { ["Backups__To"] = backups, ["Backups__LogEvery"] = "00:00:01", ["Backups__GuardBootstrap"] = "false" },
+        };
         var lost = await StartCluster(shape);
         await lost.Put("/v1/books/edda", "{}");
         var written = DateTime.UtcNow;

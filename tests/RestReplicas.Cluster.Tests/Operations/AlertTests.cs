@@ -51,6 +51,7 @@ public sealed class AlertTests : ClusterTest
         var settings = new Dictionary<string, string>
         {
             ["Backups__To"] = backups,
+            ["Backups__GuardBootstrap"] = "false",
             ["Backups__Every"] = "00:00:10",
             ["Backups__LogEvery"] = "00:00:01",
         };

@@ -23,6 +23,7 @@ public sealed class OutboundProxyTests : ClusterTest
         node.Settings["no_proxy"] = "elsewhere.test";
         node.Settings["Traces__To"] = $"{scheme}://collector.test:4318";
         node.Settings["Backups__To"] = "s3://bucket/shop";
+        node.Settings["Backups__GuardBootstrap"] = "false";
         node.Settings["Backups__S3Endpoint"] = $"{scheme}://s3.test:9000";
         node.Settings["Backups__S3AccessKey"] = "key";
         node.Settings["Backups__S3SecretFile"] = secret;

@@ -21,6 +21,7 @@ public sealed class PrometheusTests : ClusterTest
         }
 
         cluster.Nodes[0].Settings["Backups__To"] = "/there/is/no/such/directory";
+        cluster.Nodes[0].Settings["Backups__GuardBootstrap"] = "false";
         await cluster.Start();
         var port = Ports.Free(1)[0];
         var compose = Path.Combine(Programs.Repository, "compose");

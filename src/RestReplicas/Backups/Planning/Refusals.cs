@@ -85,6 +85,11 @@ internal static class Refusals
             + Table(clusters));
     }
 
+    public static RestoreRefusal BeganEmpty(ArchivedCluster empty, IReadOnlyList<ArchivedCluster> lost) => new(
+        $"The cluster {empty.Id} began empty, and lacks the data of the cluster {lost[0].Id}. Choose one with --line ID; 'open' shows "
+        + "what it has."
+        + Table([.. lost, empty]));
+
     public static RestoreRefusal FutureTime(RestoreRequest request, IReadOnlyList<ArchivedCluster> clusters) => new(
         $"--at {request.Target} is in the future: it is {Times.Text(request.Now)} now, and the last write is of "
         + $"{Times.Text(clusters.Max(cluster => cluster.LastWrite))}. A time without an offset is UTC: add your offset, as in "

@@ -15,6 +15,7 @@ namespace RestReplicas.Backups.Planning;
 ///           the cluster has two histories                            incomplete, unless the log of one reaches the time of --at
 ///           B was restored from A, and A has written nothing since   B; with --at before B's first write, A
 ///           A and B both have written since then                     refused, until --line names one
+///           B began empty beside A, and that loss is not accepted    refused, until --line names one
 /// file      backup 10, while the location has writes to 25           backup 10: complete, and the later writes are mentioned
 /// disk      its log has all that the location has                    complete
 ///           its log ends at 22, and the location's at 25             incomplete
@@ -43,6 +44,11 @@ internal static class RestorePlanner
         if (decision is not RestorePlan plan)
         {
             return decision;
+        }
+
+        if (source is LocationSource chosenFrom && RefuseEmptyStart(chosenFrom, plan, request) is { } unaccepted)
+        {
+            return unaccepted;
         }
 
         if (ContentOf(source, plan)?.Damage is { } damage && !request.AcceptsDamage)
@@ -97,6 +103,19 @@ internal static class RestorePlanner
         }
 
         return forced is RestoreRefusal ? refusal : Refusals.WithForceAdvice(refusal);
+    }
+
+    /// <summary>The newest cluster is not the obvious choice if it began empty, and nobody has accepted the loss.</summary>
+    private static RestoreRefusal? RefuseEmptyStart(LocationSource location, RestorePlan plan, RestoreRequest request)
+    {
+        if (request.ClusterId is not null || request.Backup is not null)
+        {
+            return null;
+        }
+
+        var catalog = new Catalog(location.Listing, request.Now);
+        var lost = new EmptyStart(catalog, plan.Cluster).WorthRestoring.ToList();
+        return lost is [] ? null : Refusals.BeganEmpty(catalog.Find(plan.Cluster)!, lost);
     }
 
     private static RestoreDecision PlanDisk(DiskSource disk, RestoreRequest request)

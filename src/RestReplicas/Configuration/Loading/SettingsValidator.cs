@@ -206,7 +206,8 @@ public static class SettingsValidator
         var isS3 = backups.To?.StartsWith(BackupOptions.S3Scheme, StringComparison.Ordinal) == true;
         return
         [
-            (backups is { IsGuarded: true, To: null }, "Backups:To is required, because Backups:GuardBootstrap is set."),
+            (backups is { GuardBootstrap: BootstrapGuardMode.True, To: null },
+                "Backups:To is required, because Backups:GuardBootstrap is true."),
             (isS3 && backups.To!.Length == BackupOptions.S3Scheme.Length, "Backups:To must name a bucket: s3://bucket/prefix."),
             (isS3 && backups.To!.Split('/')[2].AsSpan().ContainsAny(':', '@'),
                 "Backups:To takes no credentials and no port. Set Backups:S3AccessKey, Backups:S3SecretFile and Backups:S3Endpoint."),

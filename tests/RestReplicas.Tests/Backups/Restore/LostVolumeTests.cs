@@ -1,25 +1,23 @@
 namespace RestReplicas.Tests.Backups.Restore;
 
-/// <summary>A node that loses its data directory, with the guard of the files in compose/ and without it.</summary>
+/// <summary>A node that loses its data directory, with the default guard and without it.</summary>
 [Tier(Tier.Full)]
 public sealed class LostVolumeTests : BackupTest
 {
     private const string BeganEmpty = "This cluster began empty";
 
+    private static readonly (string, string) Unguarded = ("Backups:GuardBootstrap", "false");
+
     private string Data => Path.Combine(Folder, "n1");
 
     private string Location => Path.Combine(Folder, "backups");
 
-    [Theory]
-    [InlineData("compose.backups.yaml")]
-    [InlineData("kubernetes.backups.yaml")]
-    public async Task The_guard_lets_a_new_cluster_start_and_holds_one_that_has_lost_its_volumes(string file)
+    [Fact]
+    public async Task The_guard_lets_a_new_cluster_start_and_holds_one_that_has_lost_its_volumes()
     {
-        var shipped = await File.ReadAllTextAsync(Path.Combine(Programs.Repository, "compose", file), Cancelled);
-        var mode = Regex.Match(shipped, @"Backups__GuardBootstrap: (\w+)").Groups[1].Value;
-        await WriteAndLoseVolume(mode);
+        await WriteAndLoseVolume();
 
-        await using var node = await Start(mode);
+        await using var node = await Start();
         await WaitForWarning(node, "has backups of 'restreplicas'");
         (await node.Get("/v1/books/edda?timeout=100")).Is(503);
 
@@ -31,9 +29,9 @@ public sealed class LostVolumeTests : BackupTest
     }
 
     [Fact]
-    public async Task The_guard_for_containers_holds_a_cluster_whose_location_cannot_be_read()
+    public async Task The_guard_holds_a_cluster_whose_location_cannot_be_read()
     {
-        await using var node = await Start("UnlessEmpty");
+        await using var node = await Start();
 
         await WaitForWarning(node, "cannot be read");
 
@@ -44,9 +42,9 @@ public sealed class LostVolumeTests : BackupTest
     [Fact]
     public async Task Without_the_guard_the_warning_ends_by_the_step_that_it_names()
     {
-        await WriteAndLoseVolume("false");
+        await WriteAndLoseVolume(Unguarded);
 
-        await using var node = await Start("false");
+        await using var node = await Start(Unguarded);
         await WaitForWarning(node, BeganEmpty);
 
         var permit = Path.Combine(Data, "accept-loss");
@@ -64,7 +62,7 @@ public sealed class LostVolumeTests : BackupTest
         var written = DateTime.UtcNow;
         await shop.Stop();
         await Eventually.Holds(() => DateTime.UtcNow > written.AddSeconds(1)); // the names of backups have whole seconds
-        await WriteAndLoseVolume("false");
+        await WriteAndLoseVolume(Unguarded);
 
         await using var node = await WebNode.StartAlone(folder, ("Backups:To", Location));
 
@@ -77,10 +75,10 @@ public sealed class LostVolumeTests : BackupTest
 
     private bool HasNoPermit() => !File.Exists(Path.Combine(Data, "start-empty")) && !File.Exists(Path.Combine(Data, "accept-loss"));
 
-    private Task<WebNode> Start(string guard) => WebNode.Start(
-        "n1", Folder, WebNode.Voters(1), ("Backups:To", Location), ("Backups:LogEvery", "00:00:01"), ("Backups:GuardBootstrap", guard));
+    private Task<WebNode> Start(params (string, string)[] guard) =>
+        WebNode.Start("n1", Folder, WebNode.Voters(1), [("Backups:To", Location), ("Backups:LogEvery", "00:00:01"), .. guard]);
 
-    private async Task WriteAndLoseVolume(string guard)
+    private async Task WriteAndLoseVolume(params (string, string)[] guard)
     {
         Directory.CreateDirectory(Location);
         var node = await Start(guard);

@@ -18,7 +18,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         var ids = new List<string>();
         foreach (var name in (string[])["old", "new"])
         {
-            await using var node = await WebNode.StartAlone(NewFolder(name), settings);
+            await using var node = await WebNode.StartAlone(NewFolder(name), [.. settings, ("Backups:GuardBootstrap", "false")]);
             await Write(node, $"{name}1", $"{name}2");
             ids.Add(IdOf(node));
             await (name == "new" ? Warns(node, ids[0], "began empty") : Task.CompletedTask);

@@ -38,7 +38,8 @@ public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
     public async Task A_node_warns_while_its_location_lacks_a_revocation()
     {
         var location = Path.Combine(Folder, "unmounted");
-        await using var node = await WebNode.StartAlone(NewFolder("first"), [.. Settings(), ("Backups:To", location), .. BothKeys]);
+        await using var node = await WebNode.StartAlone(
+            NewFolder("first"), [.. Settings(), ("Backups:To", location), ("Backups:GuardBootstrap", "false"), .. BothKeys]);
 
         (await node.Revoke()).Is(200);
 

@@ -111,6 +111,7 @@ public sealed class BackupScheduleTests : BackupTest
             3,
             WebNode.KeepsLeading,
             ("Backups:To", Path.Combine(Folder, "later")),
+            ("Backups:GuardBootstrap", "false"),
             ("Backups:Every", "00:00:04"),
             ("Backups:LogEvery", "00:00:00.2"));
         var leader = await cluster.Leader();
@@ -136,7 +137,8 @@ public sealed class BackupScheduleTests : BackupTest
         var secret = Write("secret", "secret");
         using var silent = new S3Responses(_ => null) { Stops = true };
         await using var node = await WebNode.StartAlone(
-            Folder, ("Backups:To", "s3://backups"), ("Backups:S3Endpoint", silent.Url), ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", secret), ("Backups:Every", "00:00:01"));
+            Folder, ("Backups:GuardBootstrap", "false"),
+            ("Backups:To", "s3://backups"), ("Backups:S3Endpoint", silent.Url), ("Backups:S3AccessKey", "nodes"), ("Backups:S3SecretFile", secret), ("Backups:Every", "00:00:01"));
         await Warns(node, "s3://backups", "00:00:01");
     }
 

@@ -26,7 +26,8 @@ public sealed class EmptyStartCaseTests
         }
 
         Assert.Empty(files.Except(_site.Location.Files.Keys));
-        var restore = await _site.Recover();
+        Assert.Equal(1, (await _site.Recover()).ExitCode);
+        var restore = await _site.Recover(line: empty);
         Assert.Equal((0, empty), (restore.ExitCode, restore.Cluster));
         Assert.Matches($"began empty.*--line {lost.Id}$", Assert.Single(restore.Notes));
         Assert.Equal(lost.Count, (await _site.Recover(line: lost)).History.Count);

@@ -11,7 +11,7 @@ public sealed class RestoreCaseTests
     private SimLocation Location => _site.Location;
 
     [Fact]
-    public async Task A_restore_defaults_to_a_recreated_cluster_once_the_old_cluster_has_been_inactive_for_two_backup_intervals()
+    public async Task A_restore_defaults_to_a_recreated_cluster_once_the_old_cluster_is_inactive_and_its_loss_is_accepted()
     {
         var old = await Written(_site.Create(), 20);
         old.Kill();
@@ -22,8 +22,12 @@ public sealed class RestoreCaseTests
         await Refuses($"{old.Id}", $"{created.Id}", "--line ID");
 
         await _site.PassDays(1);
-        await Gives(created, 60);
+        await Refuses($"{created.Id} began empty", $"{old.Id}", "--line ID");
         Assert.Contains($"--line {old.Id}", Assert.Single(created.Nodes[0].Warnings).Value, StringComparison.Ordinal);
+
+        created.Nodes[0].AcceptsLoss = true;
+        await _site.PassDays(1);
+        await Gives(created, 60);
     }
 
     [Fact]
@@ -129,6 +133,7 @@ public sealed class RestoreCaseTests
         var moved = await Written(_site.Create(), 30);
         await Refuses($"{old.Id}", $"{moved.Id}");
 
+        moved.Nodes[0].AcceptsLoss = true;
         await _site.PassDays(2);
         await Gives(moved, 30);
     }
