@@ -48,8 +48,8 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
             throw new UserErrorException($"The revocation is not confirmed: {obstacle}");
         }
 
-        PrintCommitted(outcome);
         Console.WriteLine("No file was changed. To remove the entry, run this again in the cluster's folder, or with --file.");
+        ReportCommitted(outcome);
     }
 
     /// <summary>
@@ -69,8 +69,7 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
         var outcome = await Send(new KeysInFile(removed ?? [], hashes, present));
         if (outcome.Obstacle is { } obstacle)
         {
-            ReportObstacle(editor, obstacle, isRemoved: removed is not null);
-            return;
+            throw new UserErrorException(ExplainObstacle(editor, obstacle, isRemoved: removed is not null));
         }
 
         if (editor.Revoked.Add(revocation.Name, outcome.Hashes))
@@ -83,37 +82,44 @@ internal sealed class RevokeCommand(ParseResult parsed, KeyRevocation revocation
             return;
         }
 
-        PrintCommitted(outcome);
+        ReportCommitted(outcome);
     }
 
-    private void ReportObstacle(KeysEditor editor, string obstacle, bool isRemoved)
+    private string ExplainObstacle(KeysEditor editor, string obstacle, bool isRemoved)
     {
         if (!isRemoved)
         {
-            throw new UserErrorException($"{revocation.DescribeMissing(editor)}\nThe cluster has confirmed no revocation: {obstacle}");
+            return $"{revocation.DescribeMissing(editor)}\nThe cluster has confirmed no revocation: {obstacle}";
         }
 
-        Console.WriteLine($"""
+        return $"""
             The {revocation.Subject} is removed here, but the revocation is NOT in force yet. All nodes may still accept the key.
-            {Printable.Lines(obstacle)}
+            {obstacle}
             Run this command again when that is solved, before the name gets another key. Until then, use the files:
             {editor.DeliveryAdvice}
-            """);
+            """;
     }
 
-    private void PrintCommitted(RevocationOutcome outcome)
+    /// <exception cref="UserErrorException">A node may still accept a key of the name.</exception>
+    private void ReportCommitted(RevocationOutcome outcome)
     {
         var revoked = $"The {revocation.Subject} of '{revocation.Name}' is revoked";
-        Console.WriteLine(outcome.Unconfirmed is []
+        var message = outcome.Unconfirmed is []
             ? $"{revoked} on all nodes."
-            : $"{revoked}, but these nodes may still accept it: {Printable.Of(string.Join(", ", outcome.Unconfirmed))}. "
-                + "Each refuses the key when it has caught up with the leader. Stop a node that clients reach, but the leader does not.");
+            : $"{revoked}, but these nodes may still accept it: {string.Join(", ", outcome.Unconfirmed)}. "
+                + "Each refuses the key when it has caught up with the leader. Stop a node that clients reach, but the leader does not.";
         if (outcome.WithOtherKeys is [_, ..] nodes)
         {
-            Console.WriteLine(
-                $"But another {revocation.Subject} of '{revocation.Name}', from other files, stays valid on: "
-                + $"{Printable.Of(string.Join(", ", nodes))}. If you mean that key too, run this command with the newest files.");
+            message += $"\nBut another {revocation.Subject} of '{revocation.Name}', from other files, stays valid on: "
+                + $"{string.Join(", ", nodes)}. If you mean that key too, run this command with the newest files.";
         }
+
+        if (outcome is not { Unconfirmed: [], WithOtherKeys: [] })
+        {
+            throw new UserErrorException(message);
+        }
+
+        Console.WriteLine(message);
     }
 
     /// <summary>Returns the hash of the command's own key; null if there is none, or if the folder guards that key itself.</summary>

@@ -120,10 +120,10 @@ public sealed class ClusterInitTests : ClusterFolderTest
         await Run("key create shop --scopes read");
         Assert.Contains("stays valid", await Run("key create shop"));
         Assert.Matches(@"shop +read +\* +valid", await Run("key list --file n2/keys.json"));
-        await Run("key revoke shop --previous");
+        await Run("key revoke shop --previous", code: 1);
         Assert.DoesNotContain("PreviousHash", Read("n2/keys.json"));
 
-        Assert.Contains("restreplicas cluster deploy", await Run("key revoke shop"));
+        Assert.Contains("restreplicas cluster deploy", await Run("key revoke shop", code: 1));
         Assert.Contains("There is no key 'shop'", await Run("key revoke shop", code: 1));
         Assert.Contains("need the key in admin.key", await Run("key revoke admin", code: 1));
         Assert.Equal(["admin", "monitor"], JsonNode.Parse(Read("n1/keys.json"))!.AsObject().Select(key => key.Key));

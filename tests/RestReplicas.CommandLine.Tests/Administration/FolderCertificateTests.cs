@@ -13,7 +13,7 @@ public sealed class FolderCertificateTests : ClusterFolderTest
 
         await CreateKey("shop");
         File.WriteAllText(PathOf("authority.key"), "in the safe");
-        await Run("key revoke shop");
+        await Run("key revoke shop", code: 1);
 
         Assert.Equal(before, Read("n1/tls.pem"));
         Assert.Contains("belongs to none of the certificates", await Run("cluster renew", code: 1));

@@ -61,7 +61,7 @@ public sealed class FolderComparisonTests : ClusterFolderTest
         string[] commands = [$"cluster add n2={Address()}", "key create shop --scopes read", "key revoke shop", "cluster renew"];
         foreach (var (index, command) in commands.Index())
         {
-            await Run(command);
+            await Run(command, code: command == "key revoke shop" ? 1 : 0); // no cluster confirms it
             Assert.All(["revision", "n1/revision", "n2/revision"], file => Assert.Equal($"{index + 2}", Read(file)));
         }
 

@@ -43,14 +43,14 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         var present = await CreateKey("shop");
         var machine = await Deliver("n1");
         var delivered = await CopyFolder("delivered");
-        Assert.Contains("NOT in force yet", await Run("key revoke shop --previous"));
+        Assert.Contains("NOT in force yet", await Run("key revoke shop --previous", code: 1));
 
         Serve(machine);
         await WaitUntilWell(delivered);
         Assert.Contains("or run 'key revoke shop --previous'", await Run("cluster status", code: 1));
         Assert.Contains("revoked on all nodes", await Run("key revoke shop --previous"));
         Assert.True(await Refuses("n1", previous));
-        Assert.Contains("stays valid", await RunIn(older, "key revoke shop"));
+        Assert.Contains("stays valid", await RunIn(older, "key revoke shop", code: 1));
         Assert.False(await Refuses("n1", present));
         await WaitUntilWell();
         Assert.Contains("revoked on all nodes already", await Run("key revoke shop --previous"));
@@ -63,7 +63,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
 
         await Run($"cluster add n2={Address()}");
         Assert.Equal(Read("keys.json.revoked"), Read("n2/keys.json.revoked"));
-        Assert.Contains("may still accept it: n2.", await Run("key revoke shop"));
+        Assert.Contains("may still accept it: n2.", await Run("key revoke shop", code: 1));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
         await WaitUntilWell();
         await CreateKey("shop");
 
-        Assert.Contains("do not have the new key", await Run("key revoke shop --previous"));
+        Assert.Contains("do not have the new key", await Run("key revoke shop --previous", code: 1));
         Assert.False(await Refuses("n1", previous));
         await Deliver("n1");
         await Eventually.Holds(() => Refuses("n1", previous));
@@ -93,7 +93,7 @@ public sealed class KeyRevokeTests : ClusterFolderTest
             """{"cluster":"c","name":"shop","node":"n1","leader":"n1","level":6,"nodes":[{"name":"n1"}]}"""u8.ToArray()).AsTask());
 
         Assert.Contains("is at level 6", await Run($"key revoke admin --nodes {earlier.Url}", code: 1));
-        Assert.Contains("NOT in force yet", await Run($"key revoke admin --nodes {earlier.Url} --file keys.json"));
+        Assert.Contains("NOT in force yet", await Run($"key revoke admin --nodes {earlier.Url} --file keys.json", code: 1));
         Assert.Contains("Copy keys.json and keys.json.revoked", await Run("key revoke monitor --file keys.json"));
 
         Assert.Contains("Revoked: admin, monitor", await Run("key list"));
