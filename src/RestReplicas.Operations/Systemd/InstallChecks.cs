@@ -61,6 +61,17 @@ internal static class InstallChecks
         }
     }
 
+    /// <summary>An outdated folder can have a higher revision, but still lacks the keys that others have added.</summary>
+    public static void CheckLostKeys(KeyChanges keys, bool replaces)
+    {
+        if (!replaces && keys.FindLost().ToList() is [_, ..] lost)
+        {
+            throw Refusal(
+                $"These API keys are not revoked, but the folder lacks them: {string.Join(", ", lost)}. Get the newest copy of the "
+                + "cluster's folder, and repeat your changes there. To remove the keys from this node, add --replace.");
+        }
+    }
+
     /// <summary>Checks the files that the settings name. The service's user must exist.</summary>
     public static void CheckFiles(FolderDelivery delivery, bool isForced)
     {

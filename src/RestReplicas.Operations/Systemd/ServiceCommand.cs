@@ -32,7 +32,7 @@ internal static class ServiceCommand
 
     private static readonly Option<bool> Replace = new("--replace")
     {
-        Description = "Install the folder even if the installed one is newer, or has the same revision and other content",
+        Description = "Install the folder even if the installed one is newer, has more API keys, or the same revision and other content",
     };
 
     public static Command Create()

@@ -79,6 +79,7 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
         }
 
         InstallChecks.CheckRevision(_delivery, replaces);
+        InstallChecks.CheckLostKeys(keys, replaces);
         InstallChecks.CheckFiles(_delivery, isForced);
         InstallChecks.CheckMonitorKey(source, keys);
 

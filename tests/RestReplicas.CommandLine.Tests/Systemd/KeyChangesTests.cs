@@ -1,3 +1,4 @@
+using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Systemd;
 
 namespace RestReplicas.CommandLine.Tests.Systemd;
@@ -21,6 +22,20 @@ public sealed class KeyChangesTests : DeliveryTest
             "API keys whose scopes or collections the folder changes: wider.",
         ];
         Assert.Equal(expected, Changes.Describe());
+    }
+
+    [Fact]
+    public void An_installation_removes_a_key_only_if_it_is_revoked_or_the_folder_replaces_all()
+    {
+        WriteKeys(Installed(), new { stays = Key('a'), billing = Key('b') });
+        WriteKeys(Source(), new { stays = Key('a') });
+
+        var refusal = Assert.Throws<UserErrorException>(() => InstallChecks.CheckLostKeys(Changes, replaces: false));
+        Assert.True(refusal.Message.ContainsAll("lacks them: billing.", "--replace"), refusal.Message);
+        InstallChecks.CheckLostKeys(Changes, replaces: true);
+
+        File.WriteAllText(Source("keys.json.revoked"), Hash('b'));
+        InstallChecks.CheckLostKeys(Changes, replaces: false);
     }
 
     [Theory]
