@@ -16,6 +16,29 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
     private static readonly Regex NoticeName = new Regex("licen[cs]e|notice|copying", RegexOptions.IgnoreCase);
     private static readonly string Separator = new string('=', 80);
 
+    /// <summary>What a package's own files do not name, although its assemblies contain it.</summary>
+    private static readonly Dictionary<string, string[]> Embedded = new Dictionary<string, string[]>
+    {
+        ["Swashbuckle.AspNetCore.SwaggerUI"] = new[]
+        {
+            "Swagger UI, copyright SmartBear Software, under Apache-2.0: https://github.com/swagger-api/swagger-ui",
+        },
+        ["KeraLua"] = new[]
+        {
+            "Lua, copyright (C) 1994-2026 Lua.org, PUC-Rio, under the MIT licence, whose terms are those of this package's LICENSE",
+        },
+        ["NodaTime"] = new[]
+        {
+            "ports of Joda Time 1.6.0 by Joda.org (http://www.joda.org/), copyright 2001-2009 Stephen Colebourne, under Apache-2.0",
+            "what its notice file names: https://github.com/nodatime/nodatime/blob/main/NOTICE.txt",
+        },
+        ["AWSSDK.Core"] = new[]
+        {
+            "software developed by vbAccelerator (http://vbaccelerator.com/), copyright (c) 2002 vbAccelerator.com, under its licence 1.0",
+            "what its notice file names, with the terms: https://github.com/aws/aws-sdk-net/blob/main/Notice.txt",
+        },
+    };
+
     private readonly StringBuilder _output = new StringBuilder();
 
     /// <summary>The contents of the packages' files. Many packages have the same, which is written once.</summary>
@@ -60,9 +83,9 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
         }
 
         _output.Append($"\n{id} {version}\n");
-        if (id == "Swashbuckle.AspNetCore.SwaggerUI") // its own files do not name what its assembly embeds
+        if (Embedded.TryGetValue(id, out var parts))
         {
-            AddLine("Includes", "Swagger UI, copyright SmartBear Software, under Apache-2.0: https://github.com/swagger-api/swagger-ui");
+            Array.ForEach(parts, part => AddLine("Includes", part));
         }
 
         var files = Directory.GetFiles(folder).Where(file => NoticeName.IsMatch(Path.GetFileName(file))).ToList();

@@ -21,7 +21,7 @@ content=$(python3 -m zipfile --list "$package")
 
 step "It has the notices of the libraries in it"
 python3 -m zipfile --extract "$package" /tmp/package
-for notice in '^AWSSDK.S3 ' '^Microsoft.Garnet ' 'Licence: MPL-1.1' 'Redistributions in binary form'; do
+for notice in '^AWSSDK.S3 ' '^Microsoft.Garnet ' 'Licence: MPL-1.1' 'Redistributions in binary form' Lua.org Joda.org vbAccelerator; do
     grep -q "$notice" /tmp/package/tools/*/any/THIRD-PARTY-NOTICES.txt
 done
 
