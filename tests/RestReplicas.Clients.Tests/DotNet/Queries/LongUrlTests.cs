@@ -87,12 +87,13 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     }
 
     [Fact]
-    public async Task A_long_list_for_a_field_inside_an_array_is_refused_because_JSON_would_select_more()
+    public async Task A_long_list_for_a_field_inside_an_array_selects_what_a_short_one_does()
     {
-        var all = await Given<JsonElement>("""{"lines":[{"sku":["a"]}]}""");
+        var all = await Given<JsonElement>("""{"lines":[{"sku":["a"]}]}""", """{"lines":[{"sku":["b"]}]}""");
         string[] skus = ["a", .. Others(2000)];
 
-        Assert.Equal("invalid-request", await ProblemOf(Delete(all.Where($"lines[].sku[in]={skus}"))));
+        Assert.Equal(1, await Delete(all.Where("lines[].sku[in]=b,c")));
+        Assert.Equal(1, await Delete(all.Where($"lines[].sku[in]={skus}")));
     }
 
     [Fact]
