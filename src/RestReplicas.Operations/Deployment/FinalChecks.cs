@@ -1,12 +1,16 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Administration;
+using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.Operations.Deployment;
 
-/// <summary>Ends a deployment with the cluster's checks. They change no exit code, because a key must get through any fault.</summary>
-internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, CancellationToken stop)
+/// <summary>
+/// Ends a deployment with the cluster's checks. A key must get through any fault, so only the backups that this deployment has set up can
+/// make it fail.
+/// </summary>
+internal sealed class FinalChecks(DeploymentPlan plan, Machines machines, DeploymentSetup setup, CancellationToken stop)
 {
     /// <summary>The time in which a node that has just started knows whether it reaches Redis and the other nodes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -18,6 +22,19 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
     private readonly List<string> _lost = [];
     private ClusterViews? _views;
 
+    /// <summary>Returns why a node cannot write backups with the settings that are new; null if none is new, or all nodes can.</summary>
+    internal static string? FindRefusedBackups(IEnumerable<NodeDifference> nodes, IEnumerable<CheckResult> checks)
+    {
+        var refusal = checks.FirstOrDefault(check => check.Topic == Topics.Backup.Name || check.Topic == Topics.Log.Name);
+        return nodes.Any(ChangesBackups) ? refusal?.Detail : null;
+
+        static bool ChangesBackups(NodeDifference node) =>
+            node.ChangedFiles.Contains(FileNames.S3Secret)
+            || node.ChangedSettings.Any(setting => setting.StartsWith("Backups:", StringComparison.OrdinalIgnoreCase))
+            || !node.IsInstalled;
+    }
+
+    /// <exception cref="UserErrorException">The new backup location refuses backups.</exception>
     public async Task Run()
     {
         await Waiting.Until(FindUnfinished, Limit, stop);
@@ -31,7 +48,13 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
         var missing = machines.Missing.Keys.Select(name => FolderCheck.Folder.Warning("The machine was not reached.", name));
         var ofBalancer = await BalancerCheck.Run(setup.Folder.Description, stop);
         var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing.Concat(ofBalancer));
-        CheckReport.Print([.. _views.RunChecks(), .. ofFolder], _views.Best.Tolerates, setup.Output);
+        var checks = _views.RunChecks();
+        CheckReport.Print([.. checks, .. ofFolder], _views.Best.Tolerates, setup.Output);
+        if (FindRefusedBackups(plan.Nodes.Select(node => node.Difference), checks) is { } refusal)
+        {
+            throw new UserErrorException(
+                $"The machines have the folder, but backups fail with it. {refusal}\nCorrect that, and deploy again.");
+        }
     }
 
     private async Task<string?> FindUnfinished()
