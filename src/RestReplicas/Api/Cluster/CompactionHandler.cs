@@ -28,6 +28,9 @@ public sealed class CompactionHandler(
     private const double MaxLagMs = 2000;
 
     private static readonly TimeSpan RestartLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RemovalLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RemovalPoll = TimeSpan.FromMilliseconds(100);
 
     private long WalBytes => LengthOf($"{directory.Database}-wal");
 
@@ -51,6 +54,11 @@ public sealed class CompactionHandler(
 
         try
         {
+            if (!await WaitForErasures(context.RequestAborted))
+            {
+                return Problems.Refused($"{name} is still removing erased versions. Try again in a minute.");
+            }
+
             var bytes = await LowPriorityThread.Run("compaction", () => EstimateCopy(run));
             var refusal = ClaimSpace(name, run, bytes) ?? await Leave(name, bytes, mayPause, context.RequestAborted);
             return refusal ?? await Compact(name, run, bytes);
@@ -95,6 +103,30 @@ public sealed class CompactionHandler(
 
         var own = node.Status.Name.Value;
         return name == own ? null : Problems.Refused($"This node is {own}. Send the request to the publicUrl of {name} in GET /cluster.");
+    }
+
+    /// <summary>Waits until this node has applied the latest erasures, if a leader says which, and has removed their versions.</summary>
+    private async Task<bool> WaitForErasures(CancellationToken cancellation)
+    {
+        await node.ConfirmRead(ConfirmLimit, cancellation);
+        var deadline = Deadline.After(RemovalLimit);
+        while (HasErasedVersions())
+        {
+            if (deadline.IsOver)
+            {
+                return false;
+            }
+
+            await Task.Delay(RemovalPoll, cancellation);
+        }
+
+        return true;
+    }
+
+    private bool HasErasedVersions()
+    {
+        using var connection = directory.OpenOn(SqliteConnections.OpenReader);
+        return ErasedEntries.AreInHistory(connection);
     }
 
     private long EstimateCopy(CopyRun run)

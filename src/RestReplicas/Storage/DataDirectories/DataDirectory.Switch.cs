@@ -72,12 +72,18 @@ public sealed partial class DataDirectory
     /// succeeds, and the new generation is marked as damaged. Exceptions are as for <see cref="Install"/>.
     /// </summary>
     /// <param name="expectedBytes">See <see cref="DatabaseCopy.ExpectedBytes"/>.</param>
-    internal void Compact(CopyRun run, long? expectedBytes = null) => Replace(generation =>
+    /// <param name="keepLogAfter">The log may be trimmed up to this index, if it has erased versions.</param>
+    internal void Compact(CopyRun run, long? expectedBytes = null, long keepLogAfter = 0) => Replace(generation =>
     {
         var database = Path.Combine(generation, DatabaseName);
         using (var connection = SqliteConnections.OpenReader(Database))
         {
             new DatabaseCopy(connection, database, run) { ExpectedBytes = expectedBytes }.WriteAll();
+        }
+
+        if (keepLogAfter > 0 && Damage is null)
+        {
+            ErasedEntries.TrimIn(database, keepLogAfter);
         }
 
         Passed?.Invoke("copied");
