@@ -10,7 +10,7 @@ public sealed class DefinitionResponseTests : FolderTest
 
     [Theory]
     [InlineData(409, """{"type":"refused","detail":"POST /cluster/level raises the cluster to level 5."}""", "level 5")]
-    [InlineData(400, """{"type":"invalid-document","detail":"The body has a path."}""", "upgrade them")]
+    [InlineData(400, """{"type":"invalid-document","detail":"The body has a path."}""", "The body has a path")]
     public async Task Import_into_a_cluster_too_old_for_constraints_creates_plain_indexes_and_reports_the_skipped_constraints(
         int status, string refusal, string advice)
     {

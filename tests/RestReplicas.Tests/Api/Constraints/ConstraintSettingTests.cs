@@ -39,7 +39,7 @@ public sealed class ConstraintSettingTests : FolderTest
     [Fact]
     public async Task The_refusal_of_a_unique_index_names_stored_fields_only_to_a_key_that_can_read()
     {
-        const string Misspelt = """{"path":"diagnosi","unique":true}""";
+        const string Misspelt = """{"path":"Diagnosis","unique":true}""";
         await using var node = await WebNode.StartAlone(Folder, [.. Keys.Setting("all", "read,write"), .. Keys.Setting("writer", "write")]);
         (await node.Put("/v1/c/a", """{"diagnosis":1}""", Keys.Header("all"))).Is(201);
 

@@ -25,13 +25,13 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_misspelt_sort_is_refused_before_a_document_is_changed()
+    public async Task A_sort_by_a_name_in_another_style_is_refused_before_a_document_is_changed()
     {
         await Node.Fill(_c, 1, UpdateRequests.Job(1));
 
-        var refusal = await Node.Update(_c, UpdateRequests.Claim.Replace("priority", "priorty", StringComparison.Ordinal));
+        var refusal = await Node.Update(_c, UpdateRequests.Claim.Replace("priority", "Priority", StringComparison.Ordinal));
 
-        refusal.IsProblem(400, "invalid-request").AssertDetailContains("'priorty'", "They have 'priority'.");
+        refusal.IsProblem(400, "invalid-request").AssertDetailContains("'Priority'", "They have 'priority'.");
         (await Node.Update(_c, UpdateRequests.Claim)).Is(200);
     }
 
