@@ -20,9 +20,11 @@ leave_out() {
     if [[ $file == *.cs ]]; then
         [[ $text == *" $2("* ]]
         filters+=(-method- "*.$(basename "$file" .cs).$2")
-    else
-        [[ $text == *"test('$2',"* ]]
+    elif [[ $text == *"test('$2',"* ]]; then
         echo "${text/"test('$2',"/void (0,}" >"$file"
+    else # a row of the file's table
+        [[ $text == *"  '$2',"* && $text == *"test(name,"* ]]
+        echo "${text/"test(name,"/"if (name !== '$2') test(name,"}" >"$file"
     fi
 }
 
