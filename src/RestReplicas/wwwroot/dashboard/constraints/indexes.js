@@ -33,7 +33,7 @@ export async function showIndexes(root, page) {
     fill(list, indexes.length ? tableOf(page, indexes, remove) : noIndexes(page));
   });
 
-  /** @param {() => Promise<HTMLElement | undefined>} work returns what the user has to know */
+  /** @param {() => Promise<HTMLElement | void>} work returns what the user has to know */
   async function change(work) {
     try {
       replace(answer, await work());
