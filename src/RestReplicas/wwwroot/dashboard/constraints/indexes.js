@@ -33,7 +33,7 @@ export async function showIndexes(root, page) {
     fill(list, indexes.length ? tableOf(page, indexes, remove) : noIndexes(page));
   });
 
-  /** @param {() => Promise<HTMLElement | void>} work returns what the user has to know */
+  /** @param {() => Promise<HTMLElement | undefined>} work returns what the user has to know */
   async function change(work) {
     try {
       replace(answer, await work());
@@ -48,6 +48,7 @@ export async function showIndexes(root, page) {
     replace(answer, busy(definition.unique ? 'Checking the documents …' : 'Creating the index …'));
     await createIndex(page, definition);
     form.reset();
+    return undefined;
   }));
   replace(showFrame(root, page).content,
     list, make('section', { class: 'panel rules' }, make('h3', {}, 'New index'), answer, form.element));
