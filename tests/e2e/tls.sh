@@ -21,5 +21,5 @@ step "A node speaks TLS with them"
 page docs/operate/manual-setup.md TLS
 openssl rand -hex 32 >secret
 export Node__Name=n1 Node__DataDirectory=data Cluster__SecretFile=secret Cluster__Voters__n1=https://n1.example.org:9443
-restreplicas serve &
+Access__Anonymous=true restreplicas serve &
 until_true 180 curl -sf --cacert authority.pem https://n1.example.org:8443/health/leader
