@@ -16,7 +16,7 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
     private static readonly Regex NoticeName = new Regex("licen[cs]e|notice|copying", RegexOptions.IgnoreCase);
     private static readonly string Separator = new string('=', 80);
 
-    /// <summary>What a package's own files do not name, although its assemblies contain it.</summary>
+    /// <summary>The code of others in a package's assemblies, which its own files do not name.</summary>
     private static readonly Dictionary<string, string[]> Embedded = new Dictionary<string, string[]>
     {
         ["Swashbuckle.AspNetCore.SwaggerUI"] = new[]

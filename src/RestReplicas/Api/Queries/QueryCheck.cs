@@ -8,7 +8,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Api.Queries;
 
 /// <summary>Refuses a query that has run, if the stored documents show that its result is not what the client means.</summary>
-/// <param name="cost">What the query has read.</param>
+/// <param name="cost">The cost of the query.</param>
 /// <param name="limits">The time and the pause for further searches.</param>
 internal sealed class QueryCheck(QueryRequest list, QueryCost cost, QueryLimits limits, DocumentReader reader)
 {

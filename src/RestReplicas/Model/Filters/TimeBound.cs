@@ -74,7 +74,8 @@ internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
             ? $"Write it as {Rfc3339.Of(meant.From)}, or leave the offset out if the stored times have none."
             : "Write a date as 2026-03-01, and a time as 2026-03-01T18:27:00Z or 2026-03-01T18:27:00+01:00.";
         var subject = path.Names.Count > 0 ? $"The time for '{path}'" : "A time in the filter";
-        throw new RefusedQueryException("where", $"{subject} differs in form from the stored ones, and would be compared as text. {advice}");
+        var detail = $"{subject} differs in form from the stored ones, and would be compared as text. {advice}";
+        throw new RefusedQueryException("where", detail);
     }
 
     private sealed record Probe(TimeBound Bound) : ValueTest.TextSearch(Text: [])
