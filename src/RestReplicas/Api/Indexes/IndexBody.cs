@@ -48,7 +48,9 @@ public sealed record IndexBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, JsonElement>? Filter { get; init; }
 
-    /// <summary>Why a unique index may enforce nothing, or an index may miss the elements of an array. It is text for people, and may change.</summary>
+    /// <summary>
+    /// Why a unique index may enforce nothing, or an index may miss the elements of an array. It is text for people, and may change.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 

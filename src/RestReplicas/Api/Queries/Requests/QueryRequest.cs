@@ -139,7 +139,8 @@ public sealed record QueryRequest(
         return where;
     }
 
-    private static List<GivenFilter> ReadFilters(QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest, FilterRules rules)
+    private static List<GivenFilter> ReadFilters(
+        QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest, FilterRules rules)
     {
         if (rest.Count > MaxFilters)
         {
