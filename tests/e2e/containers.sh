@@ -143,6 +143,10 @@ step "A backup is restored into empty volumes"
 here() { sed 's/^sudo //'; }
 page docs/operate/containers.md 'Back up with Compose' 1
 until_true 300 compgen -G '/var/backups/restreplicas/*.db'
+mkdir -m 755 /tmp/no-backups
+if RESTREPLICAS_BACKUPS=/tmp/no-backups page docs/operate/containers.md 'Restore with Compose' 1; then exit 1; fi
+compose -f compose/compose.backups.yaml up -d
+until_true 120 eval "[[ \$(count made) == $made ]]" # the dry run has failed, so the volumes are still there
 compose -f compose/compose.backups.yaml down --volumes
 compose -f compose/compose.backups.yaml up -d
 waits() { [[ $(curl -s http://127.0.0.1:8080/cluster) == *'starts no empty cluster, because /backups has backups'* ]]; }
