@@ -189,9 +189,7 @@ start_machine() (
         --conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0
 )
 
-# Every machine can mount each volume, as with the disks of a cloud. A volume is used once.
-create_volumes() {
-    local number
+create_storage_class() {
     kubectl create --filename - <<END
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
@@ -199,21 +197,33 @@ metadata: { name: folders, annotations: { storageclass.kubernetes.io/is-default-
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
 END
-    for number in {1..30}; do
-        install -d -m 700 "volumes/$number/lost+found"
+}
+
+# create_volumes NAME COUNT CONDITION: volumes that can be mounted on the machines whose names meet the condition. A volume is used once.
+create_volumes() {
+    local name
+    for name in $(seq --format "$1-%g" "$2"); do
+        install -d -m 700 "$kubernetes/volumes/$name/lost+found"
         cat <<END
 ---
 apiVersion: v1
 kind: PersistentVolume
-metadata: { name: folder-$number }
+metadata: { name: $name }
 spec:
   storageClassName: folders
   accessModes: [ReadWriteOnce]
   capacity: { storage: 10Gi }
-  local: { path: $PWD/volumes/$number }
-  nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: Exists }] }] } }
+  local: { path: $kubernetes/volumes/$name }
+  nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, $3 }] }] } }
 END
     done | kubectl create --filename - >/dev/null
+}
+
+# tie_volumes: each volume that is claimed from now on is tied to one machine, as a local disk is.
+tie_volumes() {
+    local machine
+    kubectl get pv --output 'jsonpath={.items[?(@.status.phase=="Available")].metadata.name}' | xargs kubectl delete pv >/dev/null
+    for machine in "${machines[@]}"; do create_volumes "$machine" 10 "operator: In, values: [$machine]"; done
 }
 
 # load_image NAME FOLDER CONFIGURATION: gives all machines an image with these files. The configuration is JSON, as in OCI.
@@ -272,7 +282,8 @@ start_kubernetes() {
     start_control_plane
     for machine in "${machines[@]}"; do start_machine "$machine"; done
     route_services m1
-    create_volumes
+    create_storage_class
+    create_volumes folder 30 'operator: Exists' # as the disks of a cloud
     popd >/dev/null || exit
 
     load_image localhost/pause:1 "$(base_image /usr/bin/sleep)" '{"User":"65535","Entrypoint":["/usr/bin/sleep","infinity"]}'

@@ -201,6 +201,7 @@ job | kubectl delete --filename -
 step "All volumes are lost: the pods wait, and a restore brings back every acknowledged write"
 touch /tmp/enough && wait $writer
 sleep 15 # the leader archives its log every ten seconds
+tie_volumes
 follow Restore 1
 kubectl apply --kustomize kubernetes
 until_true 120 eval "kubectl logs restreplicas-0 | grep 'starts no empty cluster'"
@@ -208,9 +209,28 @@ follow Restore 1
 follow Restore 2 | tee /tmp/restored
 grep -x 'exit code 0' /tmp/restored
 follow Restore 4
+# shellcheck disable=SC2034 # The page reads it.
+number=0
+follow 'Start the restored pod first' 1
 apply
-until_true 30 has_voters 3
-kubectl exec -i restreplicas-2 -- restreplicas export --collection kept --key-file /dev/stdin <kubernetes/operator.key >/tmp/kept
-echo "$(wc -l </tmp/acknowledged) writes were acknowledged."
-[[ -z $(comm -23 <(sort /tmp/acknowledged) <(grep -oP '"id":"\K[0-9]+' /tmp/kept | sort)) ]]
-until_true 60 is_well
+has_all_writes() {
+    until_true 30 has_voters 3
+    kubectl exec -i restreplicas-2 -- restreplicas export --collection kept --key-file /dev/stdin <kubernetes/operator.key >/tmp/kept
+    echo "$(wc -l </tmp/acknowledged) writes were acknowledged."
+    [[ -z $(comm -23 <(sort /tmp/acknowledged) <(grep -oP '"id":"\K[0-9]+' /tmp/kept | sort)) ]]
+    until_true 60 is_well
+}
+has_all_writes
+
+step "One volume survives, tied to one of three machines: its pod gets that machine, and keeps its claim"
+request "$clients/v1/kept/0" -X PUT -d '{}'
+echo 0 >>/tmp/acknowledged
+to=$(field pod/restreplicas-1 .status.podIP) request "https://restreplicas-1.restreplicas.$domain:8081/v1/kept/0?consistency=linearizable"
+claim=$(field pvc/data-restreplicas-1 .metadata.uid)
+follow 'Restore from a surviving volume' 1
+follow 'Restore from a surviving volume' 2
+[[ $(kubectl get pvc --output name) == */data-restreplicas-1 && $(kubectl get pvc --output name | wc -l) == 1 ]]
+follow 'Start the restored pod first' 1
+apply
+[[ $(field pvc/data-restreplicas-1 .metadata.uid) == "$claim" ]]
+has_all_writes
