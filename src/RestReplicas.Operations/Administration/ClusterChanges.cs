@@ -26,14 +26,25 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             throw new UserErrorException($"This cluster has no node {name}. Add it first: restreplicas cluster add {name}=ADDRESS");
         }
 
-        await GrantVote(name);
+        var obstacle = await GrantVote(name);
+        if (obstacle is not null && api.Folder is null)
+        {
+            throw new UserErrorException($"{name} was not made a voter: {obstacle}");
+        }
+
+        if (obstacle is not null)
+        {
+            Console.WriteLine($"{name} is not a voter yet. The deployment gives it its vote, once the other voters know of it.");
+        }
+
         api.Folder?.Description.Nodes[name].Voter = true;
-        api.Folder?.Description.Nodes[name].AwaitsVote = false;
+        api.Folder?.Description.Nodes[name].AwaitsVote = obstacle is not null;
         SaveVoters();
     }
 
     /// <summary>Makes a node a voter when it has caught up. Changes no folder.</summary>
-    public async Task GrantVote(string name)
+    /// <returns>The reason why a voter must get new settings first; null if the node votes.</returns>
+    public async Task<string?> GrantVote(string name)
     {
         var failure = $"{name} was not made a voter";
         var absent = $"The leader does not reach {name}. Start that node, and check that its peer port is open.";
@@ -43,8 +54,14 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
             throw new UserErrorException($"{failure}: {obstacle}");
         }
 
+        if (Promotion.FindObstacle(await api.Read(stop), name) is { } outdatedSetting)
+        {
+            return outdatedSetting;
+        }
+
         await Repeat(failure, ChangeLimit, state => Change(state, HttpMethod.Put, VoterPath(name)));
         Console.WriteLine($"{name} is a voter.");
+        return null;
     }
 
     public async Task Remove(string name)

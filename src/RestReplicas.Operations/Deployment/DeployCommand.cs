@@ -91,10 +91,10 @@ internal static class DeployCommand
         };
         return await Deploy(setup, stop);
 
-        async Task GrantVote(string name)
+        async Task<string?> GrantVote(string name)
         {
             using var api = new ClusterApi(folder.Urls, ClusterCredentials.Of(parsed, folder), folder);
-            await new ClusterChanges(api, stop).GrantVote(name);
+            return await new ClusterChanges(api, stop).GrantVote(name);
         }
     }
 }

@@ -11,7 +11,8 @@ internal sealed class DeploymentPlan
     {
         var voters = description.Voters.Where(name => reached.ContainsKey(name) || !description.Nodes[name].AwaitsVote).ToList();
         var present = voters.Count(reached.ContainsKey);
-        HasSpareVoter = present - 1 > voters.Count / 2;
+        var growsFromOne = voters.Count(name => !description.Nodes[name].AwaitsVote) == 1; // that one restarts before the others vote
+        HasSpareVoter = !growsFromOne && present - 1 > voters.Count / 2;
         var mayRestartVoters = HasSpareVoter || present == voters.Count;
         Missing = missing;
         Leader = reached.Values.Where(reply => reply.IsReady).Select(reply => reply.Leader).FirstOrDefault(leader => leader is not null);

@@ -11,8 +11,10 @@ internal sealed record DeploymentSetup(ClusterFolder Folder, ProgramFile Program
     /// <summary>Asks the user for the password of <c>sudo</c> on a node's machine.</summary>
     public required Func<string, Task<string>> AskPassword { get; init; }
 
-    /// <summary>Makes a node a voter. Only this step needs the nodes' public ports.</summary>
-    public required Func<string, Task> GrantVote { get; init; }
+    /// <summary>
+    /// Makes a node a voter, or returns why a voter must get new settings first. Only this step needs the nodes' public ports.
+    /// </summary>
+    public required Func<string, Task<string?>> GrantVote { get; init; }
 
     public bool IsDryRun { get; init; }
 

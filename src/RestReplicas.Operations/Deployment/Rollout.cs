@@ -61,17 +61,23 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
 
         if (node.AwaitsVote && _leader is not null)
         {
-            await Promote(node.Name);
+            await Promote(node.Name); // if the voters must restart first, it is tried again at the end
         }
     }
 
-    private async Task Promote(string name)
+    /// <returns>The reason why a voter must get new settings first; null if the node votes.</returns>
+    private async Task<string?> Promote(string name)
     {
         _states[name] = MachineState.NotPromoted;
-        await setup.GrantVote(name);
+        if (await setup.GrantVote(name) is { } obstacle)
+        {
+            return obstacle;
+        }
+
         _folder.Description.Nodes[name].AwaitsVote = false;
         _folder.WriteDescription();
         _states[name] = MachineState.Installed;
+        return null;
     }
 
     private async Task WaitUntilAllAreReady()
@@ -84,9 +90,9 @@ internal sealed class Rollout(DeploymentPlan plan, Machines machines, Deployment
                 throw new UserErrorException($"{obstacle}\n'restreplicas cluster status' says more.");
             }
 
-            if (_folder.Description.Nodes[name].AwaitsVote)
+            if (_folder.Description.Nodes[name].AwaitsVote && await Promote(name) is { } outdatedSetting)
             {
-                await Promote(name);
+                throw new UserErrorException($"{name} was not made a voter: {outdatedSetting}");
             }
         }
 

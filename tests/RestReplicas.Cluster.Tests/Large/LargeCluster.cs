@@ -51,7 +51,10 @@ internal sealed class LargeCluster : IAsyncDisposable
         var otherVoters = first.Settings.Where(setting => setting.Key is "Cluster__Voters__n2" or "Cluster__Voters__n3").ToList();
         otherVoters.ForEach(voter => first.Settings.Remove(voter.Key));
         first.Start();
-        otherVoters.ForEach(voter => first.Settings.Add(voter.Key, voter.Value)); // or it would bootstrap again when it is wiped
+        await Leader();
+        await first.Process.Stop();
+        otherVoters.ForEach(voter => first.Settings.Add(voter.Key, voter.Value)); // or no other node would get a vote
+        first.Start();
         await Leader();
     }
 

@@ -65,6 +65,13 @@ internal sealed class HandMadeCluster(TestCluster machines)
         await Eventually.Holds(() => node.IsHealthy("/health/ready"), () => $"{node.Name} is ready");
     }));
 
+    public static async Task Restart(ReplicaProcess node, IEnumerable<ReplicaProcess> voters)
+    {
+        await node.Process.Stop();
+        SetVoters(node, voters);
+        await Start(node);
+    }
+
     public async Task Bootstrap(int voters)
     {
         await Task.WhenAll(machines.Redis.Select(redis => redis.Start()));
@@ -85,11 +92,23 @@ internal sealed class HandMadeCluster(TestCluster machines)
         await Promote(this[3]);
     }
 
+    /// <summary>Gives a node a vote. If a voter's setting names only that voter, it follows the advice of the refusal first.</summary>
     public async Task Promote(ReplicaProcess node)
     {
-        await Eventually.Holds(async () => (await AskLeader("PUT", $"/cluster/voters/{node.Name}")).IsSuccess);
+        await Eventually.Holds(async () =>
+        {
+            var reply = await AskForVote(node);
+            if (Voters.Find(voter => reply.Text.Contains($"First restart {voter.Name} ", StringComparison.Ordinal)) is { } lone)
+            {
+                await Restart(lone, [.. Voters, node]);
+            }
+
+            return reply.IsSuccess;
+        });
         Voters.Add(node);
     }
+
+    public Task<Reply> AskForVote(ReplicaProcess node) => AskLeader("PUT", $"/cluster/voters/{node.Name}");
 
     /// <summary>Takes a node's vote, stops the node, and erases its disk.</summary>
     public async Task Remove(ReplicaProcess node)

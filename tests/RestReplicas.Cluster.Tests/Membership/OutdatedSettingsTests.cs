@@ -12,6 +12,32 @@ public sealed class OutdatedSettingsTests : ClusterTest
     public OutdatedSettingsTests() => _cluster = new HandMadeCluster(PrepareCluster(Shape));
 
     [Fact]
+    public async Task A_cluster_grows_only_when_its_first_node_would_find_the_others_after_the_loss_of_its_disk()
+    {
+        await _cluster.Bootstrap(voters: 1);
+        SetVoters(_cluster[2], _cluster[1]);
+        SetVoters(_cluster[3], _cluster[1]);
+        await Start(_cluster[2], _cluster[3]);
+
+        var refusal = await _cluster.AskForVote(_cluster[2]);
+        Assert.Equal(HttpStatusCode.Conflict, refusal.Status);
+        Assert.Contains($"Cluster__Voters__n1={PeerUrlOf(_cluster[1])} Cluster__Voters__n2={PeerUrlOf(_cluster[2])},", refusal.Text);
+        Assert.True((await _cluster.AskForVote(_cluster[1])).IsSuccess);
+
+        await _cluster.Promote(_cluster[2]);
+        await _cluster.Promote(_cluster[3]);
+        await _cluster.AssertWorks();
+        await Kill(_cluster.Voters);
+        EraseDisk(_cluster[1]);
+        _cluster[1].Start();
+        await _cluster[1].Process.WaitForLine("n2 does not respond");
+        Assert.False(await _cluster[1].Leads());
+
+        await Start(_cluster[2], _cluster[3]);
+        await _cluster.AssertWorks();
+    }
+
+    [Fact]
     public async Task A_cluster_that_grew_from_one_node_survives_that_node_also_after_a_restart_and_a_restore()
     {
         await _cluster.GrowFromOneToThree();
@@ -20,6 +46,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
 
         await RestartRunning();
 
+        SetVoters(_cluster[1], _cluster[1]); // the votes return all the same
         await Start(_cluster[1]);
         await _cluster.Restore(_cluster[1]);
         await KillAsLeader(_cluster[1]);
@@ -103,6 +130,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
     public async Task A_node_that_names_only_itself_shows_the_setting_with_which_it_survives_the_loss_of_its_disk()
     {
         await _cluster.GrowFromOneToThree();
+        await Restart(_cluster[1], [_cluster[1]]);
         var settings = _cluster.Voters.Select(node => $"Cluster__Voters__{node.Name}={PeerUrlOf(node)}");
         await WaitForWarning(_cluster[1], $"second cluster after losing its disk. Replace the setting with {string.Join(' ', settings)} ");
 
@@ -145,6 +173,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         SetVoters(copy, copy);
         copy.Start();
         await copy.Process.WaitForLine("n3 does not respond: its address is not known");
+        SetVoters(_cluster[1], _cluster[1]);
         await Cli.Output([Programs.DotNet, Programs.Replica, "recover", "--force"], environment: _cluster[1].Settings);
         await Start(_cluster[1]);
 

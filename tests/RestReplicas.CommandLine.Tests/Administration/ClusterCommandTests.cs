@@ -8,7 +8,7 @@ public sealed class ClusterCommandTests : ClusterFolderTest
     {
         var first = Address("localhost");
         await Init($"n1={first}");
-        Serve("n1");
+        var only = Serve("n1");
         await WaitUntilWell();
         Assert.Contains("only voter", await Run("cluster remove n1", code: 1));
 
@@ -16,7 +16,13 @@ public sealed class ClusterCommandTests : ClusterFolderTest
         await RunTwice($"cluster add n2={added}");
         var second = Serve("n2");
         await WaitUntilWell();
+        Assert.Contains("n2 is not a voter yet", await Run("cluster promote n2"));
+        Assert.Contains("AwaitsVote", Read("cluster.json"));
+        await only.Stop();
+        only = Serve("n1");
+        await Eventually.Holds(async () => (await Cli.Run([.. Cli.Local, "cluster", "transfer", "n1"], NoSystemRoots, Shop)).Code == 0);
         await RunTwice("cluster promote n2");
+        Assert.DoesNotContain("AwaitsVote", Read("cluster.json"));
         Assert.Equal(["n1", "n2"], VotersOf("n1"));
         Assert.Contains("changes that the node lacks", await Run("cluster status", code: 1));
         await RunTwice("cluster transfer n2");
@@ -27,6 +33,8 @@ public sealed class ClusterCommandTests : ClusterFolderTest
         Assert.Equal(["n1"], VotersOf("n1"));
 
         await second.Stop();
+        await only.Stop();
+        Serve("n1");
         Assert.Equal("n1", (string?)(await WaitUntilWell())["leader"]);
         var elsewhere = $"cluster transfer n1 --nodes https://{first} --authority shop/authority.pem --key-file shop/admin.key";
         Assert.Equal("n1 leads.", await RunIn(Folder, elsewhere));

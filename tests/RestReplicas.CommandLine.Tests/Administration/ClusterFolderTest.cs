@@ -15,7 +15,7 @@ public abstract class ClusterFolderTest : FolderTest
     /// Hides the system's root certificates, which a cluster with its own authority does not need. Loading them takes a third or more of
     /// a command's processor time, and counts towards the ten seconds in which the command expects a status.
     /// </summary>
-    private static readonly Dictionary<string, string?> NoSystemRoots = new()
+    protected static readonly Dictionary<string, string?> NoSystemRoots = new()
     {
         ["SSL_CERT_FILE"] = "/nonexistent",
         ["SSL_CERT_DIR"] = "/nonexistent",

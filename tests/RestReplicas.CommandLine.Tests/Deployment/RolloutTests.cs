@@ -54,6 +54,16 @@ public sealed class RolloutTests : ClusterFolderTest
     }
 
     [Fact]
+    public async Task The_only_voter_restarts_with_its_new_settings_before_the_others_vote()
+    {
+        await Init("n1=127.0.0.1");
+        await Expect(0, "start n1");
+        await Run("cluster add n2=127.0.0.2 n3=127.0.0.3 --voter");
+
+        await Expect(0, "start n2, start n3, restart n1, promote n2, promote n3", "writes pause during a restart");
+    }
+
+    [Fact]
     public async Task While_a_machine_is_down_the_other_voters_get_only_the_keys_and_a_learner_gets_all()
     {
         await DeployFirst();

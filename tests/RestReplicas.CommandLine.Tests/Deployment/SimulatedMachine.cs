@@ -39,6 +39,16 @@ internal sealed record SimulatedMachine
 
     public string? InstallError { get; init; }
 
+    /// <summary>The voters in the installed settings, all of which a bootstrap needs.</summary>
+    public List<string> ConfiguredVoters
+    {
+        get
+        {
+            var settings = JsonNode.Parse(Files[FileNames.Settings].Split('\n', 2)[1])!;
+            return [.. settings["Cluster"]!["Voters"]!.AsObject().Select(voter => voter.Key)];
+        }
+    }
+
     public NodeDifference Compare(ImmutableDictionary<string, string> files, string program)
     {
         var changed = files.Except(Files).Select(file => file.Key).ToList();

@@ -108,8 +108,7 @@ internal sealed class SimulatedSession : IMachineConnection
         Machine = Machine with { Files = _files.Remove(FirstStart), Program = _program, HasFirstStart = hasFirstStart };
         if (!difference.IsRunning)
         {
-            var settings = JsonNode.Parse(_files[FileNames.Settings].Split('\n', 2)[1])!;
-            _site.Start(_name, [.. settings["Cluster"]!["Voters"]!.AsObject().Select(voter => voter.Key)]);
+            _site.Start(_name);
         }
         else if (difference.Starts)
         {

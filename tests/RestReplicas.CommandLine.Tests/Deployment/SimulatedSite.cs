@@ -39,9 +39,9 @@ internal sealed class SimulatedSite
         return new SessionReply { IsReady = isReady, AwaitsVote = awaitsVote, Leader = isReady ? Leader : null };
     }
 
-    /// <param name="configuredVoters">The voters in the node's settings, all of which a bootstrap needs.</param>
-    public void Start(string name, List<string> configuredVoters)
+    public void Start(string name)
     {
+        var configuredVoters = Machines[name].ConfiguredVoters;
         Events.Add($"start {name}");
         Change(name, machine => machine with { IsRunning = true });
         if (Leader is null && configuredVoters.TrueForAll(voter => TakesPart(voter) && Machines[voter].HasFirstStart))
@@ -68,10 +68,15 @@ internal sealed class SimulatedSite
         return Task.FromResult(Machines[name].Password!);
     }
 
-    public Task GrantVote(string name)
+    public Task<string?> GrantVote(string name)
     {
         ThrowIfLost();
         Assert.True(StatusOf(name).IsReady, $"{name} is promoted before it is ready.");
+        if (!Machines[name].Votes && Voters.Exists(voter => Machines[voter].ConfiguredVoters.SequenceEqual([voter])))
+        {
+            return Task.FromResult<string?>("A voter names only itself.");
+        }
+
         if (!Machines[name].Votes)
         {
             Events.Add($"promote {name}");
@@ -79,7 +84,7 @@ internal sealed class SimulatedSite
         }
 
         ThrowIfLost();
-        return Task.CompletedTask;
+        return Task.FromResult<string?>(null);
     }
 
     private bool TakesPart(string name) => Machines.GetValueOrDefault(name) is { IsRunning: true, IsCutOff: false };

@@ -19,7 +19,7 @@ public sealed record VotersBody(string Position, IReadOnlyList<string> Voters);
 public sealed record LevelBody(string Position, int Level);
 
 /// <summary>Handles changes of the leader, the voters and the level.</summary>
-public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRouter router)
+public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRouter router, ClusterStatusCollector statuses)
 {
     /// <summary>Transfers leadership to the voter in <c>?to=n2</c>, or to the most up-to-date one.</summary>
     public async Task<IResult> Transfer(HttpContext context)
@@ -70,6 +70,11 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
         if (await AskLeader(context) is { } elsewhere)
         {
             return elsewhere;
+        }
+
+        if (votes && Promotion.FindObstacle(await statuses.Take(context.RequestAborted), name) is { } obstacle)
+        {
+            return Problems.Refused(obstacle);
         }
 
         var result = await node.ChangeVoters(new(name), votes, options.TimeLimit, context.RequestAborted);
