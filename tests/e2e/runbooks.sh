@@ -45,12 +45,12 @@ for i in 1 2 3; do boot_with_ssh $i; done
 page docs/operate/deploy.md 'Deploy a new cluster' 1
 page docs/operate/deploy.md 'Deploy a new cluster' 3
 
-step "Its backups move to a bucket. A wrong secret is only a warning, and the next deployment corrects it"
+step "Its backups move to a bucket. A wrong secret fails the deployment, and the next one corrects it"
 remove_backup_settings
 prefix=moved add_s3_settings
-fails_with s3.secret deploy
+fails_with Backups:S3SecretFile deploy
 page docs/operate/back-up.md 'Turn on the backups' 1 <<<wrong-secret
-prints SignatureDoesNotMatch deploy
+fails_with SignatureDoesNotMatch deploy
 page docs/operate/back-up.md 'Turn on the backups' 1 <<<$s3_secret
 deploy
 until_true 60 prints .db.gpg restreplicas backups
