@@ -50,7 +50,10 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
             var staleness = status.Leads ? TimeSpan.Zero : view.Freshness?.Staleness(node.Now);
             var hasLeader = status.Leads || status.LeaderElsewhere is not null;
-            return new(id, status.Applied.Index, status.Leads, hasLeader, staleness, TurnOf(status), lineage?.Origin, restoredAt);
+            return new(id, status.Applied.Index, status.Leads, hasLeader, staleness, TurnOf(status), lineage?.Origin, restoredAt)
+            {
+                IsCompacting = directory.Copies.Has(CopyPurposes.Compaction),
+            };
         }
     }
 

@@ -78,6 +78,9 @@ internal sealed record BackupNodeState(
 {
     private static readonly TimeSpan MaxStaleness = TimeSpan.FromMinutes(1);
 
+    /// <summary>Whether a compaction runs, which waits for the archived log.</summary>
+    public bool IsCompacting { get; init; }
+
     /// <summary>Whether the node's state is recent enough to stand for the cluster's, for example in a backup.</summary>
     public bool IsFresh => Staleness < MaxStaleness;
 }

@@ -14,6 +14,9 @@ public sealed partial class Node
     /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
     internal ClusterLineage? Lineage => _identity.Related.LineageOf(Status.View.Configuration?.Cluster);
 
+    /// <summary>The entries after this index may not be archived yet.</summary>
+    internal long ArchivedThrough => Volatile.Read(ref _keepLogAfter);
+
     /// <summary>Keeps the log after this index, as far as <c>Storage:LogBytes</c> and the disk allow.</summary>
     internal void KeepLogAfter(long index)
     {

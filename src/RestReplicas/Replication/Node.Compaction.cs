@@ -32,7 +32,7 @@ public sealed partial class Node
             try
             {
                 _directory.MakeRoomFor(expectedBytes);
-                _directory.Compact(run, expectedBytes, Volatile.Read(ref _keepLogAfter));
+                _directory.Compact(run, expectedBytes, ArchivedThrough);
                 done.SetResult(true);
             }
             catch (Exception e)

@@ -54,9 +54,9 @@ public sealed class CompactionHandler(
 
         try
         {
-            if (!await WaitForErasures(context.RequestAborted))
+            if (await WaitForErasures(name, context.RequestAborted) is { } remains)
             {
-                return Problems.Refused($"{name} is still removing erased versions. Try again in a minute.");
+                return Problems.Refused(remains);
             }
 
             var bytes = await LowPriorityThread.Run("compaction", () => EstimateCopy(run));
@@ -105,28 +105,37 @@ public sealed class CompactionHandler(
         return name == own ? null : Problems.Refused($"This node is {own}. Send the request to the publicUrl of {name} in GET /cluster.");
     }
 
-    /// <summary>Waits until this node has applied the latest erasures, if a leader says which, and has removed their versions.</summary>
-    private async Task<bool> WaitForErasures(CancellationToken cancellation)
+    /// <summary>Waits until this node has the latest erasures, if a leader says which, and a copy can do without their text.</summary>
+    /// <returns>The reason why the copy would still have erased text; null if it would not.</returns>
+    private async Task<string?> WaitForErasures(string name, CancellationToken cancellation)
     {
         await node.ConfirmRead(ConfirmLimit, cancellation);
         var deadline = Deadline.After(RemovalLimit);
-        while (HasErasedVersions())
+        while (FindErasedText(name) is { } remains)
         {
             if (deadline.IsOver)
             {
-                return false;
+                return remains;
             }
 
             await Task.Delay(RemovalPoll, cancellation);
         }
 
-        return true;
+        return null;
     }
 
-    private bool HasErasedVersions()
+    private string? FindErasedText(string name)
     {
         using var connection = directory.OpenOn(SqliteConnections.OpenReader);
-        return ErasedEntries.AreInHistory(connection);
+        if (ErasedEntries.AreInHistory(connection))
+        {
+            return $"{name} is still removing erased versions. Try again in a minute.";
+        }
+
+        return ErasedEntries.AreInLogAfter(connection, node.ArchivedThrough)
+            ? $"The log of {name} is not archived up to the last erasure, so the copy would still have erased text. Nothing was changed. "
+                + "Try again after Backups:LogEvery. If the node warns about its backups, correct that first."
+            : null;
     }
 
     private long EstimateCopy(CopyRun run)

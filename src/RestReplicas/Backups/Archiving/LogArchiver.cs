@@ -30,7 +30,8 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
     public async Task Poll(bool isLast, CancellationToken cancellation)
     {
         var now = time.GetUtcNow().UtcDateTime; // first, so that the state has every write that was acknowledged until then
-        if (node.State is not { } state || !(state.Leads || isLast || HasPassed(_polledAt, options.LogEvery * (FollowerPollEvery - 0.5))))
+        var isDue = isLast || HasPassed(_polledAt, options.LogEvery * (FollowerPollEvery - 0.5));
+        if (node.State is not { } state || !(isDue || state.Leads || state.IsCompacting))
         {
             return;
         }

@@ -13,6 +13,9 @@ internal static class ErasedEntries
     public static bool AreInHistory(SqliteConnection connection) =>
         FileFormat.Of(connection).HasHistory && connection.QuerySingle<bool>("SELECT EXISTS (SELECT 1 FROM forgotten)");
 
+    /// <summary>Whether the log has entries after this index that come before an erasure.</summary>
+    public static bool AreInLogAfter(SqliteConnection connection, long index) => ErasureTable.ReadLastIndex(connection) - 1 > index;
+
     /// <summary>Trims the log of a new copy through its last erasure, and overwrites what it removes.</summary>
     /// <param name="keepAfter">The entries after this index stay, because they are not archived yet.</param>
     /// <exception cref="InvalidDataException">A damaged entry may have an idempotency key. The copy must not be used.</exception>

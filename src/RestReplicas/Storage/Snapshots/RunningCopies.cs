@@ -26,6 +26,8 @@ internal sealed class RunningCopies(string directory)
     /// <summary>The time for which copies will keep the WAL from restarting; null if none does.</summary>
     public TimeSpan? HoldWalFor => _runs.IsEmpty ? null : _runs.Max(run => run.HoldsWalFor);
 
+    public bool Has(string purpose) => _runs.Any(run => run.Progress.Purpose == purpose);
+
     public FreeSpace Measure() => Measure(FreeBytes);
 
     /// <summary>Returns <see cref="Measure()"/> for the life of a store. It keeps the present <see cref="FreeBytes"/>.</summary>

@@ -26,11 +26,11 @@ public sealed class CompactedErasureTests : FolderTest
         Assert.Equal(visit, (await node.Post("/v1/visits", "{}", retried)).Is(201)["Location"]);
         Assert.Equal(history, (await node.Get("/v1/patients/bo/_versions")).Is(200).Text);
         await node.Stop();
-        Assert.Empty(FilesWithSecret());
+        Assert.Empty(FilesWithSecret(Folder));
     }
 
     [Fact]
-    public async Task Entries_that_are_not_archived_stay()
+    public async Task A_compaction_is_refused_while_the_erased_entries_are_not_archived()
     {
         var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         await using var node = await WebNode.StartAlone(Folder, ("Backups:To", location), ("Backups:LogEvery", "01:00:00"));
@@ -38,9 +38,31 @@ public sealed class CompactedErasureTests : FolderTest
         var before = (await node.Put("/v1/patients/first", "{}")).Is(201)["Replica-Position"];
         await StoreAndErase(node, versions: 1, padding: 10);
 
-        await Compact(node);
+        await Eventually.Holds(async () => (await node.Send("POST", "/cluster/compact/n1?pause=true")).Text.ContainsAll("not archived"));
 
         (await node.Get($"/v1/_changes?since={before}")).Is(200);
+    }
+
+    /// <summary>By itself, a follower would look at the archive only after 44 seconds, which is longer than a compaction waits.</summary>
+    [Fact]
+    public async Task A_follower_with_backups_waits_for_the_archive_and_then_has_no_erased_text()
+    {
+        var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
+        await using var cluster = await WebCluster.Start(3, ("Backups:To", location), ("Backups:LogEvery", "00:00:08"));
+        var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
+        await Eventually.Holds(() => cluster.Nodes.Any(node => node.Node.Backup?.Name is not null));
+        await StoreAndErase(leader, versions: 1, padding: 10);
+
+        await Eventually.Holds(async () =>
+        {
+            var response = await follower.Send("POST", $"/cluster/compact/{follower.Name}?pause=true");
+            Assert.DoesNotContain("not archived", response.Text, StringComparison.Ordinal);
+            return response.Status == 200;
+        });
+
+        var directory = Path.Combine(cluster.Folder, follower.Name);
+        await cluster.Stop(follower.Name);
+        Assert.Empty(FilesWithSecret(directory));
     }
 
     private static async Task Compact(WebNode node)
@@ -63,6 +85,6 @@ public sealed class CompactedErasureTests : FolderTest
         return node.Status.Applied.ToString();
     }
 
-    private IEnumerable<string> FilesWithSecret() => Directory.EnumerateFiles(Folder, "*", SearchOption.AllDirectories)
+    private static IEnumerable<string> FilesWithSecret(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
         .Where(file => File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.UTF8.GetBytes(Secret)) >= 0);
 }
