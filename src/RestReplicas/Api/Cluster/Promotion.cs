@@ -9,7 +9,8 @@ internal static class Promotion
     /// <summary>Returns why the node must not get a vote yet; null if it may, or if it votes already or will by itself.</summary>
     public static string? FindObstacle(ClusterBody cluster, string name)
     {
-        if (cluster.Nodes.FirstOrDefault(node => node.Name == name) is not { Voter: false, AwaitsVote: not true } learner)
+        var learner = cluster.Nodes.FirstOrDefault(node => node.Name == name);
+        if (learner is { Voter: true } or { AwaitsVote: true })
         {
             return null;
         }
@@ -18,6 +19,11 @@ internal static class Promotion
         if (voters.Find(NamesOnlyItself) is not { } lone)
         {
             return null;
+        }
+
+        if (learner is null)
+        {
+            return $"{name} has not caught up as a learner."; // the replica would accept one that has come since this status
         }
 
         var settings = voters.Select(voter => $"Cluster__Voters__{voter.Name}={voter.PeerUrl ?? "ITS_PEER_URL"}");
