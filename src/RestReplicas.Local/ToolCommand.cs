@@ -152,7 +152,7 @@ internal static class ToolCommand
         var text = result.Tokens[0].Value;
         var colon = text.LastIndexOf(':');
         var isAddress = colon > 0 && IsPort(text[(colon + 1)..]);
-        if (text.AsSpan().ContainsAny('@', '/'))
+        if (text.AsSpan().ContainsAny('@', '/', '='))
         {
             // The message does not repeat the value, which may contain a password.
             result.AddError($"{CommandOption.Name(result)} takes host:port, auto or none, but no URL and no password");

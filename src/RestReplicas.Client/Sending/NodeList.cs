@@ -30,6 +30,11 @@ internal sealed class NodeList
     /// <summary>Returns why a text is not a list of addresses, or null.</summary>
     public static string? FindError(string addresses)
     {
+        if (addresses.Contains('@', StringComparison.Ordinal))
+        {
+            return "A node's address takes no user and no password. Write it as http://n1:8081, and set ApiKey.";
+        }
+
         var texts = Split(addresses);
         if (texts.Length == 0)
         {

@@ -36,6 +36,7 @@ public sealed class HostingTests
     [InlineData("""{"RestReplicas":{"Nodes":["http://n1","n2:8081"]}}""", "RestReplicas:Nodes", "'n2:8081'")]
     [InlineData("""{"RestReplicas":{"Nodes":[{"Url":"http://n1"}]}}""", "RestReplicas:Nodes:0", "address")]
     [InlineData("""{"RestReplicas":{"Nodes":"Endpoint=http://n1;Key=secret"}}""", "RestReplicas:Nodes", "'Endpoint=…'")]
+    [InlineData("""{"RestReplicas":{"Nodes":"http://bob:secret@n1"}}""", "RestReplicas:Nodes", "no password")]
     [InlineData("""{"RestReplicas":{"Nodes":"http://n1","ApiKey":"secret…"}}""", "RestReplicas:ApiKey", "ASCII")]
     [InlineData("""{"RestReplicas":{"Nodes":"http://n1","Actor":"a\tb"}}""", "RestReplicas:Actor", "control")]
     [InlineData("""{"RestReplicas":{"Nodes":"http://n1","Timeout":"10"}}""", "RestReplicas:Timeout", "00:00:10")]

@@ -8,6 +8,10 @@ const ADDRESS_ADVICE = 'The address of a node looks like http://n1:8081; separat
  */
 export function checkAddresses(nodes) {
   const parts = [nodes].flat().map(part => part instanceof URL ? part.href : part);
+  if (parts.some(part => typeof part === 'string' && part.includes('@'))) {
+    throw new TypeError(`An address takes no user and no password. Pass an API key as apiKey. ${ADDRESS_ADVICE}`);
+  }
+
   if (!parts.every(part => typeof part === 'string')) {
     throw invalid('The list of nodes', nodes, ADDRESS_ADVICE);
   }

@@ -31,7 +31,9 @@ public sealed class NodeCredentials
         _cluster = cluster;
         _backups = backups;
         _forClients = Certificate(tls.Certificate, tls.Key);
-        _forPeers = tls.PeerCertificate is null ? Certificate(tls.Certificate, tls.Key) : Certificate(tls.PeerCertificate, tls.PeerKey);
+        _forPeers = tls.PeerCertificate is null
+            ? Certificate(tls.Certificate, tls.Key)
+            : Certificate(tls.PeerCertificate, tls.PeerKey, "Tls:PeerKey");
         _authority = tls.Authority is { } file ? CertificateAuthority.Load(file) : null;
         _secret = Secret("Cluster:SecretFile", cluster.SecretFile, canBeEmpty: false);
         _previousSecret = Secret("Cluster:PreviousSecretFile", cluster.PreviousSecretFile, canBeEmpty: true);
@@ -203,11 +205,16 @@ public sealed class NodeCredentials
             : throw new AuthenticationException(CertificateErrors.Explain(shown, chain, errors, ((SslStream)sender).TargetHostName)),
     };
 
-    private static FileValue<CertificateWithKey>? Certificate(string? certificate, string? key)
+    private static FileValue<CertificateWithKey>? Certificate(string? certificate, string? key, string keySetting = "Tls:Key")
     {
         if (certificate is null)
         {
             return null;
+        }
+
+        if (key is not null && !Path.Exists(key))
+        {
+            throw new StartupException(SecretText.ExplainMissing(keySetting, key));
         }
 
         return key is null

@@ -208,6 +208,8 @@ public static class SettingsValidator
         [
             (backups is { GuardBootstrap: BootstrapGuardMode.True, To: null },
                 "Backups:To is required, because Backups:GuardBootstrap is true."),
+            (!isS3 && backups.To?.Contains("://", StringComparison.Ordinal) == true,
+                "Backups:To must be a directory, or s3://bucket/prefix. The URL of an S3 server belongs in Backups:S3Endpoint."),
             (isS3 && backups.To!.Length == BackupOptions.S3Scheme.Length, "Backups:To must name a bucket: s3://bucket/prefix."),
             (isS3 && backups.To!.Split('/')[2].AsSpan().ContainsAny(':', '@'),
                 "Backups:To takes no credentials and no port. Set Backups:S3AccessKey, Backups:S3SecretFile and Backups:S3Endpoint."),

@@ -40,3 +40,10 @@ for (const addresses of ['', ' , ', 'n1:8081', 'http://n1,ftp://n2']) {
     same(error.message.includes('http://n1:8081'), true, error.message);
   });
 }
+
+test('A store refuses an address with a password, and does not show the password', async () => {
+  for (const address of ['http://bob:secret@n1:8081', 'mongodb://bob:secret@n1/x', 'http://bob:secret,#@n1']) {
+    const error = await refused(Promise.resolve().then(() => new client.ReplicaStore(address)));
+    same([error.name, error.message.includes('secret')], ['TypeError', false], error.message);
+  }
+});
