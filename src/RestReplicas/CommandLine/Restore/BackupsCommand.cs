@@ -67,12 +67,17 @@ internal static class BackupsCommand
         }
     }
 
+    private static string MarkOfCurrent(Catalog catalog, ArchivedCluster current) =>
+        new EmptyStart(catalog, current.Id).WorthRestoring.FirstOrDefault() is { } lost
+            ? $" (in use, but it began empty, and lacks the data of {lost.Id}: 'recover' needs --line ID)"
+            : " (in use: 'recover' takes it)";
+
     private static IEnumerable<string> Describe(Catalog catalog)
     {
         var current = ArchivePlanner.FindCurrent(catalog);
         foreach (var cluster in catalog.Clusters.OrderBy(cluster => cluster == current).ThenBy(cluster => cluster.LastFile))
         {
-            yield return $"\nCluster {cluster.Id}{(cluster == current ? " (in use: 'recover' takes it)" : "")}";
+            yield return $"\nCluster {cluster.Id}{(cluster == current ? MarkOfCurrent(catalog, cluster) : "")}";
             foreach (var (label, text) in Rows(catalog, cluster))
             {
                 yield return $"  {label,-13}  {text}";
