@@ -21,7 +21,7 @@ internal static class DeployCommand
         It connects with your ssh and its configuration, and runs 'service install' with sudo, on one machine after the other.
         If a machine has another address or user for SSH, add "Ssh": "admin@203.0.113.7" to its node in cluster.json.
 
-        It ends with the cluster's checks. It fails if new settings for backups do not work; 'cluster status' fails at any warning.
+        It ends with the cluster's checks. It fails if a node cannot write its backups; 'cluster status' fails at any warning.
         Exit codes: 0, all machines match the folder; 1, a failure; 2, a machine was not reached, and the others have what is safe.
         """;
 
@@ -66,7 +66,7 @@ internal static class DeployCommand
         {
             await new Rollout(plan, machines, setup, stop).Run();
             report.PrintAdvice();
-            await new FinalChecks(plan, machines, setup, stop).Run();
+            await new FinalChecks(machines, setup, stop).Run();
         }
 
         return machines.Missing.Count == 0 ? 0 : 2;

@@ -1,16 +1,15 @@
 using RestReplicas.Api.Cluster;
 using RestReplicas.Operations.Administration;
-using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Connections;
 
 namespace RestReplicas.Operations.Deployment;
 
 /// <summary>
-/// Ends a deployment with the cluster's checks. A key must get through any fault, so only the backups that this deployment has set up can
-/// make it fail.
+/// Ends a deployment with the cluster's checks. Only refused backups make it fail. The machines have the folder by then, so a key
+/// gets through any fault.
 /// </summary>
-internal sealed class FinalChecks(DeploymentPlan plan, Machines machines, DeploymentSetup setup, CancellationToken stop)
+internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, CancellationToken stop)
 {
     /// <summary>The time in which a node that has just started knows whether it reaches Redis and the other nodes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -22,19 +21,11 @@ internal sealed class FinalChecks(DeploymentPlan plan, Machines machines, Deploy
     private readonly List<string> _lost = [];
     private ClusterViews? _views;
 
-    /// <summary>Returns why a node cannot write backups with the settings that are new; null if none is new, or all nodes can.</summary>
-    internal static string? FindRefusedBackups(IEnumerable<NodeDifference> nodes, IEnumerable<CheckResult> checks)
-    {
-        var refusal = checks.FirstOrDefault(check => check.Topic == Topics.Backup.Name || check.Topic == Topics.Log.Name);
-        return nodes.Any(ChangesBackups) ? refusal?.Detail : null;
+    /// <summary>Returns why a node cannot write backups; null if all nodes can.</summary>
+    internal static string? FindRefusedBackups(IEnumerable<CheckResult> checks) =>
+        checks.FirstOrDefault(check => check.Topic == Topics.Backup.Name || check.Topic == Topics.Log.Name)?.Detail;
 
-        static bool ChangesBackups(NodeDifference node) =>
-            node.ChangedFiles.Contains(FileNames.S3Secret)
-            || node.ChangedSettings.Any(setting => setting.StartsWith("Backups:", StringComparison.OrdinalIgnoreCase))
-            || !node.IsInstalled;
-    }
-
-    /// <exception cref="UserErrorException">The new backup location refuses backups.</exception>
+    /// <exception cref="UserErrorException">The backup location refuses backups.</exception>
     public async Task Run()
     {
         await Waiting.Until(FindUnfinished, Limit, stop);
@@ -50,7 +41,7 @@ internal sealed class FinalChecks(DeploymentPlan plan, Machines machines, Deploy
         var ofFolder = FolderCheck.Run(_views, setup.Folder.Description, missing.Concat(ofBalancer));
         var checks = _views.RunChecks();
         CheckReport.Print([.. checks, .. ofFolder], _views.Best.Tolerates, setup.Output);
-        if (FindRefusedBackups(plan.Nodes.Select(node => node.Difference), checks) is { } refusal)
+        if (FindRefusedBackups(checks) is { } refusal)
         {
             throw new UserErrorException(
                 $"The machines have the folder, but backups fail with it. {refusal}\nCorrect that, and deploy again.");
