@@ -67,7 +67,8 @@ public static class SettingsValidator
                 + "reach that listener could act as a node, and read all documents. Cluster:SecretFile reads it from a file."),
             (settings.Access is { NeedsKey: false, Anonymous: false } && !forClients.All(address => address.IsLoopback),
                 $"Access:KeysFile is required when {publicKey} is not on loopback: without keys, anybody who can reach the node could "
-                + "read and change everything. Make that file with 'key create NAME --scopes read,write --file keys.json'. "
+                + "read and change everything. Make that file with 'key create NAME --scopes read,write,monitor,admin --file "
+                + "keys.json', and give all nodes the same Cluster:Secret. "
                 + "If anonymous access is what you mean, set Access:Anonymous to true instead."),
         ];
 
