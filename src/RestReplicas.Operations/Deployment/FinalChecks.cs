@@ -67,6 +67,11 @@ internal sealed class FinalChecks(Machines machines, DeploymentSetup setup, Canc
             return $"The check '{first.Name}' does not hold yet.";
         }
 
+        if (FindRefusedBackups(checks) is not null)
+        {
+            return "A node tries its backups again."; // the deployment may have corrected the cause
+        }
+
         var ofBackups = warnings.FindAll(check => check.Name == Check.Backups.Name);
         var awaitsBackup = ofBackups is [var only] && only.Topic == Topics.FirstBackup.Name;
         return awaitsBackup ? ofBackups[0].Detail : checks.Find(check => check.State == CheckStates.Pending)?.ToString();

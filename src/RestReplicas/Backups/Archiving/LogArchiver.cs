@@ -55,6 +55,7 @@ internal sealed class LogArchiver(BackupOptions options, IBackupNode node, Locat
             var next = isLast
                 ? "The node stops, so its last writes are only on the nodes' disks."
                 : "It tries again, and keeps the log until then, up to Storage:LogBytes.";
+            _polledAt = null; // a follower, too, tries again in the next period
             node.Warn(Topics.Log, new($"This node cannot write the log to {options.To}: {e.Message}", next));
             _reporter.WithdrawIfUnreached(state.Id, _key);
         }

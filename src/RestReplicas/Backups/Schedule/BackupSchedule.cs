@@ -20,8 +20,8 @@ internal sealed partial class BackupSchedule(
     /// <summary>The longest delay between the turns of two nodes after the key has changed.</summary>
     private static readonly TimeSpan QuickTurn = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time between listings while a loss is not accepted, so that all nodes soon follow the one that accepts it.</summary>
-    private static readonly TimeSpan AcceptanceRefresh = TimeSpan.FromSeconds(10);
+    /// <summary>The time between listings while an operator must act: accept a loss, or mend a location that cannot be listed.</summary>
+    private static readonly TimeSpan QuickRefresh = TimeSpan.FromSeconds(10);
 
     private readonly OtherClusters _others = new(options, node, location);
     private readonly BackupIdentifier _identifier = new(options, node, location, time);
@@ -56,8 +56,8 @@ internal sealed partial class BackupSchedule(
             _failedAt = null;
         }
 
-        var awaitsAcceptance = node.AcceptsLoss || _others.WarnsOfLoss;
-        var isRefreshDue = HasPassed(_refreshedAt, awaitsAcceptance ? Shorter(RefreshEvery, AcceptanceRefresh) : RefreshEvery);
+        var awaitsOperator = node.AcceptsLoss || _others.WarnsOfLoss || _isLocationUnreachable;
+        var isRefreshDue = HasPassed(_refreshedAt, awaitsOperator ? Shorter(RefreshEvery, QuickRefresh) : RefreshEvery);
         if (node.State is not { } state || (_isLocationUnreachable && !isRefreshDue))
         {
             return;
