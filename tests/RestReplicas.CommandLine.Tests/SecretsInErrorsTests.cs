@@ -24,7 +24,7 @@ public sealed class SecretsInErrorsTests : FolderTest
     [InlineData($"{Serve} --Backups:To=s3://bucket {Bucket} --Backups:S3SecretFile={Secret}", "Backups:S3SecretFile")]
     [InlineData($"{Serve} --Backups:To=s3://id:{Secret}@bucket", "no credentials")]
     [InlineData($"{Serve} --Backups:To=http://ann:hunter2@127.0.0.1:1/bucket", "Backups:S3Endpoint")]
-    [InlineData($"{Serve} --Tls:Certificate=tls.pem --Tls:Key={Secret} --Node:PublicUrl=https://127.0.0.1:1", "Tls:Key")]
+    [InlineData($"{Serve} --Tls:Certificate=tls.pem --Tls:Key={Secret} --Node:PublicUrl=https://127.0.0.1:2", "Tls:Key")]
     [InlineData("--redis 127.0.0.1:1,password=hunter2", "no password")]
     public async Task The_error_names_the_mistake_but_not_the_secret(string words, string part)
     {
