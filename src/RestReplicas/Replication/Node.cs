@@ -14,7 +14,6 @@ namespace RestReplicas.Replication;
 /// One node: the loop that passes inputs to its replica and executes the effects that the replica returns. The loop owns all
 /// mutable state. Public members may be called from any thread.
 /// </summary>
-[LogCategory("RestReplicas.Replication.Node")]
 public sealed partial class Node : IHostedService, IDisposable
 {
     private readonly NodeName _name;
@@ -57,7 +56,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _cluster = cluster;
         _options = replication;
         _storageOptions = storage;
-        var storeLog = new CategoryLogger<DatabaseWriter>(logs);
+        var storeLog = logs.CreateLogger<DatabaseWriter>();
         _storage = new StorageThread(new StoreSetup(directory, storage, TimeProvider.System, storeLog) { Bootstraps = cluster.Found });
         _leaseOptions = lease;
         _replicaOptions = ReplicaOptionsOf(node);
@@ -67,7 +66,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _peers = peers;
         _lifetime = lifetime;
         _logs = logs;
-        _log = new CategoryLogger<Node>(logs);
+        _log = logs.CreateLogger<Node>();
 
         Warnings = new NodeWarnings(_log);
         Warnings.Changed = PublishWarnings;

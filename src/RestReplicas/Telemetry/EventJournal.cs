@@ -7,7 +7,6 @@ namespace RestReplicas.Telemetry;
 /// file for each name, so that many events of one name do not displace those of another. Nothing depends on them: a damaged file or a full
 /// disk is only logged. Can be used from any thread.
 /// </summary>
-[LogCategory("RestReplicas.Telemetry.EventJournal")]
 public sealed partial class EventJournal : IDisposable
 {
     /// <summary>The cluster as this node sees it, with all members, like the unnamed events of <c>GET /cluster/events</c>.</summary>

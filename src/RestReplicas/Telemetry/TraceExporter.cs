@@ -10,7 +10,6 @@ namespace RestReplicas.Telemetry;
 /// Sends this node's spans to <c>Traces:To</c>, in the background. At most 2048 spans wait for the collector; further ones are dropped, and
 /// so are batches that it does not accept in time.
 /// </summary>
-[LogCategory("RestReplicas.Telemetry.TraceExporter")]
 internal sealed class TraceExporter : IDisposable
 {
     /// <summary>How long a collector may take for one batch.</summary>

@@ -11,7 +11,6 @@ namespace RestReplicas.Warmup;
 /// .NET compiles a method at its first call. Nearly every failover in production is the first one of a process. A failover takes 0.02 s
 /// after a warmup, and 0.18 to 0.21 s without one, even with code that was compiled ahead (medians of six).
 /// </summary>
-[LogCategory("RestReplicas.Warmup.FailoverWarmup")]
 internal static partial class FailoverWarmup
 {
     /// <summary>
@@ -102,7 +101,7 @@ internal static partial class FailoverWarmup
             // A failed warmup must not affect the node: only its first failover is slower.
             if (!stopping.IsCancellationRequested)
             {
-                var log = services.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategoryAttribute.Of(typeof(FailoverWarmup))!);
+                var log = services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(FailoverWarmup));
                 WarmupFailed(log, e.Message);
             }
         }

@@ -7,7 +7,6 @@ namespace RestReplicas.Api.Access;
 /// Records who did what, in the log and as events named <c>access</c>. Records contain the names of keys, never the keys. Refusals are
 /// summed up once a minute, because anybody can cause them.
 /// </summary>
-[LogCategory("RestReplicas.Api.Access.AccessLog")]
 public sealed partial class AccessLog(EventJournal journal, ILogger<AccessLog> log) : PollingService(TimeSpan.FromMinutes(1))
 {
     public const string NoKey = "no key";

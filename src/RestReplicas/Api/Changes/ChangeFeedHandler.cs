@@ -15,7 +15,6 @@ namespace RestReplicas.Api.Changes;
 /// Handles GET <c>/v1/_changes</c> and <c>/v1/{collection}/_changes</c>: the committed changes that this node has applied, in the order of
 /// the log. The log is the same on every node, so a client can continue on another node from its last position.
 /// </summary>
-[LogCategory("RestReplicas.Api.Changes.ChangeFeedHandler")]
 public sealed class ChangeFeedHandler(
     Node node,
     ReadCoordinator coordinator,

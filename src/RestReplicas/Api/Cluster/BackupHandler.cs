@@ -13,7 +13,6 @@ namespace RestReplicas.Api.Cluster;
 /// Handles GET <c>/cluster/backup</c>. Several backups may be sent at the same time, so that a slow client does not block the others. Each
 /// needs disk space for its file until it is sent.
 /// </summary>
-[LogCategory("RestReplicas.Api.Cluster.BackupHandler")]
 public sealed partial class BackupHandler(
     Node node, BackupCreator creator, Admission admission, ReadOptions options, ILogger<BackupHandler> log)
 {

@@ -10,7 +10,6 @@ namespace RestReplicas.Api.Cluster;
 /// status and names the members that changed, so clients need no earlier events and miss nothing important when they reconnect. The other
 /// events of the journal are sent under their names.
 /// </summary>
-[LogCategory("RestReplicas.Api.Cluster.ClusterEventsHandler")]
 public sealed class ClusterEventsHandler(
     Node node, EventJournal journal, IHostApplicationLifetime lifetime, ChangeOptions options, Admission admission,
     ILogger<ClusterEventsHandler> log)

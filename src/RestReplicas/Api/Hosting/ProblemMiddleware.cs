@@ -8,14 +8,13 @@ using RestReplicas.Scheduling;
 namespace RestReplicas.Api.Hosting;
 
 /// <summary>Returns a problem for errors outside routes: unknown routes and methods, unreadable requests, unhandled exceptions.</summary>
-[LogCategory("RestReplicas.Api.Errors.ProblemMiddleware")]
 public static partial class ProblemMiddleware
 {
     public static IApplicationBuilder UseProblems(this IApplicationBuilder app)
     {
         BadRequestResponder.Subscribe(app.ApplicationServices);
         var logs = app.ApplicationServices.GetRequiredService<ILoggerFactory>();
-        var log = logs.CreateLogger(LogCategoryAttribute.Of(typeof(ProblemMiddleware))!);
+        var log = logs.CreateLogger(typeof(ProblemMiddleware));
         return app.Use((context, next) => Guard(context, next, log));
     }
 

@@ -7,7 +7,6 @@ namespace RestReplicas.Api.Limits;
 /// Counts the requests and bytes that are under way, for all clients together and for each known client, and refuses what exceeds a limit.
 /// Nothing waits here: what is admitted takes turns in the <see cref="Scheduler"/>.
 /// </summary>
-[LogCategory("RestReplicas.Api.Limits.Admission")]
 public sealed class Admission(LimitSettings settings, ClientIdentifier clients, ILogger<Admission> log)
 {
     /// <summary>Smaller responses are not counted, because they fit into the buffer of their connection.</summary>

@@ -15,7 +15,6 @@ using RestReplicas.Storage.Revocations;
 namespace RestReplicas.Api.Peers;
 
 /// <summary>Handles requests of peers: authenticates them, decodes the message and passes it to the node.</summary>
-[LogCategory("RestReplicas.Api.Peers.PeerRequestHandler")]
 internal sealed class PeerRequestHandler(
     Node node,
     DocumentReader reader,

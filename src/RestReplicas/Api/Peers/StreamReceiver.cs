@@ -11,7 +11,6 @@ namespace RestReplicas.Api.Peers;
 /// Accepts a leader's invitation, and answers the batches of the stream on a thread of its own. That thread may wait for the disk, so
 /// nothing here waits for the thread. A follower has one stream at a time.
 /// </summary>
-[LogCategory("RestReplicas.Api.Peers.StreamReceiver")]
 internal sealed class StreamReceiver(
     Node node, PeerClient peers, NodeCredentials credentials, ReplicationOptions options, TimeProvider time, ILogger<StreamReceiver> log)
     : IDisposable

@@ -4,14 +4,14 @@ using RestReplicas.Storage.Queries;
 namespace RestReplicas.Api.Queries;
 
 /// <summary>Reports a query's cost to its client and to the statistics. Also logs slow queries, without their values.</summary>
-[LogCategory("RestReplicas.Api.Queries.SlowQueries")]
-public sealed partial class QueryCosts(ILogger<QueryCosts> log, QueryStatistics statistics)
+public sealed partial class QueryCosts(ILoggerFactory logs, QueryStatistics statistics)
 {
     private const int MaxPaths = 8;
 
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(1);
 
+    private readonly ILogger _log = logs.CreateLogger("RestReplicas.Api.Queries.SlowQueries");
     private readonly Lock _lock = new();
     private long? _loggedAt;
     private int _unlogged;
@@ -30,7 +30,7 @@ public sealed partial class QueryCosts(ILogger<QueryCosts> log, QueryStatistics 
         {
             var plan = cost.OfCount is null ? Describe(cost) : $"{Describe(cost)}; for its count {Describe(cost.OfCount)}";
             var ordered = Join(sorted.Concat(groups), ", ");
-            LogSlow(log, query.Collection, (long)took.TotalMilliseconds, plan, Join(filtered, ", "), ordered, unlogged);
+            LogSlow(_log, query.Collection, (long)took.TotalMilliseconds, plan, Join(filtered, ", "), ordered, unlogged);
         }
     }
 

@@ -10,7 +10,6 @@ namespace RestReplicas.Backups.Schedule;
 /// due, so nodes need not remember their backups. Followers take turns, and the leader comes last. No node begins a backup while another
 /// backup runs.
 /// </summary>
-[LogCategory("RestReplicas.Backups.BackupSchedule")]
 internal sealed partial class BackupSchedule(
     BackupOptions options, IBackupNode node, LocationCache location, TimeProvider time, ILogger<BackupSchedule> log)
 {

@@ -22,8 +22,6 @@ public static class SettingsRegistration
             builder.Services.TryAdd(ServiceDescriptor.Singleton(section.PropertyType, section.GetValue(settings)!));
         }
 
-        builder.Services.AddSingleton(typeof(ILogger<>), typeof(CategoryLogger<>));
-        builder.Services.PostConfigure<LoggerFilterOptions>(FormerLogCategories.Apply);
         builder.Services.PostConfigure<JsonConsoleFormatterOptions>(json => json.TimestampFormat = json.TimestampFormat?.TrimEnd());
         PrintableConsoleFormatter.Add(builder.Services);
         return builder;

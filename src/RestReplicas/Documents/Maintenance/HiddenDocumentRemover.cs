@@ -11,7 +11,6 @@ namespace RestReplicas.Documents.Maintenance;
 /// While this node leads, removes documents that have expired, or whose collection was emptied. Each step is a log entry, and so a change
 /// in the feed. Its timestamp also advances the cluster's time, so that documents expire while nothing else is written.
 /// </summary>
-[LogCategory("RestReplicas.Replication.HiddenDocumentRemover")]
 internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader reader, ILogger<HiddenDocumentRemover> log)
     : BackgroundService
 {

@@ -11,7 +11,6 @@ namespace RestReplicas.Documents.Maintenance;
 /// While this node leads, proposes the steps that check the documents of new unique indexes, and that remove the entries of deleted and
 /// failed ones. The progress is part of the replicated state, so the next leader continues.
 /// </summary>
-[LogCategory("RestReplicas.Replication.ClaimKeeper")]
 internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader, ILogger<UniqueEntryKeeper> log) : BackgroundService
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);

@@ -3,7 +3,6 @@ using System.Threading.Channels;
 namespace RestReplicas.Replication.Lease;
 
 /// <summary>Executes the replica's lease calls one by one, in order. Only <see cref="DisposeAsync"/> waits for Redis.</summary>
-[LogCategory("RestReplicas.Lease.LeaseClient")]
 public sealed class LeaseClient : IAsyncDisposable
 {
     /// <summary>The calls that wait. There are few: a replica has at most one call in progress, and a release before it.</summary>

@@ -13,7 +13,6 @@ namespace RestReplicas.Replication.Peers;
 /// read-index requests on connections of their own, and only once, because the next one replaces a retry. A batch goes on the follower's
 /// stream if that is open, and otherwise as a <c>POST</c>. Every request ends with a response or with <see cref="RequestFailed"/>.
 /// </summary>
-[LogCategory("RestReplicas.Peers.PeerClient")]
 public sealed partial class PeerClient : IDisposable
 {
     private readonly ConcurrentDictionary<NodeName, PeerLink> _peers = new();

@@ -10,7 +10,6 @@ namespace RestReplicas.Replication.Snapshots;
 /// Creates snapshots for other nodes (PROTOCOL.md, Trimming and snapshots), one at a time, while writes continue. The disk holds at most
 /// one snapshot.
 /// </summary>
-[LogCategory("RestReplicas.Storage.Snapshots.SnapshotCreator")]
 public sealed partial class SnapshotCreator(DataDirectory directory, StorageOptions options, ILogger<SnapshotCreator> logger) : IDisposable
 {
     private readonly Lock _lock = new();

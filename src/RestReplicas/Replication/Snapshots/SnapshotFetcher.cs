@@ -10,7 +10,6 @@ namespace RestReplicas.Replication.Snapshots;
 /// Downloads a snapshot from a peer, one at a time (PROTOCOL.md, Trimming and snapshots). A partial download is kept across
 /// broken connections and restarts, and is deleted when another snapshot is fetched.
 /// </summary>
-[LogCategory("RestReplicas.Replication.SnapshotFetcher")]
 public sealed class SnapshotFetcher(
     PeerClient peers, DataDirectory directory, StorageOptions options, TimeProvider time, ILogger<SnapshotFetcher> log) : IDisposable
 {

@@ -11,7 +11,6 @@ namespace RestReplicas.Storage.Writer;
 /// A node's database while it is open for writing, also called the store. It connects the parts that write to it, and
 /// <see cref="StorageThread"/> runs them. Public members other than <see cref="Dispose"/> can be used from any thread.
 /// </summary>
-[LogCategory("RestReplicas.Storage.DatabaseWriter")]
 public sealed partial class DatabaseWriter : IDisposable
 {
     private readonly DataDirectory _directory;

@@ -179,7 +179,7 @@ public sealed class SlowReaderTests : FolderTest
     }
 
     private Task<WebNode> Start(params (string Key, string Value)[] settings) => LongTimeoutNode.Start(
-        Folder, [("Logging:LogLevel:RestReplicas.Documents.Feeds", "Warning"), ("Logging:Console:LogLevel:Default", "None"), .. settings]);
+        Folder, [("Logging:LogLevel:RestReplicas.Api.Changes", "Warning"), ("Logging:Console:LogLevel:Default", "None"), .. settings]);
 
     /// <summary>Somebody who reads from the socket only what is asked for.</summary>
     private async Task<Subscription> Open(WebNode node)

@@ -16,7 +16,7 @@ public sealed class SlowQueryLogTests
     {
         using var log = new RecordingLogger();
         using var logs = new LoggerFactory([log]);
-        var costs = new QueryCosts(logs.CreateLogger<QueryCosts>(), new QueryStatistics());
+        var costs = new QueryCosts(logs, new QueryStatistics());
         var order = new QueryOrder([new SortPath(FieldPath.Of("total"), Descending: true)]);
         var query = new DocumentQuery("orders", [UrlFilter.Parse("email", "secret", FilterRules.OfQuery, out _)!], order, null) { Limits = new(1, null, null) };
 

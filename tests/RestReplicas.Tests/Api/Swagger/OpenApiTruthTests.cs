@@ -30,7 +30,7 @@ public class OpenApiTruthTests
             [
                 .. WebCluster.LongTimeouts,
                 ("Sessions:Cookie", "true"), ("Writes:OnFollower", onFollower), ("Documents:MaxScan", "100"),
-                ("Logging:LogLevel:RestReplicas.Cluster", "Information"), ("Logging:Console:LogLevel:Default", "None"),
+                ("Logging:LogLevel:RestReplicas.Api.Cluster", "Information"), ("Logging:Console:LogLevel:Default", "None"),
             ]);
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
         var logs = cluster.Nodes.Select(node => node.CaptureLog()).ToList();
