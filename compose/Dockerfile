@@ -28,9 +28,8 @@ RUN cp /app/RestReplicas.Local.deps.json /app/RestReplicas.deps.json \
     && cp /app/RestReplicas.Local.runtimeconfig.json /app/RestReplicas.runtimeconfig.json \
     && mkdir -p /volumes /commands && mkdir -m 700 /volumes/data /volumes/secured \
     && printf '#!/bin/bash\nexec dotnet /app/RestReplicas.Local.dll "$@"\n' > /commands/restreplicas \
-    && printf '#!/bin/bash\nexec dotnet /app/RestReplicas.dll "$@"\n' > /app/RestReplicas \
     && cp compose/check-health.sh /commands/restreplicas-health \
-    && chmod 755 /commands/* /app/RestReplicas
+    && chmod 755 /commands/*
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app

@@ -122,7 +122,7 @@ services:
     volumes: ["./prometheus:/etc/prometheus:ro", "./secure/prometheus:/run/own:ro"]
 
 # Separate from the volumes of compose.yaml, which would open these documents to everybody. secure.sh writes a prefix for their names to .env.
-# Without the prefix, both files use the same volumes, as in earlier releases; "compose/secure.sh apart" separates them.
+# Volumes that were created without the prefix keep their names (docs/reference/upgrade-notes.md, Older data).
 volumes:
   n1:
     name: ${COMPOSE_PROJECT_NAME:-compose}_${RESTREPLICAS_SECURE_VOLUMES-}n1

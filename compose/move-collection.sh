@@ -64,7 +64,6 @@ node() {
 tool() { restreplicas "${@:2}" --collection "$collection" >"$work/$1.said" 2>&1 || fail "$(<"$work/$1.said")"; }
 exports() {
     tool "$2" export --from "$1" --output "$work/$2.ndjson" "${@:3}"
-    ! grep -q "earlier release" "$work/$2.said" || fail "A node at $1 has an earlier release, which may export what is gone. Upgrade all nodes first."
     ! grep "^The unique index" "$work/$2.said" >&2 || fail "Wait until that index is ready, or delete it."
     local schema='^{"index":{"name":"_schema"'
     if grep "$schema" "$work/$2.ndjson" >"$work/schema-of-$2.ndjson"; then sed -i "/$schema/d" "$work/$2.ndjson"; fi

@@ -4,33 +4,14 @@
 #
 #   compose/secure.sh         prints the operators' key, once
 #   compose/secure.sh renew   makes new certificates; nodes load them while they run, HAProxy when it is restarted
-#   compose/secure.sh apart   for a setup from an earlier release: copies the documents into volumes that compose.yaml does not open
 set -eu
 cd "$(dirname "$0")"
 export MSYS_NO_PATHCONV=1 # or Git Bash takes the subject /CN=… for a path
 
 case ${1-} in
-    '' | renew | apart) ;;
-    *) echo "There is no command '$1'. Use 'renew', 'apart', or none. Nothing was changed." >&2 && exit 1 ;;
+    '' | renew) ;;
+    *) echo "There is no command '$1'. Use 'renew', or none. Nothing was changed." >&2 && exit 1 ;;
 esac
-
-own=secure- # the prefix of the volume names, stored in .env
-if [ "${1-}" = apart ]; then
-    project=${COMPOSE_PROJECT_NAME:-compose}
-    ! grep -qs '^RESTREPLICAS_SECURE_VOLUMES=.' .env || { echo "They are apart already. Nothing was changed." >&2 && exit 1; }
-    for name in n1 n2 n3; do
-        docker volume inspect "${project}_$name" >/dev/null
-        [ -z "$(docker ps -q --filter "volume=${project}_$name")" ] || { echo "${project}_$name is in use. Stop the containers first. Nothing was changed." >&2 && exit 1; }
-        ! docker volume inspect "${project}_$own$name" >/dev/null 2>&1 || { echo "There is a volume ${project}_$own$name already. If you need nothing in it, remove it first: docker volume rm ${project}_$own$name. Nothing was changed." >&2 && exit 1; }
-    done
-    for name in n1 n2 n3; do
-        docker volume create --label "com.docker.compose.project=$project" --label "com.docker.compose.volume=$name" "${project}_$own$name"
-        docker run --rm --user 0 --entrypoint cp -v "${project}_$name:/from:ro" -v "${project}_$own$name:/to" restreplicas -a /from/. /to/
-    done
-    echo "RESTREPLICAS_SECURE_VOLUMES=$own" >>.env
-    echo "Copied. Once you have seen them there, remove the old volumes, which compose.yaml opens to everybody: docker volume rm ${project}_n1 ${project}_n2 ${project}_n3"
-    exit
-fi
 
 # Only this user can enter the folder. The files in it are world-readable, because the containers run as other users.
 mkdir -p secure && chmod 700 secure && cd secure
@@ -100,7 +81,7 @@ key() {
 }
 
 if [ ! -e shared/keys.json ]; then
-    grep -qs '^RESTREPLICAS_SECURE_VOLUMES=' ../.env || echo "RESTREPLICAS_SECURE_VOLUMES=$own" >>../.env
+    grep -qs '^RESTREPLICAS_SECURE_VOLUMES=' ../.env || echo "RESTREPLICAS_SECURE_VOLUMES=secure-" >>../.env
     key prometheus monitor
     printf %s "$key" >prometheus/key
     monitor=$entry

@@ -20,7 +20,7 @@ systemctl() {
 mount -t tmpfs none /run && mkdir /run/haproxy
 writes_through() { curl -sfo /dev/null -X POST "$1/v1/books" -H 'Content-Type: application/json' -d '{"title":"Edda"}'; }
 installed
-patient_checks -i compose/haproxy.cfg
+patient_checks -i compose/haproxy/haproxy.cfg
 (cd /tmp && Writes__OnFollower=Forward exec restreplicas) &
 until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 

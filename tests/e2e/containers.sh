@@ -168,22 +168,13 @@ compose exec -T haproxy sh -c 'kill -HUP 1'
 moved() { curl -si http://127.0.0.1:8080/v1/made?limit=1 | grep -i '^replica-cluster: restreplicas-2'; }
 sleep 2 && until_true 20 moved
 
-step "Documents that both files once shared are copied apart"
+step "Volumes that have no prefix still open with compose.secure.yaml"
 docker compose -f compose/compose.yaml -f compose/compose.clusters.yaml down
 rm compose/.env
 docker compose -f compose/compose.secure.yaml up -d
 secured() { [[ $(curl -s --cacert compose/secure/shared/authority.pem "https://localhost:8443/v1?consistency=leader" -H "X-Api-Key: $key") == *"$1"* ]]; }
 until_true 300 secured '"made"'
 docker compose -f compose/compose.secure.yaml down
-docker volume rm compose_secure-n1 compose_secure-n2 compose_secure-n3 # the earlier releases had none
-page docs/reference/upgrade-notes.md 'Compose volumes from before 1.0.817' | tee /tmp/said
-eval "$(sed -n 's/.*: docker volume rm/docker volume rm/p' /tmp/said)"
-docker compose -f compose/compose.secure.yaml up -d
-until_true 300 secured '"made"'
-docker compose -f compose/compose.secure.yaml down
-compose up -d
-ready
-[[ -z $(count made) ]]
 
 step "The image builds without .git, for another processor"
 mkdir /tmp/archive && git archive HEAD | tar -x -C /tmp/archive

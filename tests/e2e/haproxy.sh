@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # TIER Extended
 source tests/e2e/lib.bash
-# What real nodes would hide in the balancers' files: half of compose/haproxy.cfg is a line for each node of each cluster, and a write that is sent
+# What real nodes would hide in the balancers' files: half of compose/haproxy/haproxy.cfg is a line for each node of each cluster, and a write that is sent
 # twice is done once.
 
 # backends CLUSTER: with the names that they have in the first one, which is ''.
-backends() { sed -n "/^backend restreplicas$1[.]/,/^\(\.endif\)\?$/p" compose/haproxy.cfg | sed "/^$/d; /^\.endif/d; s/restreplicas$1[.]/restreplicas./g; s/RESTREPLICAS_${1:+${1#-}_}N/RESTREPLICAS_N/"; }
+backends() { sed -n "/^backend restreplicas$1[.]/,/^\(\.endif\)\?$/p" compose/haproxy/haproxy.cfg | sed "/^$/d; /^\.endif/d; s/restreplicas$1[.]/restreplicas./g; s/RESTREPLICAS_${1:+${1#-}_}N/RESTREPLICAS_N/"; }
 # servers N: the lines of that node in all backends, as if it were the first one.
 servers() { backends '' | grep -E "^ +server (n|held)$1 " | tr "$1" 1; }
 
@@ -15,7 +15,7 @@ for i in 2 3; do diff <(backends '') <(backends "-$i"); done
 for i in {2..9}; do diff <(servers 1) <(servers "$i"); done
 
 step "Each collection whose name is a beginning of the word prefix has the same line"
-for name in p pr pre pref prefi prefix; do grep -E "^ +http-request set-map.* $name [.]%" compose/haproxy.cfg | sed "s/\b$name\b/NAME/g"; done | uniq -c | grep -E "^ +6 "
+for name in p pr pre pref prefi prefix; do grep -E "^ +http-request set-map.* $name [.]%" compose/haproxy/haproxy.cfg | sed "s/\b$name\b/NAME/g"; done | uniq -c | grep -E "^ +6 "
 
 step "A write has a key and is sent again if a node breaks off, and one that cannot have a key is sent once"
 folder=$(mktemp -d)
@@ -34,7 +34,7 @@ END
 node "$folder/node.js" >"$folder/sent" &
 until_true 30 curl -sfo /dev/null http://127.0.0.1:8081/v1 # or the first checks fail, and the backends come up one by one
 export PATH=$PATH:/usr/sbin RESTREPLICAS_BIND=127.0.0.1:8080 RESTREPLICAS_{N1,N2,N3}=127.0.0.1:8081
-patient_checks compose/haproxy.cfg >"$folder/haproxy.cfg"
+patient_checks compose/haproxy/haproxy.cfg >"$folder/haproxy.cfg"
 haproxy -db -f "$folder/haproxy.cfg" &
 { echo 'daemon off; pid nginx.pid; events {} http { access_log off;' && RESTREPLICAS_BIND=127.0.0.1:8090 envsubst "$(printf '$%s ' RESTREPLICAS_{BIND,N1,N2,N3})" <compose/nginx-once.conf.template && echo '}'; } >"$folder/conf"
 nginx -p "$folder" -c conf -e stderr &
@@ -81,12 +81,12 @@ done
 for process in "${answered[@]}"; do wait "$process"; done
 diff <(grep slow "$folder/sent" | sort | uniq -c | sed 's/^ *//') <(printf '2 /v1/%s\n' "${slow[@]}" | sort)
 
-step "HAProxy reads from fresh nodes, and from stale ones only if none is fresh. A node that does not know maxStaleness only has to be ready"
+step "HAProxy reads from fresh nodes, and from stale ones only if none is fresh"
 cat >"$folder/health.js" <<'END'
 for (const i of [1, 2, 3]) {
     require('http').createServer((request, response) => {
         const state = require('fs').readFileSync(`${__dirname}/states`, 'utf8').trim().split(' ')[i - 1];
-        const [ready, bounded] = { fresh: [200, 200], stale: [200, 503], old: [200, 400], 'old-unready': [503, 400] }[state];
+        const [ready, bounded] = { fresh: [200, 200], stale: [200, 503], unready: [503, 503] }[state];
         if (request.url.startsWith('/health/')) response.statusCode = request.url.includes('maxStaleness') ? bounded : ready;
         response.end(`n${i}\n`);
     }).listen(8180 + i, '127.0.0.1');
@@ -94,12 +94,12 @@ for (const i of [1, 2, 3]) {
 END
 nodes_are() { echo "$*" >"$folder/next" && mv "$folder/next" "$folder/states"; }
 reads_from() { [[ $(curl -s 'http://127.0.0.1:8180/v1/books/[1-12]' | sort -u | xargs) == "$*" ]]; }
-nodes_are fresh stale old
+nodes_are fresh stale fresh
 node "$folder/health.js" &
 RESTREPLICAS_BIND=127.0.0.1:8180 RESTREPLICAS_N1=127.0.0.1:8181 RESTREPLICAS_N2=127.0.0.1:8182 RESTREPLICAS_N3=127.0.0.1:8183 \
     haproxy -db -f "$folder/haproxy.cfg" &
 until_true 10 reads_from n1 n3
-nodes_are stale stale old-unready
+nodes_are stale stale unready
 until_true 10 reads_from n1 n2
 nodes_are stale fresh stale
 until_true 10 reads_from n2

@@ -50,10 +50,8 @@ follow 'Create the secrets' 1
 follow 'A trial on one machine' 1
 find_service
 until_true 30 request http://restreplicas-clients/v1/books/edda -X PUT -d '{"title":"Edda"}'
-for wrapper in restreplicas /app/RestReplicas; do
-    refusal=$(kubectl exec restreplicas-0 -- $wrapper recover --name restreplicas-0 --data /tmp/none --from /tmp 2>&1) || true
-    [[ $refusal == *'restreplicas-1 (http://restreplicas-1.restreplicas.trial.'*'still answer'* ]]
-done
+refusal=$(kubectl exec restreplicas-0 -- restreplicas recover --name restreplicas-0 --data /tmp/none --from /tmp 2>&1) || true
+[[ $refusal == *'restreplicas-1 (http://restreplicas-1.restreplicas.trial.'*'still answer'* ]]
 
 step "Its cluster moves to the production setup"
 follow 'Create the certificates' 1

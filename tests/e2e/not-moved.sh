@@ -4,7 +4,7 @@ source tests/e2e/lib.bash
 # What compose/move-collection.sh says and leaves behind, above all where something is wrong, in seconds. HAProxy is real, and so are its files;
 # nodes are files here. moving.sh has real ones.
 move=$PWD/compose/move-collection.sh
-haproxy=$PWD/compose/haproxy.cfg
+haproxy=$PWD/compose/haproxy/haproxy.cfg
 cd "$(mktemp -d)"
 mkdir programs nodes
 export PATH=$PWD/programs:$PATH:/usr/sbin
@@ -71,11 +71,6 @@ refuses "orders is in restreplicas-2 already." "$move" orders restreplicas-2
 refuses "Another collection is being moved. Nothing was changed." flock . "$move" orders restreplicas
 echo 'echo "The key is wrong." >&2 && exit 1' >before
 refuses "The key is wrong." "$move" orders restreplicas
-cat >before <<'END'
-[[ $output == */earlier.ndjson ]] || echo "A node of an earlier release has answered." >&2
-END
-! "$move" orders restreplicas &>said || exit
-grep "Upgrade all nodes first." said
 rm before
 sed -i '/^moving:/d' clusters.map
 document b >nodes/8081

@@ -3,7 +3,7 @@
 source tests/e2e/lib.bash
 # Two clusters behind HAProxy, a collection that moves from one to the other, and all of it in PostgreSQL at the end.
 installed
-patient_checks -i compose/haproxy.cfg
+patient_checks -i compose/haproxy/haproxy.cfg
 patient_moves
 (cd /tmp && Writes__OnFollower=Forward exec restreplicas --clusters 2) &
 for port in 8081 8181; do until_true 120 curl -sfo /dev/null http://127.0.0.1:$port/health/ready; done

@@ -1,19 +1,9 @@
 #!/usr/bin/env bash
 source tests/e2e/lib.bash
-# What compose/secure.sh makes and refuses, in seconds. containers.sh uses it with containers; here, Docker only writes down what it is asked.
+# What compose/secure.sh makes and refuses, in seconds. containers.sh uses it with containers.
 folder=$(mktemp -d)
 cp compose/secure.sh "$folder" && cd "$folder"
 mkdir programs
-cat >programs/docker <<'END'
-#!/bin/sh
-echo "$*" >>asked
-case $* in
-    *=compose_n2) cat used ;; # containers that use this volume
-    "volume inspect compose_n3") [ ! -e missing ] ;;
-    "volume inspect compose_secure-"*) [ -e copied ] ;;
-esac
-END
-chmod +x programs/docker
 export PATH=$PWD/programs:$PATH
 
 # certificates: each is for its host name and this machine, for servers and clients, and beside its own key.
@@ -30,12 +20,6 @@ certificates() {
     done
 }
 sums() { find secure .env -type f -exec sha256sum {} + | sort -k 2; }
-# refuses [TEXT]: to copy volumes, with that reason, and changes none.
-refuses() {
-    ! ./secure.sh apart 2>said || return
-    diff said <(echo "${1+$1 Nothing was changed.}" | grep .)
-    ! grep -E '^(run|volume create)' asked || return
-}
 
 hash() { printf %s "$1" | sha256sum | cut -d ' ' -f 1; }
 # is_complete: all files are there and fit together, and the file "said" has only the operators' key.
@@ -108,26 +92,3 @@ certificates
 step "A misspelt command is refused"
 if ./secure.sh renw 2>errors; then exit 1; fi
 grep "There is no command 'renw'" errors
-
-step "Volumes are copied once, and not while they are used"
-touch asked used
-refuses "They are apart already."
-rm .env
-touch missing
-refuses # Docker says why
-rm missing
-echo 1 >used
-refuses "compose_n2 is in use. Stop the containers first."
-truncate --size 0 used asked
-touch copied
-refuses "There is a volume compose_secure-n1 already. If you need nothing in it, remove it first: docker volume rm compose_secure-n1."
-rm copied
-./secure.sh apart
-diff <(grep -E '^(run|volume create)' asked) - <<END
-$(for name in n1 n2 n3; do
-    echo "volume create --label com.docker.compose.project=compose --label com.docker.compose.volume=$name compose_secure-$name"
-    echo "run --rm --user 0 --entrypoint cp -v compose_$name:/from:ro -v compose_secure-$name:/to restreplicas -a /from/. /to/"
-done)
-END
-truncate --size 0 asked
-refuses "They are apart already."

@@ -38,9 +38,8 @@ internal static class SystemdService
 
     public static bool IsInstalledFor(Settings node) => IsInstalled && File.ReadLines(DropInFile).Contains(DescriptionOf(node));
 
-    /// <summary>Whether the service was installed with this directory. Earlier releases wrote only <c>ReadWritePaths</c>.</summary>
-    public static bool IsInstalledWith(BackupDirectory backups) =>
-        IsInstalled && File.ReadLines(DropInFile).Any(line => line == LineOf(backups) || line == AccessTo(backups));
+    /// <summary>Whether the service was installed with this directory.</summary>
+    public static bool IsInstalledWith(BackupDirectory backups) => IsInstalled && File.ReadLines(DropInFile).Contains(LineOf(backups));
 
     /// <summary>Whether the service can read a file, as far as its user and the unchanged unit decide.</summary>
     public static bool CanRead(string file) =>

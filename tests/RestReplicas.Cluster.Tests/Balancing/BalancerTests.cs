@@ -138,12 +138,12 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
         Assert.All(outputs, output => Assert.Contains("403. The load balancer does not forward", output, StringComparison.Ordinal));
     }
 
-    /// <summary>As a container does that is replaced. HAProxy reads its file by the name that it had in earlier releases.</summary>
+    /// <summary>As a container does that is replaced.</summary>
     [Fact]
     public async Task HAProxy_finds_a_node_after_its_DNS_address_changes()
     {
         await using var names = await NameServer.Start(balanced.Hosts.Select(host => (host.Name, "127.0.0.99")));
-        var starting = HaproxyProcess.Start(balanced.Cluster, "haproxy-once.cfg", names);
+        var starting = HaproxyProcess.Start(balanced.Cluster, names: names);
         await names.WaitForQuery("n1");
         names.SetHosts(balanced.Hosts);
         await using var proxy = await starting;
@@ -225,25 +225,6 @@ public sealed partial class BalancerTests(BalancedCluster balanced) : IClassFixt
                 },
                 () => $"all nodes answer through {url}, not only {string.Join(", ", nodes)}");
         }
-    }
-
-    /// <summary>Files of earlier releases take every POST for a write: they add an Idempotency-Key, and ask the leader.</summary>
-    [Fact]
-    public async Task Queries_in_JSON_work_through_an_HAProxy_that_takes_them_for_writes()
-    {
-        var lines = await File.ReadAllLinesAsync(Path.Combine(Programs.Repository, "compose", "haproxy.cfg"), Cancelled);
-        var earlier = Path.GetTempFileName();
-        await File.WriteAllLinesAsync(earlier, lines.Where(line => !line.Contains("acl reads var(", StringComparison.Ordinal)), Cancelled);
-        await using var proxy = await HaproxyProcess.Start(balanced.Cluster, earlier);
-        File.Delete(earlier);
-
-        Assert.Equal(HttpStatusCode.Created, (await SendAgain("PUT", proxy.Url + "/v1/asked/a", """{"n":1}""")).Status);
-        Assert.Equal(HttpStatusCode.Created, (await SendAgain("PUT", proxy.Url + "/v1/asked/b", """{"n":2}""")).Status);
-        var found = await Send("POST", proxy.Url + "/v1/asked/_find?consistency=leader", """{"where":{"n":2}}""");
-        var counted = await Send("POST", proxy.Url + "/v1/asked/_summary?consistency=leader", """{"where":{"n":2}}""");
-
-        Assert.Equal("b", found.Json.GetProperty("items").EnumerateArray().Single().GetProperty("id").GetString());
-        Assert.Equal(1, counted.Json.GetProperty("items")[0].GetProperty("count").GetInt32());
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class PrometheusTests : ClusterTest
         cluster.Nodes[0].Settings["Backups__GuardBootstrap"] = "false";
         await cluster.Start();
         var port = Ports.Free(1)[0];
-        var compose = Path.Combine(Programs.Repository, "compose");
+        var compose = Path.Combine(Programs.Repository, "compose", "prometheus");
         File.Copy(Path.Combine(compose, "alerts.yml"), Path.Combine(Folder, "alerts.yml"));
         var configuration = Path.Combine(Folder, "prometheus.yml");
         var text = (await File.ReadAllTextAsync(Path.Combine(compose, "prometheus.yml"), Cancelled)).Replace("5s", "500ms", StringComparison.Ordinal)
@@ -135,7 +135,7 @@ public sealed class PrometheusTests : ClusterTest
         await File.WriteAllTextAsync(
             rules,
             $$"""
-            rule_files: ['{{Path.Combine(Programs.Repository, "compose", "alerts.yml")}}']
+            rule_files: ['{{Path.Combine(Programs.Repository, "compose", "prometheus", "alerts.yml")}}']
             evaluation_interval: 59s # so that rules meet samples of every age
             tests:
               - interval: {{scrapeSeconds}}s

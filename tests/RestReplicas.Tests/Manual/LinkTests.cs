@@ -4,13 +4,6 @@ public sealed partial class LinkTests
 {
     private const string Contents = "docs/README.md";
 
-    private static readonly string[] PrintedByReleases =
-    [
-        "docs/installation.md", "docs/load-balancing.md", "docs/monitoring.md", "docs/problem-types.md", "docs/tls.md",
-        "docs/troubleshooting.md", "docs/build/bulk-changes-and-undo.md", "docs/operate/backup-and-restore.md",
-        "docs/operate/deployment.md", "docs/operate/scaling.md",
-    ];
-
     private static readonly string[] Specification =
         ["src/RestReplicas.Protocol/PROTOCOL.md", "src/RestReplicas.Protocol/GUARANTEES.md"];
 
@@ -42,23 +35,8 @@ public sealed partial class LinkTests
     {
         var linked = new ManualPage(Contents).Links.Select(link => $"docs/{link}");
         var routes = new ManualPage("docs/reference/routes.md").Links.Select(link => $"docs/reference/{link.Split('#')[0]}");
-        Assert.Empty(Chapters.Select(page => page.Name).Except(linked).Except(routes).Except(PrintedByReleases));
+        Assert.Empty(Chapters.Select(page => page.Name).Except(linked).Except(routes));
     }
-
-    [Fact]
-    public void No_page_links_to_a_stub()
-    {
-        var stubs = PrintedByReleases.Select(name => Path.GetFullPath(ManualPage.InRepository(name))).ToHashSet();
-        var found = from page in ManualPage.All
-                    from link in page.Links.Where(IsLocal)
-                    where stubs.Contains(Path.GetFullPath(Path.Combine(ManualPage.InRepository(page.Name), "..", link.Split('#')[0])))
-                    select $"{page.Name}: {link}";
-        Assert.Empty(found);
-    }
-
-    [Fact]
-    public void Addresses_that_released_programs_print_lead_to_a_page() =>
-        Assert.All(PrintedByReleases, name => Assert.Contains(new ManualPage(name).Links, link => Leads(name, link)));
 
     [Fact]
     public void Every_page_is_named_as_its_title() => Assert.All(Chapters, page =>

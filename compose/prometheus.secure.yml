@@ -1,1 +1,0 @@
-prometheus/prometheus.secure.yml
