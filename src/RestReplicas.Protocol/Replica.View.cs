@@ -62,7 +62,9 @@ public sealed partial class Replica
         SnapshotObstacle: _leader is null ? _fetchObstacle : _snapshot.Obstacle,
         AbsentLearners: _leader?.Retention.AbsentLearners,
         Confirmation: confirmation,
-        IsConfigurationCommitted: _local.Configurations.LastIndex <= _local.Commit);
+        IsConfigurationCommitted: _local.Configurations.LastIndex <= _local.Commit,
+        AwaitsRaise: _local.Applied > 0 && _local.Configurations.LevelAt(_local.Applied) < Options.MinLevel,
+        Unserved: HasRecentLeader && _contact?.Level < Options.MinLevel ? _contact.Level : null);
 
     /// <summary>
     /// Returns the leader's staleness bound. A serving leader has all that was acknowledged when it sent the messages that a majority has

@@ -57,6 +57,7 @@ internal static class DeployCommand
         var plan = new DeploymentPlan(machines.Reached, machines.Missing.Keys, folder.Description);
         var report = new DeploymentReport(plan, folder, output);
         report.PrintPlan();
+        DeploymentChecks.CheckUpgrade(machines.Reached);
         DeploymentChecks.Run(plan.Nodes, folder.History.Read(), setup.Replaces);
         if (setup.IsDryRun)
         {

@@ -1,5 +1,7 @@
+using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
+using RestReplicas.Protocol;
 
 namespace RestReplicas.Operations.Deployment;
 
@@ -24,6 +26,37 @@ internal static partial class DeploymentChecks
                 throw new UserErrorException(
                     $"{names[node.SshDestination]} and {name} are both on {node.SshDestination}, but a machine's service runs one node. "
                     + $"Nothing was changed. If they are different machines, give each node its own \"Ssh\" in {FileNames.Description}.");
+            }
+        }
+    }
+
+    /// <summary>Refuses to replace the program of a running cluster with which the new program would not work together.</summary>
+    /// <param name="reached">The replies to <see cref="SessionAction.Compare"/>, by node.</param>
+    public static void CheckUpgrade(IReadOnlyDictionary<string, SessionReply> reached)
+    {
+        const string StopAll = "Or make a backup, stop all nodes with 'sudo systemctl stop restreplicas', and deploy again. "
+            + "See docs/reference/upgrade-notes.md (Older data).";
+        var previous = NumberOf(ProductVersion.Previous);
+        foreach (var (name, reply) in reached)
+        {
+            var (running, deployed) = (NumberOf(reply.Difference!.ReplacedVersion), NumberOf(reply.Difference.Version));
+            if (reply.Difference is not { IsRunning: true, ReplacedVersion: not null } || running > previous || deployed <= previous)
+            {
+                continue;
+            }
+
+            if (running < previous)
+            {
+                throw new UserErrorException(
+                    $"{name} runs release {reply.Difference.ReplacedVersion}, and this program works only beside {ProductVersion.Previous}. "
+                    + $"Nothing was changed. Upgrade to {ProductVersion.Previous} first, and finish that upgrade. {StopAll}");
+            }
+
+            if (reply.Level < ClusterLevel.OldestServed)
+            {
+                throw new UserErrorException(
+                    $"The cluster is at level {reply.Level}, and this program needs level {ClusterLevel.OldestServed}. Nothing was "
+                    + $"changed. Finish the earlier upgrade with 'restreplicas cluster finish-upgrade'. {StopAll}");
             }
         }
     }

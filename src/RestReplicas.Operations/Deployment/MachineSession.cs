@@ -126,6 +126,7 @@ internal sealed class MachineSession(CancellationToken stop)
             IsReady = state.Own.IsReady,
             AwaitsVote = state.Own.AwaitsVote == true,
             Leader = state.Leader,
+            Level = state.Cluster is null ? null : state.Level,
             HasNextLevel = state.NextLevel is not null,
             Status = state,
         };

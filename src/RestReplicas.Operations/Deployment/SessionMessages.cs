@@ -29,8 +29,11 @@ internal sealed record SessionReply
     /// <inheritdoc cref="Replication.Peers.Reports.NodeReport.AwaitsVote"/>
     public bool AwaitsVote { get; init; }
 
-    /// <summary>The node's view of the cluster; null if it gave none, or if the program on the machine has an earlier release.</summary>
+    /// <summary>The node's view of the cluster; null if it gave none.</summary>
     public ClusterBody? Status { get; init; }
+
+    /// <summary>The cluster's level; null if the node gave no status, or has no cluster.</summary>
+    public int? Level { get; init; }
 
     /// <summary>The leader that the node knows.</summary>
     public string? Leader { get; init; }

@@ -77,6 +77,11 @@ public static class ClusterLevel
     /// <summary>Ids can contain <c>@ : | + =</c> and <c>'</c>, which nodes of earlier releases refuse in requests.</summary>
     public const int ExtendedIds = 8;
 
+    /// <summary>
+    /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.
+    /// </summary>
+    public const int OldestServed = 8;
+
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
     public const int Newest = 8;
 }

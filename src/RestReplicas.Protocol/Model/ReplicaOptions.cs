@@ -18,6 +18,12 @@ public sealed record ReplicaOptions
     /// <summary>The newest level that this node can read.</summary>
     public int MaxLevel { get; init; } = ClusterLevel.Newest;
 
+    /// <summary>
+    /// The lowest level at which this node serves. As leader, it raises a lower level to this one first. So its host must drop the messages
+    /// of peers that cannot read this level.
+    /// </summary>
+    public int MinLevel { get; init; } = ClusterLevel.First;
+
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>

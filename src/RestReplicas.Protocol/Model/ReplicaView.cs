@@ -49,6 +49,8 @@ public enum Role
 /// <param name="IsDiskLimit">This node's disk has limited clients' writes for so long that an operator should know it.</param>
 /// <param name="Confirmation">On a serving leader: when a majority last confirmed its leadership. Otherwise null.</param>
 /// <param name="IsConfigurationCommitted">No earlier configuration can come into force again.</param>
+/// <param name="AwaitsRaise">The applied state is below <see cref="ReplicaOptions.MinLevel"/>, so nobody must read it.</param>
+/// <param name="Unserved">The level of the leader's log, if it is below <see cref="ReplicaOptions.MinLevel"/>; otherwise null.</param>
 public sealed record ReplicaView(
     Role Role,
     Term Term,
@@ -86,7 +88,9 @@ public sealed record ReplicaView(
     bool IsDiskLimit = false,
     SnapshotObstacle SnapshotObstacle = SnapshotObstacle.None,
     StalenessBound? Confirmation = null,
-    bool IsConfigurationCommitted = false);
+    bool IsConfigurationCommitted = false,
+    bool AwaitsRaise = false,
+    int? Unserved = null);
 
 /// <summary>
 /// An upper bound of a state's staleness: the state contains every write that was acknowledged at <c>majority</c> before

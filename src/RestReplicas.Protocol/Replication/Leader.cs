@@ -26,7 +26,6 @@ internal sealed partial class Leader
         Retention = new(local, Followers, snapshot);
         Since = local.Clock;
         WasOrdered = campaign.Ordered;
-        NoopIndex = local.Log.LastIndex + 1;
         HeartbeatAt = local.Clock;
         _lastActivity = local.Clock;
         foreach (var voter in campaign.Voters.Where(voter => voter != local.Name))
@@ -34,6 +33,12 @@ internal sealed partial class Leader
             AddVoter(voter, campaign);
         }
 
+        if (campaign.Configuration?.Level < Options.MinLevel)
+        {
+            Append(Configuration with { Level = Options.MinLevel }); // before the noop, so that no write is computed at the lower level
+        }
+
+        NoopIndex = Log.LastIndex + 1;
         AppendNoop(campaign);
         Clock.CompareClocks();
     }
@@ -167,7 +172,7 @@ internal sealed partial class Leader
     private void AddVoter(NodeName voter, Campaign campaign)
     {
         // A voter can read the log, so it supports at least the cluster's level.
-        var follower = Followers.Add(voter, NoopIndex, campaign.Configuration?.Level ?? ClusterLevel.First);
+        var follower = Followers.Add(voter, next: Log.LastIndex + 1, campaign.Configuration?.Level ?? ClusterLevel.First);
         if (campaign.Granted.TryGetValue(voter, out var ballot))
         {
             follower.SetDisk(ballot.Disk, _local.Clock);
@@ -176,7 +181,7 @@ internal sealed partial class Leader
         }
     }
 
-    /// <summary>Appends the term's first entry. When the cluster is bootstrapped, its first configuration serves as the noop.</summary>
+    /// <summary>Appends the entry after which this leader serves. A new cluster's first configuration serves as the noop.</summary>
     private void AppendNoop(Campaign campaign)
     {
         if (campaign.Configuration is not null)

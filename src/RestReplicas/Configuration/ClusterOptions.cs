@@ -42,6 +42,9 @@ public sealed record ClusterOptions
 
     /// <summary>The newest level that this node offers. Tests lower it, to see how a cluster behaves before its upgrade is ended.</summary>
     internal int MaxLevel { get; set; } = OfferedLevel.Value;
+
+    /// <summary>The lowest level at which this node serves. Tests lower it, to have an upgrade that can be finished.</summary>
+    internal int MinLevel { get; set; } = ClusterLevel.OldestServed;
 }
 
 /// <summary>How a leader handles a voter that returns with another disk.</summary>

@@ -87,4 +87,5 @@ public static class Topics
     public static readonly Topic Clocks = new("clocks", Check.Clocks);
 
     public static readonly Topic Level = new("level", Check.Releases);
+    public static readonly TopicOfEach Release = new("release", Check.Releases);
 }

@@ -54,13 +54,13 @@ public sealed partial class Node
 
     /// <summary>
     /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
-    /// documents that exist, and lacks revocations.
+    /// documents that exist, and lacks revocations. Nobody reads a state below <see cref="ClusterLevel.OldestServed"/> either.
     /// </summary>
     internal bool AwaitsData => AwaitsDataIn(Status);
 
     /// <inheritdoc cref="AwaitsData"/>
     internal bool AwaitsDataIn(NodeStatus status) =>
-        status.Applied.Index == 0 || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
+        status.Applied.Index == 0 || status.View.AwaitsRaise || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
 
     /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
     internal bool AwaitsVote(NodeStatus status) =>

@@ -80,7 +80,7 @@ public sealed partial class Node
                 () => _status.Latest?.View.Configuration?.Cluster,
                 input => Post(() => Step(input)),
                 Warnings.Set,
-                new CategoryLogger<LeaseClient>(_logs));
+                _logs.CreateLogger<LeaseClient>());
             _lease = new LeaseClient(lease, _leaseOptions.Ttl) { Name = leaseName };
         }
     }
@@ -197,7 +197,7 @@ public sealed partial class Node
             _identity.HoldsBootstrap = StartsWithBootstrapHeld && state.Cluster is null;
         }
 
-        var options = _replicaOptions with { StopsTime = StopsTime, MaxLevel = _cluster.MaxLevel };
+        var options = _replicaOptions with { StopsTime = StopsTime, MaxLevel = _cluster.MaxLevel, MinLevel = _cluster.MinLevel };
         _replica = new Replica(options, state with { SaveFailed = saveFailed, Yields = _identity.Obstacle }, Now);
         _store = store;
         store.KeepAfter(Volatile.Read(ref _keepLogAfter));

@@ -1,5 +1,6 @@
 using RestReplicas.Common;
 using RestReplicas.Replication.Peers;
+using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Replication.Peers.Reports;
 using RestReplicas.Replication.Peers.Transport;
 using RestReplicas.Replication.Status;
@@ -10,7 +11,8 @@ namespace RestReplicas.Replication;
 /// Connects to the other voters' ports. Followers send each other nothing, so a closed port would otherwise show only in the next election.
 /// A voter that is down causes no warning here: only one that shows in another way that it runs.
 /// </summary>
-public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes) : PollingService(TimeSpan.FromSeconds(1))
+public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes, ClusterOptions cluster)
+    : PollingService(TimeSpan.FromSeconds(1))
 {
     /// <summary>The interval while all ports are open.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -99,7 +101,11 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
         var own = node.Status.Name;
         node.Warnings.Set(Topics.PeerPort.For(voter.Name), JudgePeerPort(voter, own));
         node.Warnings.Set(Topics.PublicPort.For(voter.Name), JudgePublicPort(voter, own));
+        node.Warnings.Set(Topics.Release.For(voter.Name), JudgeRelease(voter));
     }
+
+    private Diagnostic? JudgeRelease(Voter voter) =>
+        voter.Status?.MaxLevel < cluster.MinLevel ? new($"{voter.Name} is refused: {PeerLevel.TooOld}.", PeerLevel.UpgradeStep) : null;
 
     private static Diagnostic? JudgePeerPort(Voter voter, NodeName own)
     {

@@ -1,4 +1,5 @@
 using RestReplicas.CommandLine.Tests.Administration;
+using RestReplicas.Configuration;
 using RestReplicas.Operations.ClusterFolders;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Deployment;
@@ -12,7 +13,7 @@ public sealed class RolloutTests : ClusterFolderTest
     private const string ThreeNodes = "n1=127.0.0.1 n2=127.0.0.2 n3=127.0.0.3";
 
     private readonly SimulatedSite _site = new();
-    private string _program = "1.0";
+    private string _program = "2.0";
     private TimeSpan _voteLimit = Eventually.Limit;
 
     [Fact, Tier(Tier.Extended)]
@@ -24,7 +25,7 @@ public sealed class RolloutTests : ClusterFolderTest
         await CreateKey("billing");
         await LoseEachMessage("copy n2, copy n3, copy n1");
 
-        _program = "2.0";
+        _program = "3.0";
         await LoseEachMessage("restart n2, restart n3, restart n1");
 
         await Run("cluster add n4=127.0.0.4 --voter");
@@ -96,7 +97,7 @@ public sealed class RolloutTests : ClusterFolderTest
     public async Task A_failed_installation_stops_the_deployment_before_the_next_machine()
     {
         await DeployFirst();
-        _program = "2.0";
+        _program = "3.0";
         _site.Change("n3", machine => machine with { InstallError = "<node>/tls.pem is wrong." });
 
         await Expect(1, "restart n2", "says: n3/tls.pem is wrong.", "Run it again", "n1: not changed yet.\nn2: up to date.\nn3: begun");
@@ -138,6 +139,22 @@ public sealed class RolloutTests : ClusterFolderTest
         await Expect(1, events: "", "this program is older");
         _site.Machines.Keys.ToList().ForEach(name => _site.Change(name, machine => machine with { IsReachable = false }));
         await Expect(1, events: "", "No machine was reached.");
+    }
+
+    [Theory]
+    [InlineData("1.0.2424", 8, "n1 runs release 1.0.2424")]
+    [InlineData(ProductVersion.Previous, 7, "The cluster is at level 7")]
+    public async Task A_cluster_that_is_too_old_gets_the_new_program_only_while_it_is_stopped(string release, int level, string reason)
+    {
+        _program = release;
+        await DeployFirst();
+        _site.Level = level;
+
+        _program = "2.0";
+        await Expect(1, events: "", reason, "Nothing was changed", "stop all nodes");
+
+        _site.Machines.Keys.ToList().ForEach(name => _site.Change(name, machine => machine with { IsRunning = false }));
+        await Expect(0, "start n1, start n2, start n3");
     }
 
     [Fact]

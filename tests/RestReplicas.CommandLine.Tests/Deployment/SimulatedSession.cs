@@ -98,7 +98,7 @@ internal sealed class SimulatedSession : IMachineConnection
                 break;
         }
 
-        return _site.StatusOf(_name) with { HasNextLevel = _site.Machines.Values.All(machine => machine.Program == "2.0") };
+        return _site.StatusOf(_name) with { HasNextLevel = _site.Machines.Values.All(machine => machine.Program == "3.0") };
     }
 
     private void Install()

@@ -23,6 +23,8 @@ internal sealed class SimulatedSite
 
     public ConcurrentDictionary<string, bool> OpenSessions { get; } = [];
 
+    public int Level { get; set; } = 8;
+
     private List<string> Voters => [.. Machines.Keys.Where(name => Machines[name].Votes)];
 
     public SimulatedSite Copy(int? lostMessage) => new() { Machines = Machines.ToDictionary(), Leader = Leader, LostMessage = lostMessage };
@@ -36,7 +38,7 @@ internal sealed class SimulatedSite
     {
         var isReady = TakesPart(name) && Voters.Count(TakesPart) > Voters.Count / 2;
         var awaitsVote = isReady && Machines[name].LooksUntilVote > 0;
-        return new SessionReply { IsReady = isReady, AwaitsVote = awaitsVote, Leader = isReady ? Leader : null };
+        return new SessionReply { IsReady = isReady, AwaitsVote = awaitsVote, Leader = isReady ? Leader : null, Level = Level };
     }
 
     public void Start(string name)

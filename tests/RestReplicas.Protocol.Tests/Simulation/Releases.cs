@@ -7,11 +7,12 @@ namespace RestReplicas.Protocol.Tests.Simulation;
 /// level. Sooner or later an operator raises the level.
 /// </summary>
 /// <param name="random">Its own, so that the other runs are as they would be without.</param>
-internal sealed class Releases(SimCluster cluster, SimRandom random)
+/// <param name="tooOld">Replaces all that, if the cluster begins with a release that is too old; otherwise null.</param>
+internal sealed class Releases(SimCluster cluster, SimRandom random, TooOldRelease? tooOld)
 {
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(600);
 
-    private readonly bool _areMixed = random.Chance(0.3);
+    private readonly bool _areMixed = tooOld is null && random.Chance(0.3);
     private (TimeSpan At, ClusterConfiguration Configuration)? _levelRaise;
 
     /// <summary>
@@ -25,13 +26,17 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
     {
         var (delay, burst) = IsEarlier(node) ? (25, 0) : _saving;
         options = options with { MaxLevel = node.MaxLevel, MessageDelay = TimeSpan.FromMilliseconds(delay), WriteBurst = burst };
+        options = tooOld is null ? options : TooOldRelease.Of(options, node);
         return _areMixed ? options with { QuorumTimeout = QuorumTimeout, LearnerTimeout = QuorumTimeout * 2.5 } : options;
     }
 
-    /// <summary>Whether the node has the earlier release. It always saves messages, and neither sends nor takes empty batches.</summary>
-    public bool IsEarlier(SimNode node) => _areMixed && node.MaxLevel < ClusterLevel.Newest;
+    /// <summary>Whether the node has the earlier release. It always saves messages.</summary>
+    public bool IsEarlier(SimNode node) => (_areMixed || tooOld is not null) && node.MaxLevel < ClusterLevel.Newest;
 
     public int Draw() => _areMixed && random.Chance(0.85) ? ClusterLevel.Newest : ClusterLevel.First;
+
+    /// <summary>Whether the node's host drops a message, because the sender's release is too old.</summary>
+    public bool Drops(SimNode node, Header message) => tooOld is not null && TooOldRelease.Drops(node.MaxLevel, message);
 
     /// <summary>Learners may come when the level has risen, with either release.</summary>
     public TimeSpan Arrival(SimNode node)
@@ -48,6 +53,12 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
     /// <summary>Starts a node again. To install an older release takes longer than a leader relies on what it heard.</summary>
     public void Restart(SimNode node, TimeSpan wait)
     {
+        if (tooOld is not null)
+        {
+            tooOld.StartAgain(node);
+            return;
+        }
+
         var reads = Draw();
         cluster.Schedule.In(reads < node.MaxLevel ? wait + (QuorumTimeout * 1.1) : wait, () =>
         {
@@ -61,6 +72,7 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
 
     public void Inject(SimNode node, double period)
     {
+        tooOld?.Inject(node, period);
         if (!_areMixed || !node.IsRunning)
         {
             return;
@@ -105,6 +117,12 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
     /// <summary>Invariant 13: a leader gives nobody a vote who cannot read the log.</summary>
     public void Configured(ClusterConfiguration? before, ClusterConfiguration now)
     {
+        if (tooOld is not null)
+        {
+            tooOld.Configured(before, now);
+            return;
+        }
+
         if (now.Level > ClusterLevel.First)
         {
             _levelRaise = (_levelRaise?.At ?? cluster.Schedule.Now, now);
@@ -124,6 +142,14 @@ internal sealed class Releases(SimCluster cluster, SimRandom random)
             {
                 throw new ViolationException(13, $"{node} votes at level {now.Level}, and nobody knows what it will read when it is back");
             }
+        }
+    }
+
+    public void Stepped(SimNode node)
+    {
+        if (tooOld is not null)
+        {
+            TooOldRelease.Stepped(node);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class SimCluster
     private ulong _trace = 14695981039346656037;
 
     /// <param name="adjust">Changes the settings that the seed has drawn.</param>
-    public SimCluster(ulong seed, Func<ReplicaOptions, ReplicaOptions>? adjust = null)
+    public SimCluster(ulong seed, Func<ReplicaOptions, ReplicaOptions>? adjust = null, bool beginsTooOld = false)
     {
         Random = new(seed);
         _mix = FaultMix.Draw(Random);
@@ -28,7 +28,7 @@ internal sealed class SimCluster
         Redis.Freed += () => Nodes.ForEach(n => n.WhenUnfrozen(() => n.Step(new LeaseFreed())));
         _clients = new(this);
         _faults = new(this, _mix, new(seed + 1_000_003));
-        Releases = new(this, new(seed + 2_000_003));
+        Releases = new(this, new(seed + 2_000_003), beginsTooOld ? new(this, new(seed + 3_000_003)) : null);
         foreach (var node in Nodes)
         {
             node.MaxLevel = Releases.Draw();

@@ -202,7 +202,8 @@ internal sealed partial class SimNode
         cluster.Exchange(this, send.To, request, isStreamed, response => IfSameProcess(process, () =>
         {
             _window.Ended(send);
-            Step(response is null ? new RequestFailed(send.To, send.Sequence) : new ResponseReceived(send.To, send.Sequence, response));
+            var isLost = response is null || cluster.Releases.Drops(this, response.Header);
+            Step(isLost ? new RequestFailed(send.To, send.Sequence) : new ResponseReceived(send.To, send.Sequence, response!));
         }));
     }
 
@@ -211,6 +212,11 @@ internal sealed partial class SimNode
 
     public void ReceiveRequest(Request request, Action<Response> answer)
     {
+        if (cluster.Releases.Drops(this, request.Header))
+        {
+            return;
+        }
+
         _pendingRequests.Add(++_numbers, answer);
         Step(new RequestReceived(_numbers, request));
     }

@@ -230,6 +230,7 @@ internal sealed partial class SimNode(SimCluster cluster, NodeName name, SimDisk
 
         var led = View.Role == Role.Leader && _ledTerm < View.Term;
         cluster.Observer.Stepped(this, View);
+        cluster.Releases.Stepped(this);
         if (led)
         {
             _ledTerm = View.Term;

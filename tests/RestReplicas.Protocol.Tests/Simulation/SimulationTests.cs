@@ -43,17 +43,27 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    public void No_invariant_is_violated_while_a_too_old_release_is_replaced_and_nodes_crash_during_the_raise_of_the_level()
+    {
+        var runs = Enumerable.Range(1, (int)Seeds / 2).AsParallel().Select(seed => Run((ulong)seed, Steps, beginsTooOld: true));
+        var counters = runs.Select(cluster => cluster.Observer.Counters).ToList();
+
+        Assert.InRange(counters.Sum(run => run.GetValueOrDefault(TooOldRelease.Raises)), counters.Count, long.MaxValue);
+        Assert.InRange(counters.Sum(run => run.GetValueOrDefault(TooOldRelease.Crashes)), counters.Count / 2, long.MaxValue);
+    }
+
+    [Fact]
     public void A_simulation_is_deterministic_for_a_given_seed()
     {
         Assert.Equal(Run(42, 20_000).Trace, Run(42, 20_000).Trace);
         Assert.NotEqual(Run(42, 5_000).Trace, Run(43, 5_000).Trace);
     }
 
-    private static SimCluster Run(ulong seed, long steps)
+    private static SimCluster Run(ulong seed, long steps, bool beginsTooOld = false)
     {
         try
         {
-            var cluster = new SimCluster(seed);
+            var cluster = new SimCluster(seed, beginsTooOld: beginsTooOld);
             cluster.Run(steps);
             cluster.Converge();
             cluster.DegradeMachines();

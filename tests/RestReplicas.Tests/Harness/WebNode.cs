@@ -78,6 +78,9 @@ internal sealed class WebNode : IAsyncDisposable
     /// <summary>Keeps the cluster at a level, where it is until its upgrade from an earlier release is ended. No setting can.</summary>
     public static (string Key, string Value) StaysAtLevel(int level) => (nameof(StaysAtLevel), $"{level}");
 
+    /// <summary>Keeps a node from raising a cluster of that level by itself, as for the level of the previous release.</summary>
+    public static (string Key, string Value) ServesLevel(int level) => (nameof(ServesLevel), $"{level}");
+
     /// <summary>Limits the batches that may be under way to a follower. No setting can.</summary>
     public static (string Key, string Value) WindowBatches(int batches) => (nameof(WindowBatches), $"{batches}");
 
@@ -104,7 +107,7 @@ internal sealed class WebNode : IAsyncDisposable
             .. NeedsSecret(settings) ? ["--Cluster:Secret=only for these tests"] : (string[])[],
             .. voters.Select(v => $"--Cluster:Voters:{v.Key}={v.Value}"),
             .. (voters.Count > 1 ? WebCluster.LongTimeouts : []).Select(s => $"--{s.Key}={s.Value}"),
-            .. settings.Where(s => s != KeepsLeading && s.Key is not (nameof(StaysAtLevel) or nameof(WindowBatches)))
+            .. settings.Where(s => s != KeepsLeading && s.Key is not (nameof(StaysAtLevel) or nameof(ServesLevel) or nameof(WindowBatches)))
                 .Select(s => $"--{s.Key}={s.Value}"),
         ];
         var host = new CommandHost(Program.Host.Invocation, (builder, arguments) =>
@@ -142,11 +145,12 @@ internal sealed class WebNode : IAsyncDisposable
 
         replication.WindowBatches = NumberOf(nameof(WindowBatches)) ?? replication.WindowBatches;
         cluster.MaxLevel = NumberOf(nameof(StaysAtLevel)) ?? cluster.MaxLevel;
+        cluster.MinLevel = NumberOf(nameof(ServesLevel)) ?? Math.Min(cluster.MinLevel, cluster.MaxLevel);
 
         T OptionsOf<T>() => (T)services.Single(service => service.ServiceType == typeof(T)).ImplementationInstance!;
 
         int? NumberOf(string key) =>
-            settings.FirstOrDefault(setting => setting.Key == key).Value is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+            settings.LastOrDefault(setting => setting.Key == key).Value is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
     }
 
     /// <summary>A node that is a cluster of its own, and leads.</summary>

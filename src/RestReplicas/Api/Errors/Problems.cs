@@ -300,7 +300,7 @@ public static partial class Problems
     public static Problem NoLeader(string detail) =>
         new(NoLeaderType, 503, "No node is known to lead.", detail) { RetryAfter = 1 };
 
-    public static Problem NoData() => NoLeader("This node has no data yet: it waits for its cluster. GET /cluster says why.");
+    public static Problem NoData() => NoLeader("This node has no data to serve yet: it waits for its cluster. GET /cluster says why.");
 
     public static Problem DamagedState() =>
         new(

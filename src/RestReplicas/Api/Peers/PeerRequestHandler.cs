@@ -149,6 +149,11 @@ internal sealed class PeerRequestHandler(
             {
                 throw new WireFormatException($"a {request.GetType().Name} on {path}");
             }
+
+            if (request.Header.MaxLevel < cluster.MinLevel)
+            {
+                throw new WireFormatException(PeerLevel.TooOld);
+            }
         }
         catch (WireFormatException e)
         {
@@ -176,9 +181,9 @@ internal sealed class PeerRequestHandler(
             return;
         }
 
-        if (response is AppendResponse && request.Header.Cluster is { } cluster)
+        if (response is AppendResponse && request.Header.Cluster is { } id)
         {
-            node.RecordLineage(cluster, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
+            node.RecordLineage(id, context.Request.Headers[PeerStatusHeaders.RestoredFromHeader]);
             if (CatchUpHeaders.ReadNumber(context.Request.Headers[TimeHeader.Name]) is { } time)
             {
                 node.ExpiryClock.RecordHeartbeat(time);

@@ -20,7 +20,7 @@ internal static class RecoveryReport
 
         if (recovered.LaterRevocations > 0)
         {
-            yield return DescribeRevocations(recovered);
+            yield return $"API keys that were revoked later, and stay revoked: {recovered.LaterRevocations}.";
         }
 
         if (arguments.IsCopy)
@@ -31,15 +31,6 @@ internal static class RecoveryReport
         {
             yield return HowToAddVoters(arguments, recovered.Expected);
         }
-    }
-
-    private static string DescribeRevocations(RecoveryResult recovered)
-    {
-        var count = $"API keys that were revoked later, and stay revoked: {recovered.LaterRevocations}.";
-        return recovered.Level >= ClusterLevel.Revocations
-            ? count
-            : $"{count} This data has level {recovered.Level}, so other nodes learn of them only from their own files and Backups:To. "
-                + "When all nodes run, raise the level: POST /cluster/level.";
     }
 
     private static string HowToServeCopy(RestoreArguments arguments, Invocation invocation)

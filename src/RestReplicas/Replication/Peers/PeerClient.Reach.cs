@@ -9,7 +9,7 @@ namespace RestReplicas.Replication.Peers;
 /// <summary>Checks that peers can be reached.</summary>
 public sealed partial class PeerClient
 {
-    /// <summary>Names the node that checks its connection. Its peer then knows that it runs. Earlier releases ignore the header.</summary>
+    /// <summary>Names the node that checks its connection. Its peer then knows that it runs.</summary>
     internal const string CallerHeader = "Replica-Checked-By";
 
     /// <summary>
@@ -38,7 +38,9 @@ public sealed partial class PeerClient
                 }
 
                 var status = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<PeerStatus>(timeout.Token);
-                return status?.Name == name.Value ? new(status, null) : ReachResult.Failed($"{url.OriginalString} leads to another node");
+                return status?.Name == name.Value
+                    ? new(PeerStatusHeaders.Read(status, response.Headers), null)
+                    : ReachResult.Failed($"{url.OriginalString} leads to another node");
             }
             catch (JsonException)
             {

@@ -19,6 +19,7 @@ public sealed partial class PeerClient : IDisposable
     private readonly NodeName _self;
     private readonly PeerSecret _secret;
     private readonly bool _hasTls;
+    private readonly int _minLevel;
     private readonly ReplicationOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger<PeerClient> _log;
@@ -60,6 +61,7 @@ public sealed partial class PeerClient : IDisposable
         _self = new NodeName(node.Name);
         _secret = secret ?? new PeerSecret(cluster.Secret);
         _hasTls = hasTls;
+        _minLevel = cluster.MinLevel;
         _options = replication;
         _time = time;
         _log = log;
@@ -178,7 +180,7 @@ public sealed partial class PeerClient : IDisposable
         return message;
     }
 
-    private static async Task<Response> ReadResponse(
+    private async Task<Response> ReadResponse(
         PeerLink link, Request request, HttpResponseMessage answer, CancellationToken cancellation)
     {
         if (answer.StatusCode == HttpStatusCode.Unauthorized && !PeerResponses.RefusesSecret(answer))
@@ -211,7 +213,7 @@ public sealed partial class PeerClient : IDisposable
             MaxLevel = PeerLevel.Read(FirstValue(answer.Headers, PeerLevel.MaxLevelHeader)),
             Machine = MachineHeader.Read(FirstValue(answer.Headers, MachineHeader.Name)),
         };
-        return response with { Header = header };
+        return header.MaxLevel >= _minLevel ? response with { Header = header } : throw new WireFormatException(PeerLevel.TooOld);
     }
 
     private static string? FirstValue(HttpResponseHeaders headers, string name) =>

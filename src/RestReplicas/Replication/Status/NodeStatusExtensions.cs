@@ -27,6 +27,7 @@ public static class NodeStatusExtensions
     {
         { Draining: true } => "This node is stopping.",
         { Damage: not null } => "This node's state is damaged, and must be replaced by a copy from another node.",
+        { View.AwaitsRaise: true } => "This node's data has an older format, until a leader has raised the cluster's level.",
         { View.Freshness: null } => "This node has not caught up with a leader yet.",
         { View.Freshness: { } freshness } when bound is not null && !(freshness.Staleness(now) <= bound) =>
             "This node is staler than maxStaleness allows.",

@@ -65,6 +65,13 @@ internal sealed class ViewWarnings(
                 "It gets no data. Install a newer release.");
         }
 
+        if (view.Unserved is { } lower)
+        {
+            return new(
+                $"This cluster is at level {lower}, and this release, {ProductVersion.Version}, serves no level below {cluster.MinLevel}.",
+                "So this node is not ready. Make a backup, and finish the earlier upgrade: POST /cluster/level.");
+        }
+
         if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)
         {
             return new($"{outdated.Name} has a release that does not read this cluster's level.", "It gets no data. Upgrade it.");

@@ -27,9 +27,6 @@ internal sealed record RecoveryResult(
 {
     /// <summary>The number of revoked API keys that the recovered data did not have.</summary>
     public int LaterRevocations { get; init; }
-
-    /// <summary>The level of the new cluster.</summary>
-    public int Level { get; init; }
 }
 
 /// <param name="ClusterName">Used if the source is a backup, which has no cluster name.</param>
@@ -86,16 +83,15 @@ internal static class ClusterRecovery
             options.Approve(stored.Configuration?.Voters ?? []);
             var expected = options.ExpectsOtherVoters ? OtherVoters(stored.Configuration, options.Node) : [];
             using var transaction = connection.BeginTransaction();
-            var level = Math.Max(FileFormat.Of(connection).Level, stored.Configuration?.Level ?? ClusterLevel.First);
-            var (cluster, term) = CreateCluster(connection, options.Node, expected, stored, level);
+            int[] levels = [FileFormat.Of(connection).Level, stored.Configuration?.Level ?? ClusterLevel.First, ClusterLevel.OldestServed];
+            var (cluster, term) = CreateCluster(connection, options.Node, expected, stored, levels.Max());
             var revoked = options.RevokedKeys.Except(new RevocationTable(connection, new RunningDigest()).Keys).ToList();
-            AppendRevocations(connection, level >= ClusterLevel.Revocations ? revoked : [], term, stored);
+            AppendRevocations(connection, revoked, term, stored);
             var from = stored.Configuration?.Cluster;
             var expired = CountExpired(connection, stored.LastTimestamp);
             recovered = new RecoveryResult(cluster, term, stored.Log.Last, stored.Applied, stored.LastTimestamp, expected, from, expired)
             {
                 LaterRevocations = revoked.Count,
-                Level = level,
             };
             transaction.Commit();
         });

@@ -112,6 +112,24 @@ public sealed class LevelTests : ReplicaTestBase
         Assert.Matches($" level {New}.* levels .*{Old}", broken.Message);
     }
 
+    [Fact]
+    public void A_leader_raises_a_level_that_it_does_not_serve_and_serves_only_after_the_noop_behind_that_entry()
+    {
+        Driver = new(terms: [1], with: options => options with { MinLevel = New });
+        (Driver.MaxLevel[2], Driver.MaxLevel[3]) = (New, New);
+        var (voters, before) = (Driver.Configuration.Voters, Driver.View.Last.Index);
+
+        Driver.Elect();
+        Assert.False(Driver.View.Serving);
+        Driver.Save();
+        Driver.RunFor(500);
+
+        Assert.True(Driver.View.Serving);
+        Assert.Equal((before + 2, before + 2), (Driver.View.Last.Index, Driver.View.Applied));
+        Assert.Equal((New, false), (Driver.View.Configuration!.Level, Driver.View.AwaitsRaise));
+        Assert.Equal(voters, Driver.View.Configuration.Voters);
+    }
+
     private void BecomeLeader(int second, int third, int milliseconds = 31_000)
     {
         Driver = new(terms: [1]);

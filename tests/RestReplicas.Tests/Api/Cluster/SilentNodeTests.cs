@@ -55,18 +55,18 @@ public sealed class SilentNodeTests
     public async Task A_remote_learner_does_not_hide_an_unfinished_upgrade()
     {
         await using var cluster = WebCluster.Empty(2, WebCluster.LongTimeouts);
-        await cluster.Start("n1", WebNode.StaysAtLevel5);
-        await cluster.Start("n2", WebNode.StaysAtLevel5);
+        await cluster.Start("n1", WebNode.StaysAtLevel(7));
+        await cluster.Start("n2", WebNode.StaysAtLevel(7));
         await cluster.Leader();
         await cluster.Stop("n1", "n2");
-        var newest = WebNode.StaysAtLevel(6);
+        var newest = WebNode.ServesLevel(7);
         await cluster.Start("n1", newest);
         await cluster.Start("n2", newest);
         var follower = await cluster.Follower();
         using var firewall = new StreamProxy(UpgradeSupport.Full) { RefusedPeer = follower.Name };
         await cluster.Start("r1", newest, ("Node:PeerUrl", firewall.Url), ("Node:PeerListen", $"http://127.0.0.1:{firewall.TargetPort}"));
 
-        await Eventually.Holds(async () => await StatusOf(follower) is { RemoteLearners: [_], Level: 5, NextLevel: 6 });
+        await Eventually.Holds(async () => await StatusOf(follower) is { RemoteLearners: [_], Level: 7, NextLevel: 8 });
     }
 
     [Fact]

@@ -135,6 +135,7 @@ public sealed class PeerListenerTests : FolderTest, IAsyncLifetime
         using (request)
         {
             request.Headers.Add("Replica-From", "n2");
+            request.Headers.Add("Replica-Level", $"{ClusterLevel.OldestServed}");
             if (secret is not null)
             {
                 new PeerSecret(secret).Show(request);

@@ -34,6 +34,7 @@ public sealed class PeerNodeTests : FolderTest
             using (var request = new HttpRequestMessage(HttpMethod.Post, new Uri(new(node.Status.Address.PeerUrl), PeerRoutes.Append)))
             {
                 request.Content = new ReadOnlyMemoryContent(WireFormat.Encode(heartbeat));
+                request.Headers.Add("Replica-Level", $"{ClusterLevel.OldestServed}");
                 new PeerSecret((string?)null).Show(request);
                 using var answer = await connection.SendAsync(request, Cancelled);
                 Assert.Equal(HttpStatusCode.OK, answer.StatusCode);

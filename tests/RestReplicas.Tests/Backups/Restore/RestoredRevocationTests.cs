@@ -58,11 +58,12 @@ public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
         await Write(node, "a");
         await node.Stop();
 
-        Assert.Equal(6, (await Recover(settings)).Data.Level);
+        await Recover(settings);
         await using var restored = await WebNode.StartAlone(LastFolder, BothKeys);
         await using var other = await WebNode.Start("n2", NewFolder("other"), WebNode.Voters(3), [.. settings, .. BothKeys]);
 
         Assert.True(await restored.RefusesLeaver());
+        Assert.Equal(ClusterLevel.OldestServed, restored.Status.View.Level);
         await Eventually.Holds(other.RefusesLeaver);
     }
 }

@@ -37,6 +37,7 @@ internal static class Stages
 
     public static WebCluster PrepareCluster(Stage stage) => stage switch
     {
+        Stage.Upgraded => WebCluster.Empty(voters: 1, WebNode.ServesLevel(7)),
         Stage.Keys => WebCluster.Empty(voters: 1, RevocationRequests.BothKeys),
         Stage.FormerLeader => WebCluster.Empty(voters: 3, WebNode.KeepsLeading),
         _ => WebCluster.Empty(voters: stage >= Stage.Leader ? 3 : 1),

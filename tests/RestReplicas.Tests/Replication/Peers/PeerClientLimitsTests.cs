@@ -20,7 +20,7 @@ public sealed class PeerClientLimitsTests : IDisposable
 
     public PeerClientLimitsTests() => _client = new(
         new() { Name = "n1" },
-        new() { Voters = { ["n2"] = "http://n2:2", ["n3"] = "http://n3:3", ["n4"] = "http://n4:4" } },
+        new() { Voters = { ["n2"] = "http://n2:2", ["n3"] = "http://n3:3", ["n4"] = "http://n4:4" }, MinLevel = ClusterLevel.First },
         new() { QuorumTimeout = Limit, BatchLimit = Limit },
         new StoppedClock(),
         NullLogger<PeerClient>.Instance,

@@ -209,7 +209,7 @@ public sealed partial class PeerClientTests : IDisposable
 
     private PeerClient Client(TimeSpan limit) => new(
         new() { Name = "n1" },
-        new() { Voters = { ["n1"] = "http://n1:1", ["n2"] = "http://n2:2" }, Secret = "a secret of this cluster" },
+        new() { Voters = { ["n1"] = "http://n1:1", ["n2"] = "http://n2:2" }, Secret = "a secret of this cluster", MinLevel = 1 },
         new() { QuorumTimeout = limit, BatchLimit = limit },
         new StoppedClock(), // a breaker that is open stays open until it is closed, however slow the machine is
         new LoggerFactory([_log]).CreateLogger<PeerClient>(),
