@@ -23,7 +23,6 @@ internal static class TestNodeHost
         builder.Services.AddSingleton<IStartupFilter, InvariantCultureFilter>();
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
-            ["Documents:ExtendedIds"] = "true",
             ["Storage:Reserve"] = "0", // otherwise a file of 64 MiB for each test
             ["Replication:SaveLimit"] = "00:01:00", // a busy disk must not depose the leader
         });

@@ -9,7 +9,7 @@ public sealed class ProxyHeadersTests : BrowserTest
     [Fact, Tier(Tier.Extended)]
     public async Task Clients_write_read_update_and_delete_through_an_nginx_that_sets_Expires()
     {
-        var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward", ["Documents__ExtendedIds"] = "true" } });
+        var cluster = await StartCluster(new() { Settings = { ["Writes__OnFollower"] = "Forward" } });
         SymbolicLinks.CreateToFolder(Path.Combine(Folder, "node_modules"), NodeTool.Modules);
         File.Copy(Path.Combine(Programs.Repository, "tests", "RestReplicas.Clients.Tests", "Generated", "typescript", "bookshop.mts"), Path.Combine(Folder, "bookshop.mts"));
         await NodeTool.Run("tsc", Folder, "--noCheck", "--module", "nodenext", "--target", "es2022", "bookshop.mts");

@@ -77,11 +77,6 @@ internal sealed class DataFolder : IDisposable
                 + $"use --replicas {count}, or --fresh to remove it, or another folder with --data.");
         }
 
-        if (!exists)
-        {
-            File.WriteAllText(cluster.ExtendedIdsFile, "While this file exists, the replicas start with Documents:ExtendedIds.\n");
-        }
-
         if (!File.Exists(cluster.SecretFile))
         {
             AtomicFile.Write(cluster.SecretFile, RandomNumberGenerator.GetHexString(64, lowercase: true) + "\n");

@@ -83,12 +83,6 @@ internal sealed class RunningCluster(ClusterPlan plan, IReadOnlyList<ClusterPlan
             settings[SecretFile] = Path.GetFullPath(plan.SecretFile);
         }
 
-        const string ExtendedIds = "Documents__ExtendedIds";
-        if (File.Exists(plan.ExtendedIdsFile) && Environment.GetEnvironmentVariable(ExtendedIds) is null)
-        {
-            settings[ExtendedIds] = "true";
-        }
-
         if (!plan.IsAlone)
         {
             settings["Cluster__Name"] = plan.Name;

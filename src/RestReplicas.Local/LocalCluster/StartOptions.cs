@@ -35,9 +35,6 @@ internal sealed record ClusterPlan(string Name, int Port, string Data, int Repli
     /// <summary>The difference between peer ports and public ports: 9081 and 8081.</summary>
     private const int PeerOffset = 1000;
 
-    /// <summary>The file that turns on <c>Documents:ExtendedIds</c>. Only a new cluster gets it, so an upgrade changes nothing.</summary>
-    public string ExtendedIdsFile => Path.Combine(Data, "extended-ids");
-
     public string SecretFile => Path.Combine(Data, "cluster-secret");
 
     public IReadOnlyList<Member> Members { get; } =

@@ -61,7 +61,6 @@ internal static class InitCommand
             Balancer = balancer,
             Settings = new JsonObject { ["Cluster"] = new JsonObject { ["Name"] = parsed.GetValue(Name) }, ["Backups"] = backups.Settings },
         };
-        description.Settings["Documents"] = new JsonObject { ["ExtendedIds"] = true };
         if (parsed.GetValue(Redis) is { Length: > 0 } servers and not [CommandOption.NoRedis])
         {
             description.Settings["Lease"] = new JsonObject { ["Redis"] = JsonSerializer.SerializeToNode(servers) };

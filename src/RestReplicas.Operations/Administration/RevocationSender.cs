@@ -32,18 +32,11 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
         return _committed ?? new RevocationOutcome { Obstacle = obstacle };
     }
 
-    private static void CheckLevel(ClusterBody state)
+    private static void CheckStarted(ClusterBody state)
     {
         if (state.Cluster is null)
         {
             throw new UserErrorException("The cluster has not started.");
-        }
-
-        if (state is { Leader: not null, Level: < ClusterLevel.Revocations })
-        {
-            throw new UserErrorException(
-                $"The cluster is at level {state.Level}, and stores revocations from level {ClusterLevel.Revocations} on. Install this "
-                + "release on all nodes, and run 'restreplicas cluster finish-upgrade'. Before that, only a node's files revoke a key.");
         }
     }
 
@@ -87,7 +80,7 @@ internal sealed class RevocationSender(ClusterApi api, KeyRevocation revocation,
     {
         var reply = await api.AskAny(stop);
         var state = await api.PreferLeader(reply.State!, stop);
-        CheckLevel(state);
+        CheckStarted(state);
         _before ??= await api.ReadRevocations(reply.Url, stop);
         await CheckSuccessor(state);
         var (refusal, response) = await api.Send(state, HttpMethod.Post, ClusterApi.RevocationsPath, ChooseKeys(), stop);

@@ -34,7 +34,7 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
     public IEnumerable<string> Summarize()
     {
         string[] expired = _expired > 0 ? [$"{_expired:N0} of the documents expired before this import: they disappear immediately."] : [];
-        return [.. expired, .. _escaped.Summarize(options.DryRun), .. _repeated.Summarize()];
+        return [.. expired, .. _escaped.Summarize(), .. _repeated.Summarize()];
     }
 
     public void Dispose() => _repeated.Dispose();

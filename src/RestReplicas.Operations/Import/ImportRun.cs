@@ -13,6 +13,9 @@ namespace RestReplicas.Operations.Import;
 /// </summary>
 internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput> inputs, DocumentPreparer preparer)
 {
+    /// <summary>The number of records by which an earlier import without <c>--id</c> is recognized.</summary>
+    private const int ComparedRecords = 50;
+
     /// <summary>
     /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is
     /// then idle while the next batches are read from the file.
@@ -103,10 +106,9 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
         using var inputIds = new InputIds(() => ReadIdentified().Select(document => (document.Collection, document.Id)));
         var spellings = new OtherSpellings(store, options.Read, inputIds, stop.Token);
-        var ids = new TargetIds(store, options.Read.KeepIds, inputIds, stop.Token);
         try
         {
-            var sending = Task.Run(() => Send(store, definitions, ids, spellings, report, stop.Token));
+            var sending = Task.Run(() => Send(store, definitions, spellings, report, stop.Token));
             await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
             await definitions.SendRest();
         }
@@ -146,12 +148,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         $"{ShellSyntax.Current.Curl} -L -X DELETE {ShellWord.Quoted($"{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}")}";
 
     private async Task Send(
-        ReplicaStore store,
-        DefinitionSender definitions,
-        TargetIds ids,
-        OtherSpellings spellings,
-        ImportReport report,
-        CancellationToken stop)
+        ReplicaStore store, DefinitionSender definitions, OtherSpellings spellings, ImportReport report, CancellationToken stop)
     {
         await RefuseSecondCopies(store, stop);
         if (spellings.IsStrict && await MayHaveDocuments(store, stop))
@@ -162,7 +159,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         var postponed = new PostponedDocuments(report);
         var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
-        var batches = Batches(definitions, ids, report)
+        var batches = Batches(definitions, report)
             .Select(async (List<Outgoing> read, CancellationToken _) => (Read: read, ToSend: await spellings.Resolve(read)));
         await Parallel.ForEachAsync(batches, parallel, async (batch, _) =>
         {
@@ -204,8 +201,8 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
 
         var ids = new ContentIds();
         var documents = Entries().Select(e => e.Entry).OfType<InputEntry.Document>();
-        var earlier = documents.Take(StoredDocuments.MaxIds).Select(d => ids.Next(d.ContentForId)).ToList();
-        if (await StoredDocuments.Find(store, name, earlier, stop).AnyAsync(stop))
+        var earlier = documents.Take(ComparedRecords).Select(d => ids.Next(d.ContentForId)).ToList();
+        if (await store.Collection<ReadOnlyMemory<byte>>(name).GetManyAsync(earlier, ReadConsistency.Linearizable, stop) is [_, ..])
         {
             throw new UserErrorException(
                 $"{name} has these records already, from an import without --id. With --id, they would be there twice. "
@@ -218,7 +215,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         || await store.Collection<ReadOnlyMemory<byte>>(name).ListAsync("", ReadConsistency.Linearizable, stop).AnyAsync(stop);
 
     /// <summary>Returns the documents of the input in batches. Also handles its other entries: definitions and broken lines.</summary>
-    private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, TargetIds ids, ImportReport report)
+    private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, ImportReport report)
     {
         var batch = new List<Outgoing>();
         var bytes = 0L;
@@ -237,7 +234,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
                     report.PutAside(file.Name, broken.Line, broken.Reason, NameForRejected(file), file.Records.Heading, broken.Raw);
                     break;
                 case InputEntry.Document read:
-                    var document = await Prepare(file, read, ids);
+                    var document = Prepare(file, read);
                     while (BatchSender.IsFull(batch.Count, bytes) || !_underWay.TryAdd(document.Key, true))
                     {
                         yield return batch;
@@ -266,7 +263,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
     private string CollectionOf(InputEntry entry) =>
         entry.Collection ?? options.Collection ?? throw new UserErrorException("Name the target collection with --collection.");
 
-    private async ValueTask<Outgoing> Prepare(ImportInput file, InputEntry.Document read, TargetIds ids)
+    private Outgoing Prepare(ImportInput file, InputEntry.Document read)
     {
         var collection = CollectionOf(read);
         if (read.Body.IsEmpty && !options.Replace)
@@ -274,7 +271,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
             throw new UserErrorException($"{file.Name}: line {read.Line} deletes a document, which needs --replace.");
         }
 
-        return preparer.Prepare(file.Name, read, collection, await ids.Choose(collection, read.Id));
+        return preparer.Prepare(file.Name, read, collection);
     }
 
     /// <summary>Returns the records that have ids, without their content.</summary>

@@ -1,5 +1,4 @@
 using RestReplicas.Client;
-using RestReplicas.Documents;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;
 using RestReplicas.Operations.Import.Sending;
@@ -46,6 +45,8 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
         return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
     }
 
+    private static bool IsExtended(string id) => id.AsSpan().ContainsAny("@:|+='");
+
     private async Task<HashSet<Outgoing>> FindUnderOtherId(IEnumerable<Outgoing> batch)
     {
         var found = await FindStored(batch.Where(document => OtherId(document) is not null), document => OtherId(document)!);
@@ -65,7 +66,7 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
         var other = OtherId(document)!;
 
         // Earlier releases escaped the extended ids of an export, too, and a repeated command must reach the same documents.
-        if (!options.KeepIds && ExtendedIds.Include(document.Id))
+        if (!options.KeepIds && IsExtended(document.Id))
         {
             _changed.Add(Describe(document), "They keep that spelling. If they are other documents, pass --keep-ids.");
             return document with { Id = other };
@@ -90,7 +91,7 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
             return document.OtherId;
         }
 
-        if (document.GivenId is not { } given || !(options.KeepIds || ExtendedIds.Include(given)))
+        if (document.GivenId is not { } given || !(options.KeepIds || IsExtended(given)))
         {
             return null;
         }
@@ -111,9 +112,9 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
                 found.UnionWith(group.IntersectBy(stored.Select(document => document.Id), idOf));
             }
         }
-        catch (ReplicaStoreException refusal) when ((int?)refusal.StatusCode is 400 or 403 or 405)
+        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.Forbidden)
         {
-            // The key may only write, or the nodes take no queries in JSON. A first import needs neither.
+            // The key may only write, which is enough for a first import.
             _canRead = false;
         }
 

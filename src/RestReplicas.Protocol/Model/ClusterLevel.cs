@@ -15,11 +15,6 @@ public static class ClusterLevel
     /// <summary>Idempotency keys are stored in bulk and looked up in memory, and those of relays are counted separately.</summary>
     public const int KeysInMemory = 3;
 
-    /// <summary>
-    /// Indexes can have paths that earlier releases cannot read: into arrays, and to the time when a document was written.
-    /// </summary>
-    public const int MoreIndexPaths = 3;
-
     /// <summary>Documents can expire, and one log entry can empty a collection.</summary>
     public const int Expiry = 3;
 
@@ -38,32 +33,17 @@ public static class ClusterLevel
     /// <summary>The change feed leaves out the content of versions that were forgotten.</summary>
     public const int Erasure = 5;
 
-    /// <summary>Indexes can have several paths.</summary>
-    public const int CompoundIndexes = 5;
-
     /// <summary>Indexes also store a time with an offset such as <c>+01</c> or <c>+0100</c> as its instant.</summary>
     public const int ShortOffsets = 5;
 
     /// <summary>Collections can have unique indexes and a schema.</summary>
     public const int Constraints = 5;
 
-    /// <summary>Indexes can have paths into the elements of an array, such as <c>lines[].sku</c>, and folded paths.</summary>
-    public const int ElementPaths = 6;
-
-    /// <summary>A unique index can have a filter in JSON.</summary>
-    public const int UniqueFilters = 6;
-
-    /// <summary>Patterns in schemas can name the properties of emoji modifiers, and all emoji properties by their short names.</summary>
-    public const int EmojiModifiers = 6;
-
     /// <summary>Each node records which of its indexes have no document with an array on the way of a path.</summary>
     public const int FlatIndexes = 6;
 
     /// <summary>An expiry hides only the versions since the document's id was last created.</summary>
     public const int Lives = 6;
-
-    /// <summary>A put can require that no document holds a value of a unique index.</summary>
-    public const int UniqueUpserts = 7;
 
     /// <summary>The state has the hashes of revoked API keys.</summary>
     public const int Revocations = 7;
@@ -73,9 +53,6 @@ public static class ClusterLevel
 
     /// <summary>All nodes can search their former versions for the leader, and one entry can erase those of several documents.</summary>
     public const int ErasureByFilter = 8;
-
-    /// <summary>Ids can contain <c>@ : | + =</c> and <c>'</c>, which nodes of earlier releases refuse in requests.</summary>
-    public const int ExtendedIds = 8;
 
     /// <summary>
     /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.

@@ -89,7 +89,6 @@ public static class ApiRegistration
             .AddSingleton<DocumentLocks>()
             .AddSingleton<SchemaChecker>()
             .AddSingleton<IgnoredArrayChecker>()
-            .AddSingleton<ExtendedIds>()
             .AddSingleton<DocumentWriter>()
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<FirstMatchWriter>()

@@ -8,8 +8,6 @@ public sealed record DocumentOptions
     [Range(1024, 16 * 1024 * 1024)]
     public int MaxBytes { get; set; } = 1024 * 1024;
 
-    public bool ExtendedIds { get; set; }
-
     [Range(1, 512)]
     public int MaxDepth { get; set; } = 64;
 

@@ -36,9 +36,6 @@ public abstract record DocumentRefusal : WriteResult.Refused
     /// <summary>The write must begin again with other locks. No client gets this result.</summary>
     public sealed record NeedsLocks : DocumentRefusal;
 
-    /// <summary>The cluster is below <see cref="ClusterLevel.History"/>, and has no history to read.</summary>
-    public sealed record NoHistory : DocumentRefusal;
-
     /// <summary>The restore point is no longer stored.</summary>
     /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
     public sealed record HistoryGone(RestorePoint? First) : DocumentRefusal;

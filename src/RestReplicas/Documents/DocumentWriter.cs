@@ -17,7 +17,6 @@ public sealed class DocumentWriter(
     DocumentLocks locks,
     SchemaChecker schemas,
     IgnoredArrayChecker arrays,
-    ExtendedIds extendedIds,
     Scheduler scheduler,
     DocumentReader reader)
 {
@@ -266,11 +265,6 @@ public sealed class DocumentWriter(
         IReadOnlyDictionary<int, PendingWrite>? earlier = null,
         Action<PendingWrite>? whenQueued = null)
     {
-        if (extendedIds.FindRefusal(changes, attempt.Kind) is { } ofId)
-        {
-            return ofId;
-        }
-
         var caller = attempt.Caller;
         var deadline = attempt.Deadline;
         var seats = UniqueValues.SeatsOf(changes, reader.Constraints);
@@ -318,21 +312,10 @@ public sealed class DocumentWriter(
         }
     }
 
-    private Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes)
+    private static Command CommandOf(WriteAttempt attempt, IReadOnlyList<Change> changes) => new(attempt.Key, changes)
     {
-        var command = new Command(attempt.Key, changes);
-        var author = attempt.Caller.Author;
-        var isPlain = author is null && attempt.Kind == CommandKind.Plain;
-        if (isPlain || node.Status.View.Level < ClusterLevel.Authors)
-        {
-            return command;
-        }
-
-        return command with
-        {
-            Kind = attempt.Kind,
-            Author = author is null ? default : Encoding.UTF8.GetBytes(author),
-            FirstStep = node.Status.View.Level >= ClusterLevel.RequestNames ? attempt.FirstStep : null,
-        };
-    }
+        Kind = attempt.Kind,
+        Author = attempt.Caller.Author is { } author ? Encoding.UTF8.GetBytes(author) : default,
+        FirstStep = attempt.FirstStep,
+    };
 }

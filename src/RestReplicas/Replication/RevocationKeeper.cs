@@ -23,7 +23,7 @@ internal sealed class RevocationKeeper(Node node, RevokedKeys revoked, PeerClien
     {
         Save();
         var status = node.Status;
-        if (status is not { Damage: null, View.Level: >= ClusterLevel.Revocations } || revoked.Unstored is not { Count: > 0 } unstored)
+        if (status is not { Damage: null } || revoked.Unstored is not { Count: > 0 } unstored)
         {
             return;
         }

@@ -18,7 +18,6 @@ public sealed class IdProperties : BalancedTest
     {
         Needs.Programs("haproxy", "nginx");
         var shape = Shape with { HasStableLeader = true };
-        shape.Settings["Documents__ExtendedIds"] = "true";
         var cluster = await StartCluster(shape);
         var follower = (await cluster.Followers())[0];
         foreach (var node in (string[])[(await cluster.Leader()).Url, follower.Url, .. await StartBalancers(cluster)])

@@ -75,7 +75,6 @@ public sealed class ClusterInitTests : ClusterFolderTest
     {
         await Init(TwoNodes);
 
-        Assert.True(SettingsOf("n2")["Documents"]!["ExtendedIds"]!.GetValue<bool>());
     }
 
     [Fact, Tier(Tier.Full)]

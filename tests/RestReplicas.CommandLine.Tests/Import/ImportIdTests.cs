@@ -90,17 +90,6 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
         Assert.Equal(["2024-01-31", "2024-02-01"], await ReadIds());
     }
 
-    [Fact]
-    public async Task A_target_without_the_setting_gets_an_export_with_escapes_but_no_ids_that_must_be_kept()
-    {
-        _node = (await StartCluster(new() { Replicas = 1, RedisServers = 0 })).Nodes[0];
-
-        Assert.Matches("Documents:ExtendedIds", await Import(People, "--id key --keep-ids", code: 1));
-        Assert.Matches("a@b becomes a~40b.*Documents:ExtendedIds", await Import("_id,n\na@b,1\n_K1,2\n", ""));
-
-        Assert.Equal(["_K1", "a~40b"], await ReadIds());
-    }
-
     [Theory]
     [InlineData("--dry-run", 0, "first", "")]
     [InlineData("", 2, "first", "tea pot")]

@@ -4,7 +4,7 @@ namespace RestReplicas.Harness.Clusters;
 public class ServedCluster : IAsyncLifetime
 {
     public ServedCluster()
-        : this(new() { HasStableLeader = true, Settings = { ["Documents__ExtendedIds"] = "true" } })
+        : this(new() { HasStableLeader = true })
     {
     }
 

@@ -69,8 +69,9 @@ public sealed class PipeliningTests : ReplicaTestBase
         var acknowledged = WriteAndStream();
         var oldest = WriteAndStream();
         var later = WriteAndStream();
-        Driver.Ack(2, acknowledged);
+        var commit = Assert.Single(Batches(Driver.Ack(2, acknowledged)));
 
+        Assert.Empty(Batches(Fail(commit)));
         Assert.Empty(Batches(Fail(later)));
         Assert.Empty(Write());
         Assert.Empty(Batches(Driver.TickFor(100)));
@@ -158,7 +159,8 @@ public sealed class PipeliningTests : ReplicaTestBase
         Driver.ElectAndServe();
         var both = Write();
         both.ForEach(batch => Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1)));
-        Driver.Ack(2, Driver.LastBatch(2));
+        var commits = Batches(Driver.Ack(2, Driver.LastBatch(2)));
+        commits.ForEach(batch => Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1)));
 
         Assert.Equal(2, both.Count);
         Assert.Equal(Peers.Name(2), WriteAndStream().To);

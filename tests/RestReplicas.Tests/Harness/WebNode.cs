@@ -25,9 +25,6 @@ internal sealed class WebNode : IAsyncDisposable
     /// </summary>
     public static readonly (string Key, string Value) KeepsLeading = (nameof(KeepsLeading), "");
 
-    public static readonly (string Key, string Value) StaysAtLevel4 = StaysAtLevel(4);
-    public static readonly (string Key, string Value) StaysAtLevel5 = StaysAtLevel(5);
-
     /// <summary>Restores the default, for tests of failovers.</summary>
     public static readonly (string Key, string Value) ReplacesSlowLeader = ("Replication:KeepSlowLeader", "false");
 

@@ -18,7 +18,7 @@ public sealed partial class ExampleTests : FolderTest
     public async Task A_node_responds_as_the_guide_shows(string guide)
     {
         Needs.Programs("bash", "curl");
-        await using var node = await WebNode.StartAlone(Folder, ("Reads:TimeLimit", "00:00:50"), ("Documents:ExtendedIds", "true"));
+        await using var node = await WebNode.StartAlone(Folder, ("Reads:TimeLimit", "00:00:50"));
         var examples = PagesOf(guide).SelectMany(page => page.Examples()).ToList();
         var matcher = new ResponseMatcher();
 

@@ -77,7 +77,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
             () => request.Patch is { } patch ? new StringContent(SmallDocument.PatchText(patch, request.Value), new System.Net.Http.Headers.MediaTypeHeaderValue(WriteRequest.TypeOf(patch))) : null,
             request.Key is null ? [] : [("Idempotency-Key", request.Key)]);
         var isFirst = request.Answer.Length == 0; // a repetition may name a moment from before a restore or an upgrade
-        Model.Moments = answer["Replica-At"] is { } moment && isFirst && world.Nodes.HasHistory ? Model.Moments.Add(moment) : Model.Moments;
+        Model.Moments = answer["Replica-At"] is { } moment && isFirst ? Model.Moments.Add(moment) : Model.Moments;
         if (isFirst)
         {
             Model.NoteUndoable(answer);

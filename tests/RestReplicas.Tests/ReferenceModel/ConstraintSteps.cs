@@ -47,7 +47,7 @@ internal sealed class ConstraintSteps(World world, Writing writing)
         // Between the steps of a check, the outcome of a write depends on how far the check has come, unless it wants no value.
         var isDecidedAtOnce = Model.RowsOf(step.Collection) < RowsOfOneStep;
         var isUnaffected = step.Rule == UniqueConstraint.OfMany && !Model.HasDuplicates(step.Collection, rule);
-        var request = new Request("PUT", step.Collection, $"_indexes/by-{rule.Member}", rule.Json) { Level = rule.Level };
+        var request = new Request("PUT", step.Collection, $"_indexes/by-{rule.Member}", rule.Json);
         return Send(request, step.IsBesideWrites && (isDecidedAtOnce || isUnaffected), answer => Defined(step.Collection, rule, answer));
     }
 
@@ -108,11 +108,7 @@ internal sealed class ConstraintSteps(World world, Writing writing)
     private async Task Send(Request request, bool isBesideWrites, Action<TestResponse> apply)
     {
         Model.Sent += 3000; // with the steps that check documents and remove unique entries
-        if (world.Nodes.Level < request.Level)
-        {
-            (await Ask()).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level");
-        }
-        else if (isBesideWrites)
+        if (isBesideWrites)
         {
             await writing.DoBeside(request.Collection, Ask, apply);
         }
@@ -126,8 +122,6 @@ internal sealed class ConstraintSteps(World world, Writing writing)
 
     private sealed record Request(string Method, string Collection, string Path, string? Json)
     {
-        public int Level { get; init; } = ClusterLevel.Constraints;
-
         public HttpContent? Content() => Json is null ? null : WebNode.Content(Json);
     }
 }

@@ -16,14 +16,13 @@ internal sealed record UniqueConstraint(string[] Paths, string Options, Func<Sma
         new(["s"], ""","ignoreCase":true""", document => Values(document, "s").Select(text => string.Concat(text.Select(Lower)))),
         new(["k[]"], "", document => document.Raw("k")?.Trim('[', ']').Split(',') ?? []),
         new(["g", "w"], ""","where":"n[ne]=2" """, document => document.N == 2 ? [] : Pairs(document)),
-        new(["l[].p"], "", document => document.Lines.Select(line => line.P).OfType<string>()) { Level = ClusterLevel.ElementPaths },
-        new(["l[].p", "l[].q"], "", PairsInLines) { Level = ClusterLevel.ElementPaths },
+        new(["l[].p"], "", document => document.Lines.Select(line => line.P).OfType<string>()),
+        new(["l[].p", "l[].q"], "", PairsInLines),
         Filtered("n", """{"g":null}""", document => document.Raw("g") is null),
         Filtered("w", """{"$or":[{"n":{"$gt":2}},{"l":{"$elemMatch":{"p":{"$lt":6},"q":2}}}]}""", IsLargeOrHasEarlyProduct),
     ];
 
-    /// <summary>The lowest level of a cluster that takes it.</summary>
-    public int Level { get; private init; } = ClusterLevel.Constraints;
+    public bool HasElementPathsOrFilter => Paths[0].StartsWith("l[]", StringComparison.Ordinal) || Options.Contains("filter");
 
     /// <summary>The member that gives the index its name.</summary>
     public string Member => Paths[0][..1];
@@ -33,10 +32,7 @@ internal sealed record UniqueConstraint(string[] Paths, string Options, Func<Sma
     public bool HaveCommonValue(SmallDocument a, SmallDocument b) => ValuesOf(a).Intersect(ValuesOf(b)).Any();
 
     private static UniqueConstraint Filtered(string path, string filter, Func<SmallDocument, bool> matches) =>
-        new([path], $""","filter":{filter}""", document => matches(document) ? Values(document, path) : [])
-        {
-            Level = ClusterLevel.UniqueFilters,
-        };
+        new([path], $""","filter":{filter}""", document => matches(document) ? Values(document, path) : []);
 
     private static bool IsLargeOrHasEarlyProduct(SmallDocument document) =>
         document.N > 2 || document.Lines.Any(line => line is { P: [< '6'], Q: "2" });

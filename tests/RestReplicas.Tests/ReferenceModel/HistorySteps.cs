@@ -48,13 +48,10 @@ internal sealed class HistorySteps(World world, Reading reading, ChangeFeedSteps
 
     public async Task Do(DeleteVersionsStep step)
     {
-        if (world.Nodes.HasHistory)
-        {
-            await feed.Check(isAll: true); // the open page gets the content while it is there
-            var answer = (await world.Nodes.Ask("DELETE", $"/v1/{step.At.Collection}/{step.At.Id}/_versions")).Is(204);
-            Model.Forget(step.At, answer["Replica-Position"]!);
-            await CheckVersions(step.At, null);
-        }
+        await feed.Check(isAll: true); // the open page gets the content while it is there
+        var answer = (await world.Nodes.Ask("DELETE", $"/v1/{step.At.Collection}/{step.At.Id}/_versions")).Is(204);
+        Model.Forget(step.At, answer["Replica-Position"]!);
+        await CheckVersions(step.At, null);
     }
 
     /// <summary>Those that no moment had may be left out.</summary>

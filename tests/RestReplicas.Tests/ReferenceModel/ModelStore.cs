@@ -54,7 +54,7 @@ internal sealed record AppliedChange(Kind Kind, DocumentAt At, int Status, Small
 /// <summary>
 /// What the documents of the project promise of a store, said as plainly as it can be: one change after the other. A copy of it is a backup.
 /// </summary>
-/// <param name="Nodes">Tells the cluster's time and level, and who writes.</param>
+/// <param name="Nodes">Tells the cluster's time, and who writes.</param>
 internal sealed partial record ModelStore(WorldNodes Nodes)
 {
     /// <summary>How long a key is known.</summary>
@@ -68,7 +68,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     /// <summary>For each id, the lives that have expired, the oldest first.</summary>
     private ImmutableDictionary<DocumentAt, ImmutableList<ExpiredLife>> _expired = [];
 
-    /// <summary>For each id, the index from which an expiry hides its past: that of its last creation, or 0 below level 6.</summary>
+    /// <summary>For each id, the index from which an expiry hides its past: that of its last creation.</summary>
     private ImmutableDictionary<DocumentAt, long> _created = [];
 
     /// <summary>For each document, the index before which the feed has no content of it.</summary>
@@ -104,7 +104,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     {
         var (index, stored) = StateBefore(at, before);
         var isPresent = before == long.MaxValue;
-        var hasExpired = isPresent ? stored?.Expiry?.At <= Clock() : IsHiddenByExpiry(at, index, stored);
+        var hasExpired = isPresent ? stored?.Expiry?.At <= Clock() : IsHiddenByExpiry(at, index);
         return hasExpired ? null : stored;
     }
 
@@ -141,7 +141,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     /// <summary>All that may be shown of a document's past and present, the newest first.</summary>
     public IEnumerable<Stored> VersionsOf(DocumentAt at) =>
         from state in StatesOf(at).Reverse()
-        where state.Stored is not null && !IsHiddenByExpiry(at, state.Index, state.Stored)
+        where state.Stored is not null && !IsHiddenByExpiry(at, state.Index)
         where !_forgotten.Contains((at, state.Stored!.Version))
         select state.Stored;
 
@@ -150,16 +150,13 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
         var present = Find(at);
         var former = StatesOf(at).Select(state => state.Stored).OfType<Stored>().Where(one => one != present);
         _forgotten = _forgotten.Union(former.Select(one => (at, one.Version)));
-        if (Nodes.HasExactUndo)
-        {
-            _erased = _erased.SetItem(at, IndexOf(present?.Version ?? position));
-        }
+        _erased = _erased.SetItem(at, IndexOf(present?.Version ?? position));
     }
 
     /// <summary>Remembers the headers of a change of many documents.</summary>
     public void NoteUndoable(TestResponse answer)
     {
-        Assert.Equal(Nodes.HasExactUndo && answer["Replica-At"] is not null, answer["Replica-Until"] is not null);
+        Assert.Equal(answer["Replica-At"] is not null, answer["Replica-Until"] is not null);
         if (answer["Replica-Until"] is { } until)
         {
             Undoable = Undoable.Add((answer["Replica-At"]!, until));
@@ -222,7 +219,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
                 var stored = left is null ? null : new Stored(position, left, ExpiryOf(change, position, before), Nodes.Author);
                 if (status == 201 && !TryUndoExpiry(change))
                 {
-                    _created = _created.SetItem(change.At, Nodes.Level >= ClusterLevel.Lives ? IndexOf(position) : 0);
+                    _created = _created.SetItem(change.At, IndexOf(position));
                 }
 
                 Add(change.At, position, stored);
@@ -282,7 +279,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     private bool TryUndoExpiry(IntendedChange change)
     {
         var at = change.At;
-        if (!Nodes.HasExactUndo || change.Former is null || ExpiredOf(at) is not [.., var life])
+        if (change.Former is null || ExpiredOf(at) is not [.., var life])
         {
             return false;
         }
@@ -312,8 +309,7 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
         return (index, stored is null || wasEmptied || _forgotten.Contains((at, stored.Version)) ? null : stored);
     }
 
-    private bool IsHiddenByExpiry(DocumentAt at, long index, Stored? stored) =>
-        Nodes.HasExactUndo ? ExpiredOf(at).Exists(life => life.Includes(index)) : stored?.Expiry?.At <= Clock();
+    private bool IsHiddenByExpiry(DocumentAt at, long index) => ExpiredOf(at).Exists(life => life.Includes(index));
 
     private bool IsHidden(DocumentAt at, (long Index, Stored? Stored) state, long before) =>
         state.Stored?.Expiry?.At <= Clock() || _emptied.Exists(emptied => emptied.Collection == at.Collection && emptied.Index > state.Index && emptied.Index < before);

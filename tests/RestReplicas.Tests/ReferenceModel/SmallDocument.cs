@@ -110,9 +110,7 @@ internal sealed record SmallDocument(IReadOnlyList<(string Name, string Raw)> Me
         return With(name, sum.ToString(CultureInfo.InvariantCulture));
     }
 
-    /// <summary>An earlier release that founds the cluster may not know the operation.</summary>
-    private static bool IsIncrement(int value) =>
-        value % 4 == 0 && Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is not { Length: > 0 };
+    private static bool IsIncrement(int value) => value % 4 == 0;
 
     private static string Quoted(string[] texts, int number) => $"\"{texts[number % texts.Length]}\"";
 

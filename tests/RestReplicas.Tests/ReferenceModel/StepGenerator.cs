@@ -65,9 +65,9 @@ internal static class StepGenerator
         new DropStep(0, IsBesideWrites: true),
     ];
 
-    /// <summary>Each unique index of level 6 meets writes, a change by a JSON filter, and its undo.</summary>
+    /// <summary>Each unique index on elements or with a filter meets writes, a change by a JSON filter, and its undo.</summary>
     private static IEnumerable<Step> ArrayAndFilterConflicts(Random random) =>
-        UniqueConstraint.All.Index().Where(rule => rule.Item.Level > ClusterLevel.Constraints).SelectMany(rule => (Step[])
+        UniqueConstraint.All.Index().Where(rule => rule.Item.HasElementPathsOrFilter).SelectMany(rule => (Step[])
         [
             new EmptyStep("b", KeepsIndexes: false, HasKey: false),
             new UniqueStep("b", rule.Index, IsBesideWrites: true),
@@ -227,7 +227,6 @@ internal static class StepGenerator
         < 34 => DrawRule(random),
         < 88 => DrawWrite(random),
         < 89 => new MoveStep(One(random, Collections)),
-        < 90 => new UpgradeStep(),
         < 120 => new ReadStep(
             DrawAt(random),
             Any<ReadPrecondition>(random),

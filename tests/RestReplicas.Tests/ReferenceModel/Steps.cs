@@ -98,9 +98,6 @@ internal sealed record RestoreStep : Step;
 /// <summary>Copies a collection to another cluster, or what has changed since it was copied.</summary>
 internal sealed record MoveStep(string Collection) : Step;
 
-/// <summary>Ends an upgrade, if the cluster has an earlier level.</summary>
-internal sealed record UpgradeStep : Step;
-
 /// <summary>What is done to one document: a write's, or one of a batch's operations.</summary>
 /// <param name="Value">What document or patch it is.</param>
 internal sealed record Part(Kind Kind, DocumentAt At, Guard Guard, int Value, ExpiryChoice Life = ExpiryChoice.Unstated)

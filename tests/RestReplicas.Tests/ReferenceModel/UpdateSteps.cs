@@ -41,10 +41,6 @@ internal sealed class UpdateSteps(World world)
         {
             answer.IsProblem(400, "invalid-request");
         }
-        else if (step.Id is null && world.Nodes.Level < ClusterLevel.UniqueUpserts)
-        {
-            answer.IsProblem(409, "refused");
-        }
         else if (stored is null)
         {
             CheckWrite(step, answer, step.Id, new SmallDocument(u is null ? [] : [("u", u)]));

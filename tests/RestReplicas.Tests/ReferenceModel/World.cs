@@ -39,9 +39,9 @@ internal sealed class World : IAsyncDisposable
     public ModelStore Model { get; private set; }
 
     /// <summary>Null: the store did what it promises. Else what it did instead, and after how many steps.</summary>
-    public static async Task<(int Steps, string Difference)?> FindDifference(int voters, int level, IReadOnlyList<Step> steps)
+    public static async Task<(int Steps, string Difference)?> FindDifference(int voters, IReadOnlyList<Step> steps)
     {
-        var nodes = await WorldNodes.Start(voters, level);
+        var nodes = await WorldNodes.Start(voters);
         await using var world = new World(nodes, (await nodes.Ask("GET", "/v1/_changes")).Field("next")!);
         var done = 0;
         try
@@ -78,7 +78,7 @@ internal sealed class World : IAsyncDisposable
 
     public Comparer<(string Id, Stored Stored)> OrderOf(string sort)
     {
-        var order = NaiveOrder.Of(sort, Nodes.Level);
+        var order = NaiveOrder.Of(sort);
         return Comparer<(string Id, Stored Stored)>.Create((a, b) => order.Compare(SampleOf(a), SampleOf(b)));
 
         static SampleDocument SampleOf((string Id, Stored Stored) item) => SampleDocument.Parse(item.Id, item.Stored.Document.Text);
@@ -89,12 +89,12 @@ internal sealed class World : IAsyncDisposable
         var document = SampleDocument.Parse("", json);
         if (JsonQuery.IsIn(filter))
         {
-            return NaiveFilter.AtLevel(Nodes.Level).Matches(document, JsonElement.Parse(filter[JsonQuery.Where.Length..]));
+            return NaiveFilter.AtLevel(ClusterLevel.Newest).Matches(document, JsonElement.Parse(filter[JsonQuery.Where.Length..]));
         }
 
         var name = filter.Split('=')[0].Split('[', ']');
         var condition = new UrlCondition(name[0], name.ElementAtOrDefault(1) ?? "eq", Value: filter.Split('=')[1]);
-        return condition.Holds(document, Nodes.Level);
+        return condition.Holds(document);
     }
 
     private Task Do(Step step) => step switch
@@ -117,7 +117,6 @@ internal sealed class World : IAsyncDisposable
         IndexStep index => Do(index),
         ConstraintStep rule => Do(rule),
         MoveStep move => _moving.Do(move),
-        UpgradeStep => Nodes.IsUpgraded ? Task.CompletedTask : Upgrade(),
         TimeStep time => Pass(TimeSpan.FromHours(time.Hours)),
         RestartStep restart => Nodes.Restart(restart.Gently, WriteMuch),
         BackupStep => BackUp(),
@@ -193,19 +192,12 @@ internal sealed class World : IAsyncDisposable
         return DateTimeOffset.Parse((await Nodes.Ask("GET", "/v1/clock/tick", inSession: true)).Is(200)["Last-Modified"]!, CultureInfo.InvariantCulture) > Nodes.Now.AddMinutes(-1);
     });
 
-    private async Task Upgrade()
-    {
-        await Nodes.RaiseLevel();
-        await Pass(default); // a write, so that the session is at the new level
-        _paging.Forget();
-    }
-
     private async Task BackUp()
     {
         var (file, through) = await Nodes.BackUp();
 
         // A backup without a log is like a log that has been trimmed up to it.
-        var model = Nodes.HasExactUndo ? Model with { Known = through, Sent = Model.Sent + WorldNodes.LogBytes + 1 } : Model with { };
+        var model = Model with { Known = through, Sent = Model.Sent + WorldNodes.LogBytes + 1 };
         _backup = (file, through, model);
     }
 

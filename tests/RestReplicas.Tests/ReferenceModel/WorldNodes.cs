@@ -25,73 +25,29 @@ internal sealed class WorldNodes : IAsyncDisposable
     private readonly HashSet<string> _seen = [];
     private readonly HashSet<string> _lost = [];
     private readonly WebCluster _cluster;
-    private readonly int _level;
     private TimeSpan _ahead;
     private bool _isPassing;
     private string? _cookie;
     private int _asked;
 
-    private WorldNodes(WebCluster cluster, int level)
-    {
-        _cluster = cluster;
-        _level = level;
-    }
+    private WorldNodes(WebCluster cluster) => _cluster = cluster;
 
     /// <summary>The user for whom the client writes; null if it names none.</summary>
     public string? Actor { get; set; }
 
     /// <summary>The author that a write gets now.</summary>
-    public string? Author => HasExactUndo && Actor is not null ? $"/{Actor}" : null;
-
-    public bool HasExactUndo => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.ExactUndo);
+    public string? Author => Actor is not null ? $"/{Actor}" : null;
 
     public bool AreSeveral => _cluster.Voters.Count > 1;
-
-    public bool IsUpgraded => _cluster.Nodes.Any(node => node.Status.View.Level == _level);
 
     private (string, string)[] ActorHeaders => Actor is null ? [] : [("Replica-Actor", Uri.EscapeDataString(Actor))];
 
     public DateTimeOffset Now => DateTimeOffset.UtcNow + _ahead;
 
-    public bool HasHistory => _cluster.Nodes.Any(node => node.Status.View.Level >= ClusterLevel.History);
-
-    public int Level => _cluster.Nodes.Max(node => node.Status.View.Level);
-
     /// <summary>The URL of a node that keeps its address.</summary>
     public string Url => _cluster["n1"].Url;
 
-    public static async Task<WorldNodes> Start(int voters, int level)
-    {
-        var cluster = WebCluster.Empty(voters, [.. Small, WebNode.StaysAtLevel(level)]);
-        if (Environment.GetEnvironmentVariable("RESTREPLICAS_EARLIER") is { Length: > 0 } earlier)
-        {
-            await BootstrapWithEarlierRelease(cluster, earlier);
-        }
-
-        foreach (var name in cluster.Voters.Keys)
-        {
-            await cluster.Start(name);
-        }
-
-        await cluster.Leader();
-        return new(cluster, level);
-    }
-
-    /// <summary>Lets an earlier release make the files of all nodes, so that the cluster has that release's level.</summary>
-    private static async Task BootstrapWithEarlierRelease(WebCluster cluster, string program)
-    {
-        var urls = cluster.Voters.Keys.ToDictionary(name => name, _ => $"http://127.0.0.1:{Ports.Free()}");
-        var nodes = cluster.Voters.Select(node => new ChildProcess(Programs.DotNet,
-        [
-            program, $"--Node:Name={node.Key}", $"--Node:PublicUrl={urls[node.Key]}", $"--Node:PeerUrl={node.Value}", $"--Node:DataDirectory={Path.Combine(cluster.Folder, node.Key)}",
-            .. cluster.Voters.Select(voter => $"--Cluster:Voters:{voter.Key}={voter.Value}"),
-        ], new Dictionary<string, string?> { [Common.NextLevel.Variable] = null })).ToList();
-        await Eventually.Holds(() => nodes.SelectMany(node => node.Output).Any(line => line.Contains("serves as leader", StringComparison.Ordinal)));
-        await Task.WhenAll(nodes.Select(node => node.DisposeAsync().AsTask()));
-    }
-
-    public Task RaiseLevel() => Eventually.Holds(async () =>
-        await _cluster.Leader() is var leader && (leader.Status.View.Level == _level || (await leader.Send("POST", "/cluster/level")).Status == 200));
+    public static async Task<WorldNodes> Start(int voters) => new(await WebCluster.Start(voters, Small));
 
     /// <param name="inSession">Whether the request carries the client's session.</param>
     /// <param name="body">Made for each attempt.</param>

@@ -3,7 +3,7 @@ namespace RestReplicas.Tests.ReferenceModel;
 /// <summary>
 /// Random clients use all of the API, on nodes whose limits are small and whose time passes, and each answer is compared with a plain model. A
 /// failure tells the seed, and the shortest history that still fails. <c>SEED=7</c> replays one history, <c>SEEDS=100</c> tries more of them, and
-/// <c>STEPS=10000</c> longer ones. <c>RESTREPLICAS_EARLIER</c> names the RestReplicas.dll of an earlier release that founds the cluster.
+/// <c>STEPS=10000</c> longer ones.
 /// </summary>
 public sealed class WorldTests
 {
@@ -16,15 +16,7 @@ public sealed class WorldTests
     [Fact, Tier(Tier.Extended)]
     public Task Three_nodes_match_the_reference_model_under_random_requests() => Run(voters: 3, seeds: 2);
 
-    /// <summary>Without authors, exact undo and rules, as before an upgrade is ended.</summary>
-    [Fact, Tier(Tier.Extended)]
-    public Task A_node_at_the_older_compatibility_level_4_matches_the_reference_model_under_random_requests() =>
-        Run(voters: 1, seeds: 1, level: 4);
-
-    [Fact, Tier(Tier.Extended)]
-    public Task A_node_at_cluster_level_5_matches_the_reference_model_under_random_requests() => Run(voters: 1, seeds: 1, level: 5);
-
-    private static async Task Run(int voters, int seeds, int level = ClusterLevel.Newest)
+    private static async Task Run(int voters, int seeds)
     {
         var (first, last) = Setting("SEED") is { } one ? (one, one) : (1, Setting("SEEDS") ?? seeds);
         var options = new ParallelOptions { MaxDegreeOfParallelism = 2, CancellationToken = Cancelled }; // clusters mostly wait
@@ -32,9 +24,9 @@ public sealed class WorldTests
         {
             var steps = StepGenerator.Draw(seed, Setting("STEPS") ?? 420);
             var watch = Stopwatch.StartNew();
-            if (await World.FindDifference(voters, level, steps) is { } found)
+            if (await World.FindDifference(voters, steps) is { } found)
             {
-                var (shortest, difference) = await Shorten(voters, level, [.. steps.Take(found.Steps)], found.Difference);
+                var (shortest, difference) = await Shorten(voters, [.. steps.Take(found.Steps)], found.Difference);
                 Assert.Fail($"SEED={seed}, step {found.Steps}: {found.Difference}\n{shortest.Count} steps are enough: {difference}\nafter\n{string.Join('\n', shortest)}");
             }
 
@@ -43,8 +35,7 @@ public sealed class WorldTests
     }
 
     /// <summary>Leaves out what is not needed: each kind of step, then halves and ever less, down to single steps.</summary>
-    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(
-        int voters, int level, List<Step> steps, string difference)
+    private static async Task<(IReadOnlyList<Step> Steps, string Difference)> Shorten(int voters, List<Step> steps, string difference)
     {
         var watch = Stopwatch.StartNew();
         foreach (var kind in steps.Select(step => step.GetType()).Distinct().ToList())
@@ -64,7 +55,7 @@ public sealed class WorldTests
 
         async Task<bool> FailsWith(List<Step> fewer)
         {
-            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.FindDifference(voters, level, fewer) is not { } still)
+            if (fewer.Count == 0 || watch.Elapsed > ShortenLimit || await World.FindDifference(voters, fewer) is not { } still)
             {
                 return false;
             }

@@ -143,7 +143,8 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         var found = new Dictionary<(string Collection, string Id), Document<ReadOnlyMemory<byte>>>();
         foreach (var collection in documents.GroupBy(d => d.Collection, d => d.Id))
         {
-            await foreach (var stored in StoredDocuments.Find(store, collection.Key, [.. collection], stop))
+            var target = store.Collection<ReadOnlyMemory<byte>>(collection.Key);
+            foreach (var stored in await target.GetManyAsync(collection, ReadConsistency.Linearizable, stop))
             {
                 found[(collection.Key, stored.Id)] = stored;
             }

@@ -49,7 +49,7 @@ public sealed record BulkChangeRequest(
     /// <summary>A step of unknown outcome has no cursor, because its documents would be skipped or changed twice.</summary>
     public override IResult TimeOut(Problem problem) => problem switch
     {
-        { Outcome: Problems.Outcomes.Unknown } when Writer.NamesRequests && Progress.Name is { } name =>
+        { Outcome: Problems.Outcomes.Unknown } when Progress.Name is { } name =>
             problem with { Header = (ReplicaHeaders.Request, name.ToString()) },
         { Outcome: Problems.Outcomes.Committed, Position: { } at } when Progress.Next is not null =>
             Respond(at).FailWith(Unfinished("The timeout expired before all voters had the last step, as acks=all requires.")),
@@ -64,7 +64,7 @@ public sealed record BulkChangeRequest(
 
     public BulkChangeBody ToBody()
     {
-        var firstStep = Writer.NamesRequests ? Progress.Name?.First : null;
+        var firstStep = Progress.Name?.First;
         var next = Progress.Next is { } position ? Cursor.After(position with { FirstStep = firstStep }, QueryKey.Span) : null;
         var tally = Progress.Tally;
         var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;

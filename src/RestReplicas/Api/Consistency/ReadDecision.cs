@@ -34,7 +34,6 @@ public enum ReadObstacle
 {
     None,
     NoData,
-    NoHistory,
     Damaged,
     NoLeader,
     NotConfirmed,

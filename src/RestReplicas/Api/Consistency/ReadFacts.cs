@@ -6,8 +6,7 @@ namespace RestReplicas.Api.Consistency;
 /// <summary>The facts about a node that decide a read, all from one <see cref="NodeStatus"/>.</summary>
 /// <param name="Last">The last position in the node's log.</param>
 /// <param name="Staleness">The staleness bound; null if unknown.</param>
-/// <param name="Level">The cluster's level.</param>
-internal readonly record struct ReadFacts(Term Term, Position Applied, Position Last, TimeSpan? Staleness, int Level)
+internal readonly record struct ReadFacts(Term Term, Position Applied, Position Last, TimeSpan? Staleness)
 {
     public bool Leads { get; init; }
 
@@ -25,7 +24,7 @@ internal readonly record struct ReadFacts(Term Term, Position Applied, Position 
     public bool HasFoundLeader { get; init; }
 
     public static ReadFacts Of(Node node, NodeStatus status) =>
-        new(status.View.Term, status.Applied, status.View.Last, status.View.Freshness?.Staleness(node.Now), status.View.Level)
+        new(status.View.Term, status.Applied, status.View.Last, status.View.Freshness?.Staleness(node.Now))
         {
             Leads = status.Leads,
             IsDamaged = status.Damage is not null,

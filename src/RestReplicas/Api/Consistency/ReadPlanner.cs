@@ -13,11 +13,6 @@ internal static class ReadPlanner
             return new ReadDecision(ReadStep.Forward, ReadObstacle.NoData);
         }
 
-        if (read.NeedsHistory && node.Level < ClusterLevel.History)
-        {
-            return new ReadDecision(ReadStep.Refuse, ReadObstacle.NoHistory);
-        }
-
         if (node.IsDamaged)
         {
             return new ReadDecision(ReadStep.Forward, ReadObstacle.Damaged);

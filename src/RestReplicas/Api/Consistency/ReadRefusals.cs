@@ -12,7 +12,6 @@ internal static class ReadRefusals
     public static Problem Of(ReadObstacle obstacle, ReadRequirements requirements, Node node) => obstacle switch
     {
         ReadObstacle.NoData => Problems.NoData(),
-        ReadObstacle.NoHistory => Problems.NoHistory(),
         ReadObstacle.Damaged => Problems.DamagedState(),
         ReadObstacle.NoLeader => Problems.NoLeader("No leader was found in time. Retry later, or read with consistency=local."),
         ReadObstacle.NotConfirmed => NotConfirmed(node.Status),

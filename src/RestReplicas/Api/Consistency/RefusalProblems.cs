@@ -21,7 +21,6 @@ internal static class RefusalProblems
         DocumentRefusal.SearchStopped(var stop) => Problems.SearchStopped(stop),
         DocumentRefusal.CannotCreate(var error) => Problems.CannotCreate(error),
         DocumentRefusal.NotReady(var why) => Problems.Refused(why),
-        DocumentRefusal.NoHistory => Problems.NoHistory(),
         DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
         _ => throw new InvalidOperationException($"no answer for {refusal.GetType().Name}"),
     };

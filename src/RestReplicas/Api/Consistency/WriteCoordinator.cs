@@ -15,8 +15,7 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
 {
     public async Task<IResult> Execute(HttpContext context, WriteRequest write)
     {
-        // Earlier levels store no authors, and ignore the header.
-        if (ActorHeader.Read(context.Request, out var actor) is { } invalid && node.Status.View.Level >= ClusterLevel.Authors)
+        if (ActorHeader.Read(context.Request, out var actor) is { } invalid)
         {
             return invalid;
         }
@@ -104,11 +103,6 @@ public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission
 
         ReplicaHeaders.Of(context)?.Write(result);
         var answer = WriteResponse.Of(write, result);
-        return answer switch
-        {
-            WriteResponse ofMany and ({ Entries: not null } or { Request: not null }) => ofMany with { Level = node.Status.View.Level },
-            Problem problem => ApiKey.Disclose(context, problem),
-            _ => answer,
-        };
+        return answer is Problem problem ? ApiKey.Disclose(context, problem) : answer;
     }
 }

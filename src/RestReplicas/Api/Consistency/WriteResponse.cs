@@ -47,9 +47,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
     /// <summary>The name by which a change of many documents is undone; null for other writes.</summary>
     public RequestName? Request { get; init; }
 
-    /// <summary>The level of the cluster, which decides what a client can do with the entries and the name.</summary>
-    public int Level { get; init; }
-
     /// <summary>The value of Preference-Applied; null if the client has no preference, or it was not followed.</summary>
     public string? Preference { get; init; }
 
@@ -104,9 +101,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                     "A file of the only voter's database was deleted, so nothing was written. Read the warnings in GET /cluster before "
                     + "you stop that node.");
 
-            case WriteResult.NeedsLevel(var level):
-                return NeedsLevel(level);
-
             case WriteResult.Lost(var position):
                 var lost = Problems.NoLeader(
                     "The leader was replaced before a majority had the write, so it certainly did not happen. Repeat it.");
@@ -126,10 +120,6 @@ public sealed record WriteResponse(Position At, int Status) : IResult
                 throw new InvalidOperationException($"no answer for {result.GetType().Name}");
         }
     }
-
-    public static Problem NeedsLevel(int level) => Problems.Refused(
-        "Nodes of an earlier release do not support this. "
-        + $"When all are upgraded, end the upgrade: POST /cluster/level raises the cluster to level {level}.");
 
     /// <summary>Converts an outcome to its response, which is the same for the first request, a retry, and <c>/v1/_positions</c>.</summary>
     public static WriteResponse Of(Position at, Outcome outcome) => outcome switch
@@ -189,11 +179,11 @@ public sealed record WriteResponse(Position At, int Status) : IResult
         response.Headers["Preference-Applied"] = Preference;
         if (Entries is var (first, last))
         {
-            response.Headers[ReplicaHeaders.At] = Level >= ClusterLevel.History ? first.ToString() : null;
-            response.Headers[ReplicaHeaders.Until] = Level >= ClusterLevel.ExactUndo ? $"{last with { Index = last.Index + 1 }}" : null;
+            response.Headers[ReplicaHeaders.At] = first.ToString();
+            response.Headers[ReplicaHeaders.Until] = $"{last with { Index = last.Index + 1 }}";
         }
 
-        response.Headers[ReplicaHeaders.Request] = Level >= ClusterLevel.RequestNames ? Request?.ToString() : null;
+        response.Headers[ReplicaHeaders.Request] = Request?.ToString();
         if (Problem is not null)
         {
             return Problem.ExecuteAsync(httpContext);

@@ -48,20 +48,14 @@ public static class SchemaDocs
             Written(200, "The schema was replaced.", Version, ETag),
             Written(201, "The collection had no schema.", Version, Location with { Example = "/v1/books/_schema" }, ETag),
         ],
-        Problems =
-        [
-            .. WriteProblems,
-            .. BodyProblems,
-            InvalidSchema,
-            WriteResponse.NeedsLevel(ClusterLevel.Constraints),
-        ],
+        Problems = [.. WriteProblems, .. BodyProblems, InvalidSchema],
     };
 
     public static readonly RouteDocs Delete = new("deleteSchema", "Remove the schema of a collection", "It then takes any document.")
     {
         Parameters = [.. WithoutDocument(DocumentDocs.Delete.Parameters)],
         Responses = [Accepted(Version), new(204, "Removed.")],
-        Problems = [.. WriteProblems, NoSchema, WriteResponse.NeedsLevel(ClusterLevel.Constraints)],
+        Problems = [.. WriteProblems, NoSchema],
     };
 
     public static readonly RouteDocs Validate = new(

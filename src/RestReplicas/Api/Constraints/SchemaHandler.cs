@@ -45,13 +45,12 @@ public sealed class SchemaHandler(
             return problem;
         }
 
-        var (level, error) = await work.Run(context, () => Examine(collection, body.Bytes));
-        if (error is not null)
+        if (await work.Run(context, () => FindError(collection, body.Bytes)) is { } error)
         {
             return Problems.InvalidSchema(error);
         }
 
-        var change = new ConstraintChange.PutSchema(collection, conditions.Condition, body.Bytes) { Level = level };
+        var change = new ConstraintChange.PutSchema(collection, conditions.Condition, body.Bytes);
         return await Execute(change, conditions, context);
     }
 
@@ -61,19 +60,15 @@ public sealed class SchemaHandler(
 
     private static string PathOf(string collection) => $"/v1/{collection}/{ConstraintChange.SchemaId}";
 
-    /// <summary>
-    /// Returns the level that a schema needs, or the error. The stored schema is never refused, because programs put theirs at every start.
-    /// </summary>
-    private (int Level, SchemaError? Error) Examine(string collection, byte[] body)
+    /// <summary>Returns null for a valid schema. The stored one is never refused, because programs put theirs at every start.</summary>
+    private SchemaError? FindError(string collection, byte[] body)
     {
         if (CompiledSchema.Compile(body, out var error) is not { } schema)
         {
-            return (default, error);
+            return error;
         }
 
-        return SchemaMistakes.FindCertain(schema) is { } mistakes && !IsStored(collection, body)
-            ? (default, new SchemaError("#", mistakes))
-            : (schema.Level, null);
+        return SchemaMistakes.FindCertain(schema) is { } mistakes && !IsStored(collection, body) ? new SchemaError("#", mistakes) : null;
     }
 
     private bool IsStored(string collection, byte[] body) =>

@@ -41,7 +41,6 @@ public static class ErasureDocs
                 $"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}", new ErasureBody(40, 0, Unsearched: [], "3vqtfXWNI34CAAJvMg")),
             QueryDocs.Stopped,
             .. SharedDocs.QueryProblems,
-            WriteResponse.NeedsLevel(ClusterLevel.ErasureByFilter),
         ],
     };
 }

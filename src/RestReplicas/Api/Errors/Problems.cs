@@ -196,12 +196,6 @@ public static partial class Problems
         };
     }
 
-    public static Problem NoHistory() =>
-        Refused(
-            "This cluster stores no history yet, so earlier states are only in backups: 'restreplicas open' reads one. "
-            + "To store the history from now on, upgrade all nodes and end the upgrade: "
-            + $"POST /cluster/level raises the cluster to level {ClusterLevel.History}.");
-
     public static Problem NotAcceptable(string detail) =>
         new("not-acceptable", 406, "The response is not available in that form.", detail) { Parameter = "Accept" };
 
@@ -300,7 +294,8 @@ public static partial class Problems
     public static Problem NoLeader(string detail) =>
         new(NoLeaderType, 503, "No node is known to lead.", detail) { RetryAfter = 1 };
 
-    public static Problem NoData() => NoLeader("This node has no data to serve yet: it waits for its cluster. GET /cluster says why.");
+    public static Problem NoData() =>
+        NoLeader("This node has no data yet, or none at the served level: it waits for its cluster. GET /cluster says why.");
 
     public static Problem DamagedState() =>
         new(

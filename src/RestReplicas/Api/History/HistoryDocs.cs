@@ -51,7 +51,7 @@ public static class HistoryDocs
     {
         Parameters = [Collection, Id, .. WriteParameters[..^1]],
         Responses = [Accepted("""{"id":"edda","version":"7.48213"}"""), new(204, "The versions were removed.")],
-        Problems = [.. UnconditionalProblems, HistoryProblems[1]],
+        Problems = UnconditionalProblems,
     };
 
     public static readonly RouteDocs Restore = new(

@@ -187,7 +187,6 @@ public sealed class RestoreHandler(
     {
         DocumentRefusal.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
         DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
-        WriteResult.NeedsLevel(var level) => WriteResponse.NeedsLevel(level),
         _ => ReadRefusals.OfRestorePoint(refusal, node.Status),
     };
 }

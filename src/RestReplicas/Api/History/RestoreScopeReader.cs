@@ -40,13 +40,10 @@ internal static class RestoreScopeReader
         if (at is null)
         {
             var example = query.IsFromBody ? "\"at\": \"2026-11-21T20:00\"" : ".at=2026-11-21T20:00";
-            var ofRequest = query.Level >= ClusterLevel.RequestNames
-                ? $" To undo one request, send its {ReplicaHeaders.Request} header as '{query.NameOf(Request)}'."
-                : "";
             query.Refuse(
                 ".at",
                 "Give a time before the mistake: the documents that existed then and are missing now are restored. "
-                + $"For example, {example}.{ofRequest}");
+                + $"For example, {example}. To undo one request, send its {ReplicaHeaders.Request} header as '{query.NameOf(Request)}'.");
             return null;
         }
 

@@ -53,12 +53,12 @@ public sealed class IndexHandler(
 
         if (request.Unique is not { } unique)
         {
-            return await Define(new Change.PutIndex(collection, name, request.Paths!.Text, request.Paths.Level));
+            return await Define(new Change.PutIndex(collection, name, request.Paths!.Text));
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
         var definition = FindCovering(collection, name, unique) ?? unique;
-        var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text) { Level = definition.Level };
+        var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text);
         var answer = await Define(put);
         return answer is WriteResponse written ? await WaitForCheck(put, written, deadline, context) : answer;
 

@@ -161,15 +161,15 @@ public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForward
     }
 
     /// <summary>
-    /// Adds an <c>Idempotency-Key</c> to a write, so that it can be sent again safely. Below <see cref="ClusterLevel.KeysInMemory"/> that
-    /// would cost too much, and acks=leader takes no key. Returns whether a key was added.
+    /// Adds an <c>Idempotency-Key</c> to a write, so that it can be sent again safely. Returns whether a key was added:
+    /// acks=leader takes none.
     /// </summary>
     private bool MakeRepeatable(HttpRequest request)
     {
         // Uses the cluster's time if it is later. Otherwise a slow clock would make keys that count as forgotten.
         var view = node.Status.View;
         var clock = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        return view.Level >= ClusterLevel.KeysInMemory && request.Query["acks"] != "leader"
+        return request.Query["acks"] != "leader"
             && request.Headers.TryAdd(IdempotencyKeyHeader.Name, IdempotencyKey.ForRelay(Math.Max(clock, view.Time.At(node.Now.Clock))));
     }
 

@@ -27,8 +27,8 @@ internal static class SharedDocs
     public static readonly ParameterDocs Id = new(
         "id",
         "path",
-        "1 to 128 letters, digits, `-`, `.`, `_` or `~`; not `.` or `..`, and not `_` with nothing but lower-case letters after it. "
-        + "With the setting Documents:ExtendedIds, also `@`, `:`, `|`, `+`, `=` and the apostrophe.",
+        "1 to 128 letters, digits, `-`, `.`, `_`, `~`, `@`, `:`, `|`, `+`, `=` or apostrophes; "
+        + "not `.` or `..`, and not `_` with nothing but lower-case letters after it.",
         "edda")
     {
         Pattern = @"^(?!(\.\.?|_[a-z]*)$)[A-Za-z0-9._~@:|+=\x27-]{1,128}$",
@@ -206,11 +206,7 @@ internal static class SharedDocs
         + "Send it as .at to read that state on any node.",
         "7.48213");
 
-    public static readonly Problem[] HistoryProblems =
-    [
-        Problems.RestorePointGone(new(new(new(7), 41000), 1_795_000_000_000)),
-        Problems.NoHistory(),
-    ];
+    public static readonly Problem[] HistoryProblems = [Problems.RestorePointGone(new(new(new(7), 41000), 1_795_000_000_000))];
 
     public static readonly Problem NoRestorePoint = Problems.NoRestorePoint(
         new(PointInTime.Parse($"{Sample}")!, new(new(new(7), 48100), 1_795_000_000_000), new(new(new(7), 48400), 1_795_000_010_000)));

@@ -10,12 +10,11 @@ internal static class IndexAdvice
 {
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <param name="level">The level of the cluster.</param>
-    public static Problem For(DocumentQuery query, QueryResult.NeedsIndex refusal, int level, DocumentSample sample)
+    public static Problem For(DocumentQuery query, QueryResult.NeedsIndex refusal, DocumentSample sample)
     {
         var stop = refusal.Stop ?? QueryStop.Time;
         var limit = StopHints.Of("The sort was not finished", stop);
-        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, level, sample)}", stop) with { Parameter = "sort" };
+        return Problems.NeedsIndex($"{limit} {Remedy(query, refusal.Building, sample)}", stop) with { Parameter = "sort" };
     }
 
     /// <summary>Returns the paths of indexes that would serve a query. It reads no document, so a path may lack its <c>[]</c>.</summary>
@@ -28,7 +27,7 @@ internal static class IndexAdvice
 
         var noSample = new DocumentSample([]);
         var sorted = query.Order.ValuePaths.ToList();
-        var first = FixedPaths(query, sorted, OfferedLevel.Value, noSample).ToList();
+        var first = FixedPaths(query, sorted, noSample).ToList();
         var ranges = query.Filters.Where(filter => filter is not Filter.Field field || !first.Contains(field.Path)).ToList();
         var last = sorted is [] ? new WantedIndexes(noSample).Missing(ranges, indexes: []) : [];
         var indexes = last is [] ? [TextsOf([.. first, .. sorted])] : last.ConvertAll(path => TextsOf([.. first, path]));
@@ -37,7 +36,7 @@ internal static class IndexAdvice
         static string[] TextsOf(FieldPath[] paths) => [.. paths.Distinct().Take(IndexPaths.MaxPaths).Select(path => path.Text)];
     }
 
-    private static string Remedy(DocumentQuery query, string? building, int level, DocumentSample sample)
+    private static string Remedy(DocumentQuery query, string? building, DocumentSample sample)
     {
         if (query.At is not null)
         {
@@ -52,25 +51,18 @@ internal static class IndexAdvice
         }
 
         var sorted = query.Order.ValuePaths.ToList();
-        var first = level >= ClusterLevel.CompoundIndexes ? FixedPaths(query, sorted, level, sample) : [];
+        var first = FixedPaths(query, sorted, sample);
         var paths = IndexPaths.Of([.. first, .. sorted], out _)!;
         object body = paths.Count == 1 ? new { path = paths.Text } : new { paths = paths.Paths.Select(path => path.Text) };
-        var request = $"PUT /v1/{query.Collection}/_indexes/{paths.SuggestName()} with Content-Type: application/json and the body "
+        return $"PUT /v1/{query.Collection}/_indexes/{paths.SuggestName()} with Content-Type: application/json and the body "
             + $"{JsonSerializer.Serialize(body, Readable)} makes an index that serves this sort.";
-        var kind = paths.Level == ClusterLevel.CompoundIndexes ? "Indexes on several paths" : "Such indexes";
-        return paths.Level switch
-        {
-            var needed when needed <= level => request,
-            var needed when needed <= OfferedLevel.Value => $"{kind} need cluster level {needed} (POST /cluster/level). Then {request}",
-            _ => "This release has no index for this sort. Sort by the plain path, or narrow the list with filters that an index serves.",
-        };
     }
 
     /// <summary>The paths of filters for one value, as many as an index has room for before the sorted paths.</summary>
-    private static IEnumerable<FieldPath> FixedPaths(DocumentQuery query, List<FieldPath> sorted, int level, DocumentSample sample)
+    private static IEnumerable<FieldPath> FixedPaths(DocumentQuery query, List<FieldPath> sorted, DocumentSample sample)
     {
         var paths = new WantedIndexes(sample).OfSingleValues(query.Filters).Except(sorted)
-            .Where(path => IndexPaths.Of([path], out _)?.Level <= level)
+            .Where(path => IndexPaths.Of([path], out _) is not null)
             .ToList();
         return paths.Where(path => !path.IsEach).Concat(paths.Where(path => path.IsEach).Take(1)).Take(IndexPaths.MaxPaths - sorted.Count);
     }

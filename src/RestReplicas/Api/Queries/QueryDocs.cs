@@ -112,7 +112,7 @@ public static class QueryDocs
             NoRestorePoint,
             Problems.NoCoding(),
             ResourceLimit.Example(Resource.Lists),
-            IndexAdvice.For(SortedQuery, new(Building: null, new(Rows: 0, Index: null)), ClusterLevel.Newest, new([])),
+            IndexAdvice.For(SortedQuery, new(Building: null, new(Rows: 0, Index: null)), new([])),
         ],
     };
 

@@ -14,7 +14,6 @@ namespace RestReplicas.Api.Queries;
 
 /// <summary>Handles requests for a page of documents: GET and HEAD of a collection, and POST <c>_find</c>.</summary>
 public sealed class QueryHandler(
-    Node node,
     ReadCoordinator coordinator,
     QueryBodyReader bodies,
     QueryWork work,
@@ -177,7 +176,7 @@ public sealed class QueryHandler(
 
         if (result is QueryResult.NeedsIndex { WasSkipping: false } unsorted)
         {
-            return IndexAdvice.For(list.Query, unsorted, node.Status.View.Level, DocumentSample.Read(reader, list.Query, result.Cost));
+            return IndexAdvice.For(list.Query, unsorted, DocumentSample.Read(reader, list.Query, result.Cost));
         }
 
         if (result is not QueryResult.Page page)

@@ -10,6 +10,9 @@ namespace RestReplicas.Configuration.Loading;
 /// </summary>
 public sealed class SettingsReader(IConfiguration configuration)
 {
+    /// <summary>A setting without effect, which stored cluster folders have.</summary>
+    private const string RetiredSetting = "Documents:ExtendedIds";
+
     private const string Empty = "is empty: give it a value, or leave it out.";
 
     private readonly List<string> _errors = [];
@@ -49,7 +52,7 @@ public sealed class SettingsReader(IConfiguration configuration)
             {
                 Bind(options, property, child, $"{name}:{property.Name}");
             }
-            else
+            else if (!child.Path.Equals(RetiredSetting, StringComparison.OrdinalIgnoreCase))
             {
                 var hint = SpellingSuggestion.Suggest(child.Key, properties.Keys, $" Did you mean {name}:{{0}}?");
                 Refuse($"{name}:{child.Key}", $"is not a setting.{hint}");

@@ -11,9 +11,6 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <summary>Changes the documents of a bulk change in the order of their ids, in atomic steps.</summary>
 public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChangeReader reader, DocumentOptions limits)
 {
-    /// <summary>Whether cursors may name their request, which nodes of earlier releases would refuse.</summary>
-    public bool NamesRequests => node.Status.View.Level >= ClusterLevel.RequestNames;
-
     /// <summary>
     /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
     /// <see cref="BulkChangeProgress.Next"/>.
@@ -113,7 +110,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
     /// was written since its first step, so that no document is changed twice.
     /// </summary>
     private bool KnowsAllSteps(BulkChangeProgress progress) =>
-        NamesRequests && progress is { Name: { } name, Ended: { } last } && reader.FindLastStep(name) == last.Index;
+        progress is { Name: { } name, Ended: { } last } && reader.FindLastStep(name) == last.Index;
 
     private ResumePoints<BulkResumePoint>? ResumePointsOf(BulkChangeProgress progress) =>
         progress.ResumeKey is { } key ? new(node, writer, progress.BulkChange.Query.Collection, key) : null;
@@ -267,8 +264,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
                 return Computation.Of(WriteResult.NothingWritten(node.Status.Applied));
             }
 
-            // Add the note only at a level that supports it. Earlier releases would take the note for the end of the request.
-            var note = node.Status.View.Level >= ClusterLevel.Constraints ? progress.NoteOf(step) : null;
+            var note = progress.NoteOf(step);
             return Computation.Of(note is null ? changes : [.. changes, note.ToCheck(_bulkChange.Query.Collection)]);
         }
     }

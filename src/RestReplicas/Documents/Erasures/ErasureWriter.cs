@@ -14,11 +14,6 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinde
     /// <summary>Makes one attempt. If it ends early, the client continues at <see cref="Erasure.Position"/>.</summary>
     public async ValueTask<WriteResult> Write(WriteAttempt attempt, Erasure erasure)
     {
-        if (writer.CanWrite && node.Status.View.Level < ClusterLevel.ErasureByFilter)
-        {
-            return new WriteResult.NeedsLevel(ClusterLevel.ErasureByFilter);
-        }
-
         if (erasure.ResumeKey is not { } key || !writer.CanWrite)
         {
             return await WriteSteps(attempt, erasure);

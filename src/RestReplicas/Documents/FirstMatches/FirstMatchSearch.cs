@@ -124,7 +124,7 @@ internal sealed class FirstMatchSearch(
 
     private OrderBound BoundAt(StoredDocument document)
     {
-        var order = Query.Order with { Instants = InstantKey.FormsAt(reader.Level) };
+        var order = Query.Order with { Instants = InstantForms.ShortOffsets };
         return new OrderBound(order, order.PositionOf(document.ToListed()));
     }
 

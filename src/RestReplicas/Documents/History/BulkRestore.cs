@@ -40,17 +40,10 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
     /// <summary>Whether the restore begins between two restore points, so that it misses documents that lived only there.</summary>
     public bool MayBeIncomplete { get; private set; }
 
-    private bool IsExact => node.Status.View.Level >= ClusterLevel.ExactUndo;
-
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
     public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
     {
         var (at, until, request) = scope;
-        if (request is not null && node.Status is { Leads: true, View.Level: < ClusterLevel.RequestNames })
-        {
-            return new WriteResult.NeedsLevel(ClusterLevel.RequestNames);
-        }
-
         if (await restorePoints.WaitFor(at, deadline) is { } notFinal)
         {
             return notFinal;
@@ -64,7 +57,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
         try
         {
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
-            _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), IsExact ? until.Position?.Index : null);
+            _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), until.Position?.Index);
             var point = reader.FindRestorePoint(collection: "", at);
             MayBeIncomplete = request is null && reader.FindGap(at, point) is not null;
             return request is null ? RefuseBackwards(point) : RefuseUnrecorded(request);
@@ -117,10 +110,9 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             return [];
         }
 
-        var takesAll = !IsExact || !scope.UndoesWrites;
         return
             from index in reader.FormerIndexes(query.Collection, scope.At)
-            where takesAll || Undoes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
+            where !scope.UndoesWrites || Undoes(new LastChange(index.End!.Value.Index, index.End.Value.Time))
             select new Change.PutIndex(query.Collection, index.Id, Encoding.UTF8.GetString(index.Body));
     }
 
@@ -157,8 +149,7 @@ public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader re
             return Expired;
         }
 
-        var undoesExpiry = end is { HasExpired: true } && node.Status.View.Level >= ClusterLevel.Lives;
-        var put = PutOf(collection, former, present: null) with { UndoesExpiry = undoesExpiry };
+        var put = PutOf(collection, former, present: null) with { UndoesExpiry = end is { HasExpired: true } };
         return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
     }
 

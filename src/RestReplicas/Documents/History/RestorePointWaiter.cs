@@ -12,15 +12,9 @@ public sealed class RestorePointWaiter(Node node, DocumentReader reader, Cluster
     /// <summary>Returns null once the state at the bound is final, otherwise the reason why it is not.</summary>
     public async ValueTask<WriteResult?> WaitFor(PointInTime bound, Deadline deadline)
     {
-        var status = node.Status;
-        if (!status.Leads)
+        if (!node.Status.Leads)
         {
             return new WriteResult.NotLeader();
-        }
-
-        if (status.View.Level < ClusterLevel.History)
-        {
-            return new DocumentRefusal.NoHistory();
         }
 
         if (bound.Position is { } position)

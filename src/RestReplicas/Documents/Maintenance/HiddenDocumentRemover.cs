@@ -43,8 +43,7 @@ internal sealed partial class HiddenDocumentRemover(Node node, DocumentReader re
         }
     }
 
-    private bool CanRemove(NodeStatus status) =>
-        status is { Leads: true, Damage: null } && !node.StopsTime && status.View.Level >= ClusterLevel.Expiry;
+    private bool CanRemove(NodeStatus status) => status is { Leads: true, Damage: null } && !node.StopsTime;
 
     /// <summary>Returns the removed documents; null if it is unknown whether they were removed.</summary>
     private async Task<DueRemovals?> Remove(DueRemovals? before, CancellationToken stop)

@@ -29,7 +29,7 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
         }
     }
 
-    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null, View.Level: >= ClusterLevel.Constraints };
+    private static bool CanPropose(NodeStatus status) => status is { Leads: true, Damage: null };
 
     private async Task Keep(CancellationToken stoppingToken)
     {

@@ -33,7 +33,7 @@ public sealed class DocumentFilter(string collection, JsonFilter where)
         var schema = _usesSchema ? reader.CompileSchema(collection) : null;
         using var evaluator = new FilterEvaluator { FitsSchema = schema is null ? null : schema.Fits };
         evaluator.Budget.Refill(work.Remaining);
-        var matches = evaluator.MeetsAll([where.Filter.WithInstants(InstantKey.FormsAt(reader.Level))], document.ToListed());
+        var matches = evaluator.MeetsAll([where.Filter.WithInstants(InstantForms.ShortOffsets)], document.ToListed());
         work.Refill(evaluator.Budget.Remaining);
         return work.IsSpent ? throw new WorkBudgetException() : matches;
     }

@@ -49,26 +49,17 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry,
                 + "request would create another one. The update must keep that value, and the document must match the index's filter.");
         }
 
-        return (value, FindObstacle(value.Index.Row, reader));
+        return (value, FindObstacle(value.Index.Row));
     }
 
     private static (UniqueValue?, WriteResult?) Refuse(string why) =>
         (null, new DocumentRefusal.Unclear(Parameter, $"{why} Nothing was changed."));
 
-    private static DocumentRefusal.NotReady? FindObstacle(ConstraintRow index, DocumentReader reader)
-    {
-        if (reader.Level < ClusterLevel.UniqueUpserts)
-        {
-            return new(
-                $"Below cluster level {ClusterLevel.UniqueUpserts}, an upsert needs '.id' in 'where'. "
-                + "When all nodes are upgraded, POST /cluster/level raises the level.");
-        }
-
-        return index.State == ConstraintState.Ready
+    private static DocumentRefusal.NotReady? FindObstacle(ConstraintRow index) =>
+        index.State == ConstraintState.Ready
             ? null
             : new($"The unique index '{index.Name}' is still checking the stored documents. "
                 + $"Wait until GET /v1/{index.Collection}/_indexes/{index.Name} says that it is ready.");
-    }
 
     private UniqueValue? NamedIn(UniqueIndex index)
     {

@@ -24,16 +24,6 @@ public sealed class IndexPaths
     /// <summary>Whether a path leads to each element of an array, so that a document can have several entries.</summary>
     public bool HasEach { get; }
 
-    /// <summary>The lowest level of the cluster at which all nodes can read <see cref="Text"/>.</summary>
-    public int Level => Paths switch
-    {
-        _ when Paths.Any(path => path.IsFolded || (path.IsEach && !path.EndsWithEach)) => ClusterLevel.ElementPaths,
-        [_, _, ..] => ClusterLevel.CompoundIndexes,
-        [var only] when only == FieldPath.UpdatedBy => ClusterLevel.Authors,
-        [{ IsEach: true } or { Names: [] }] => ClusterLevel.MoreIndexPaths,
-        _ => ClusterLevel.First,
-    };
-
     /// <summary>Returns null if an index cannot have these paths; <paramref name="error"/> says why.</summary>
     public static IndexPaths? Of(IReadOnlyList<FieldPath> paths, out string error)
     {

@@ -22,9 +22,6 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>The form in the log and in the file.</summary>
     public string Text => $"{Paths.Text}\n{(IgnoresCase ? "i" : "")}{(Where.IsJson ? "j" : "")}\n{Where.Text}";
 
-    /// <summary>The lowest level of the cluster at which all nodes can read <see cref="Text"/>.</summary>
-    public int Level => Math.Max(Paths.Level, Where.IsJson ? ClusterLevel.UniqueFilters : ClusterLevel.Constraints);
-
     /// <summary>Whether the index has neither a filter nor a path with <c>[]</c>.</summary>
     public bool IsPlain => Where.Text == "" && !Paths.HasEach;
 

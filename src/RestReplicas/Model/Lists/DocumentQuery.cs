@@ -14,11 +14,6 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     /// <summary>Whether the history includes documents that have expired since, so that a wrong expiry can be undone.</summary>
     public bool IncludesExpired { get; init; }
 
-    /// <summary>Whether the query filters or sorts by <see cref="FieldPath.UpdatedBy"/>.</summary>
-    public bool UsesAuthors =>
-        Leaves.Any(leaf => leaf is Filter.Field condition && condition.Path == FieldPath.UpdatedBy)
-        || Order.Paths.Any(by => by.Path == FieldPath.UpdatedBy);
-
     /// <summary>Whether the query filters by <see cref="FieldPath.Valid"/>.</summary>
     public bool UsesSchema => Leaves.Any(leaf => leaf is Filter.FitsSchema);
 

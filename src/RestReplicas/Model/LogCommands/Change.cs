@@ -30,9 +30,7 @@ public abstract record Change(string Collection, string Id, Condition? Condition
 
     /// <summary>Creates an index, or changes the paths of an existing one. It must be the only change of its command.</summary>
     /// <param name="Path">The paths, separated by commas.</param>
-    /// <param name="Level">The lowest level at which all nodes can parse the paths. It is not written to the log.</param>
-    public sealed record PutIndex(string Collection, string Name, string Path, int Level = ClusterLevel.First)
-        : Change(Collection, Name, null);
+    public sealed record PutIndex(string Collection, string Name, string Path) : Change(Collection, Name, null);
 
     /// <summary>It must be the only change of its command.</summary>
     public sealed record DeleteIndex(string Collection, string Name) : Change(Collection, Name, null);

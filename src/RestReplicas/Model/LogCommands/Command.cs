@@ -24,38 +24,9 @@ public sealed record Command(IdempotencyKey? Key, IReadOnlyList<Change> Changes)
     /// <summary>For a later step of a bulk change, the position of its request's first step; otherwise null.</summary>
     public Position? FirstStep { get; init; }
 
-    /// <summary>The lowest level of the cluster at which all nodes can read the command.</summary>
-    public int Level
-    {
-        get
-        {
-            var level = Author.IsEmpty && Kind == CommandKind.Plain ? ClusterLevel.First : ClusterLevel.Authors;
-            for (var i = 0; i < Changes.Count; i++)
-            {
-                level = Math.Max(level, LevelOf(Changes[i]));
-            }
-
-            return FirstStep is null ? level : Math.Max(level, ClusterLevel.RequestNames);
-        }
-    }
-
     /// <summary>Returns the commands that revoke API keys, given their different hashes.</summary>
     public static IEnumerable<Command> Revoking(IEnumerable<string> hashes) =>
         hashes.Select(hash => new Change.RevokeKey(hash)).Chunk(MaxRevocations).Select(changes => new Command(Key: null, changes));
-
-    private static int LevelOf(Change change) => change switch
-    {
-        { Condition: Condition.ValueIsFree } => ClusterLevel.UniqueUpserts,
-        Change.RevokeKey => ClusterLevel.Revocations,
-        ConstraintChange.PutSchema schema => schema.Level,
-        ConstraintChange.PutUniqueIndex unique => unique.Level,
-        Change.Put { UndoesExpiry: true } => ClusterLevel.Lives,
-        ConstraintChange or Change.Invalid or Change.Put { Schema: not 0 } => ClusterLevel.Constraints,
-        Change.Put { Expiry: not null } or Change.DeleteAll or Change.RemoveHidden => ClusterLevel.Expiry,
-        Change.Forget => ClusterLevel.History,
-        Change.PutIndex index => index.Level,
-        _ => ClusterLevel.First,
-    };
 }
 
 /// <summary>

@@ -8,11 +8,7 @@ public abstract record ConstraintChange(string Collection, string Id, Condition?
 {
     /// <summary>Defines a unique index, and checks the first documents.</summary>
     /// <param name="Definition">The paths, whether case is ignored, and the filters.</param>
-    public sealed record PutUniqueIndex(string Collection, string Name, string Definition) : ConstraintChange(Collection, Name, null)
-    {
-        /// <summary>The lowest level of the cluster at which all nodes can read the definition. It is not in the log.</summary>
-        public int Level { get; init; } = ClusterLevel.Constraints;
-    }
+    public sealed record PutUniqueIndex(string Collection, string Name, string Definition) : ConstraintChange(Collection, Name, null);
 
     /// <summary>
     /// Adds the next documents to a unique index. Changes nothing unless that constraint is being checked.
@@ -24,11 +20,7 @@ public abstract record ConstraintChange(string Collection, string Id, Condition?
 
     /// <param name="Body">The bytes that the client sent, unchanged.</param>
     public sealed record PutSchema(string Collection, Condition? Condition, ReadOnlyMemory<byte> Body)
-        : ConstraintChange(Collection, SchemaId, Condition)
-    {
-        /// <summary>The level that compiling the schema needs. It is checked before the change enters the log, and not stored.</summary>
-        public int Level { get; init; } = ClusterLevel.Constraints;
-    }
+        : ConstraintChange(Collection, SchemaId, Condition);
 
     public sealed record DeleteSchema(string Collection, Condition? Condition) : ConstraintChange(Collection, SchemaId, Condition);
 

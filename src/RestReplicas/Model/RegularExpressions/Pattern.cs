@@ -35,7 +35,6 @@ internal sealed class Pattern
         _word = parser.Word;
         Excerpt = Wording.Shorten(source);
         Prefix = PrefixFinder.Find(root);
-        Level = parser.Level;
         _foreign = parser.Foreign;
     }
 
@@ -44,9 +43,6 @@ internal sealed class Pattern
 
     /// <summary>The UTF-8 with which every matching text begins; empty if none is known.</summary>
     public byte[] Prefix { get; }
-
-    /// <summary>The lowest level of a cluster at which all nodes can compile the pattern.</summary>
-    public int Level { get; }
 
     /// <summary>The approximate memory that the automata need, in bytes.</summary>
     public long Bytes => _nfa.Bytes + _lookarounds.Sum(lookaround => lookaround.Body.Bytes) + (_dfa?.Bytes ?? 0);

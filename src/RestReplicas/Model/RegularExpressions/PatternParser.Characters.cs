@@ -140,7 +140,6 @@ internal sealed partial class PatternParser
     private CodePointSet ParseProperty()
     {
         var name = TrySkip("{"u8) ? Wording.Shorten(ReadUntil('}')) : throw new FormatException("\\p needs a name in braces: \\p{L}.");
-        Level = Math.Max(Level, UnicodeProperties.LevelOf(name));
         return UnicodeProperties.Find(name) ?? throw new FormatException(
             $"\\p{{{name}}} is not supported. Use a general category such as \\p{{L}}, a common script such as \\p{{Script=Latin}}, " +
             "or ranges of characters.");

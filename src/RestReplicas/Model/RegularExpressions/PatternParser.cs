@@ -19,9 +19,6 @@ internal sealed partial class PatternParser(byte[] source, WorkBudget budget, bo
     /// <summary>A lookaround is listed after those that it contains.</summary>
     public List<Lookaround> Lookarounds { get; } = [];
 
-    /// <summary>The lowest level of a cluster at which all nodes know the properties that were read.</summary>
-    public int Level { get; private set; } = ClusterLevel.First;
-
     /// <summary>The syntax of other dialects that was read as plain characters.</summary>
     public ForeignSyntax Foreign { get; private set; }
 

@@ -56,10 +56,6 @@ internal static class UnicodeProperties
         return ranges is null ? null : Known.GetOrAdd(name, new CodePointSet(ranges));
     }
 
-    /// <summary>Returns the lowest level of a cluster at which all nodes know a supported property.</summary>
-    public static int LevelOf(string name) =>
-        UnicodeTables.EmojiModifiers.ContainsKey(name) || EmojiAliases.ContainsKey(name) ? ClusterLevel.EmojiModifiers : ClusterLevel.First;
-
     private static List<CodePointRange>? FindBinary(string name) =>
         FindInTable(UnicodeTables.BinaryProperties, name) ?? FindInTable(UnicodeTables.EmojiModifiers, name);
 

@@ -76,7 +76,7 @@ internal static class UnicodeTables
         ["Regional_Indicator"] = "1F1E6-1F1FF",
     };
 
-    /// <summary>The binary properties that nodes know from <see cref="ClusterLevel.EmojiModifiers"/> on.</summary>
+    /// <summary>The binary properties of emoji modifiers.</summary>
     public static readonly Dictionary<string, string> EmojiModifiers = new()
     {
         ["Emoji_Modifier"] = "1F3FB-1F3FF",

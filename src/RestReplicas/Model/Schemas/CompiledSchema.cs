@@ -23,7 +23,6 @@ public sealed class CompiledSchema
     {
         _root = root;
         UnknownKeywords = compiler.UnknownKeywords;
-        Level = compiler.Level;
         PatternHints = compiler.PatternHints;
     }
 
@@ -38,9 +37,6 @@ public sealed class CompiledSchema
 
     /// <summary>The keywords that restrict values.</summary>
     public static IReadOnlyCollection<string> Rules => Draft.Rules;
-
-    /// <summary>The lowest level of a cluster at which every leader can compile the schema.</summary>
-    public int Level { get; }
 
     /// <summary>Returns null and an error if the schema is not valid or not supported. It never fetches another schema.</summary>
     public static CompiledSchema? Compile(ReadOnlyMemory<byte> utf8Json, out SchemaError? error)

@@ -19,11 +19,6 @@ internal static class WriteRefusals
             return new WriteResult.StorageFull();
         }
 
-        if (status.View.Level < command.Level)
-        {
-            return new WriteResult.NeedsLevel(command.Level);
-        }
-
         return null;
     }
 

@@ -52,9 +52,6 @@ public abstract record WriteResult
     /// <summary>The database of the sole voter was deleted. Nothing was queued.</summary>
     public sealed record FileLost : Refused;
 
-    /// <summary>The cluster must be raised to this level first, so that all nodes can read the write. Nothing was queued.</summary>
-    public sealed record NeedsLevel(int Level) : Refused;
-
     /// <summary>The write had no effect: another leader's entries replaced it in the log.</summary>
     public sealed record Lost(Position Position) : Refused;
 

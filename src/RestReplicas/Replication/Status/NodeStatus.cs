@@ -53,9 +53,6 @@ public sealed record NodeStatus(
     /// <summary>Whether this node has closed its store, and its peers have named no leader yet.</summary>
     public bool SeeksLeader { get; init; }
 
-    /// <summary>The cluster's level; null if this node has applied nothing, and so cannot know it.</summary>
-    public int? KnownLevel => Applied.Index == 0 ? null : View.Level;
-
     /// <summary>Why the state here is damaged; null if it is not.</summary>
     public string? Damage => View.Damaged;
 

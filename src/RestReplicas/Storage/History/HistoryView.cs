@@ -5,8 +5,10 @@ namespace RestReplicas.Storage.History;
 /// <summary>Decides which stored versions a read of the history shows.</summary>
 /// <param name="RestorePoint">The restore point that is read; null to read all versions of a document.</param>
 /// <param name="Now">The time by which documents have expired.</param>
-/// <param name="Expiry">Which versions are hidden because of an expiry.</param>
-internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryRule Expiry)
+/// <param name="HidesExpired">
+/// Whether all versions of a life that has expired are hidden. The expiry time of a replaced or deleted version hides nothing.
+/// </param>
+internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, bool HidesExpired)
 {
     /// <summary>If not null, the view shows the versions that these entries have ended, in place of the restore point.</summary>
     public RequestSteps? Steps { get; private init; }
@@ -33,12 +35,7 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
             throw new HistoryGapException(gap);
         }
 
-        if (!FileFormat.Of(connection).HasExactUndo)
-        {
-            return new(point, now, ExpiryRule.HideExpiredVersions) { Gap = gap };
-        }
-
-        return new(point, now, query.IncludesExpired ? ExpiryRule.HideNothing : ExpiryRule.HideExpiredDocuments)
+        return new(point, now, HidesExpired: !query.IncludesExpired)
         {
             Steps = query.EndedBy is { } request ? new RequestSteps(connection, request) : null,
             Gap = gap,
@@ -46,7 +43,7 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
     }
 
     /// <summary>Whether a version and all earlier ones of its life are hidden (<see cref="EarlierLife"/>).</summary>
-    public bool HidesLife(DocumentRow row) => Expiry == ExpiryRule.HideExpiredDocuments && row.EndsInExpiry(Now);
+    public bool HidesLife(DocumentRow row) => HidesExpired && row.EndsInExpiry(Now);
 
     public bool Shows(DocumentRow row)
     {
@@ -56,22 +53,9 @@ internal sealed record HistoryView(RestorePoint? RestorePoint, long Now, ExpiryR
         }
 
         var existed = Gap?.IsExact(row) ?? (RestorePoint is null || row.ExistedBefore(RestorePoint.Before.Index));
-        return existed && !IsHidden(row);
+        return existed && !HidesLife(row);
     }
 
     /// <summary>Whether a row stands for a document whose content at the bound is unknown.</summary>
-    public bool IsUnknown(DocumentRow row) => Gap?.LeavesBoundOpen(row) == true && !IsHidden(row);
-
-    private bool IsHidden(DocumentRow row) => Expiry == ExpiryRule.HideExpiredVersions ? row.Meta.ExpiresAt <= Now : HidesLife(row);
-}
-
-internal enum ExpiryRule
-{
-    /// <summary>Below <see cref="ClusterLevel.ExactUndo"/>: each version whose own expiry time has passed.</summary>
-    HideExpiredVersions,
-
-    /// <summary>All versions of a life that has expired. The expiry time of a replaced or deleted version hides nothing.</summary>
-    HideExpiredDocuments,
-
-    HideNothing,
+    public bool IsUnknown(DocumentRow row) => Gap?.LeavesBoundOpen(row) == true && !HidesLife(row);
 }

@@ -37,7 +37,7 @@ public sealed partial class DocumentReader
 
         if (!query.Order.IsById && result is QueryResult.Page sorted)
         {
-            result = new SortTies(query with { Order = query.Order with { Instants = InstantKey.FormsAt(Level) } }, ReadMore).Check(sorted);
+            result = new SortTies(query with { Order = query.Order with { Instants = InstantForms.ShortOffsets } }, ReadMore).Check(sorted);
         }
 
         return (applied, result with { At = view?.RestorePoint, Gap = view?.Gap });

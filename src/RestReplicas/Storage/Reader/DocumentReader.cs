@@ -25,9 +25,6 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
     /// <summary>The timestamp of the last entry that readers see. The states of all earlier restore points are final.</summary>
     public long Time => Read((_, state) => state.Hidden.Now);
 
-    /// <summary>The cluster's level in the last committed state. It needs no transaction, so callers may ask for each document.</summary>
-    public int Level => directory.States.Current.Format.Level;
-
     /// <summary>The index of the last entry that forgot versions; 0 if there is none. It rises before readers see that entry.</summary>
     public long LastErasure => directory.States.Newest.LastErasure;
 

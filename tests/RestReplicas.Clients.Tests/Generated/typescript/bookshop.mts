@@ -5,7 +5,6 @@
 //   npx tsc && node bookshop.mjs http://127.0.0.1:8082
 //
 // Any node will do: what it cannot answer itself it redirects to the leader, and fetch follows.
-// The nodes need Documents:ExtendedIds, which a new local cluster has.
 import assert from "node:assert/strict";
 import createClient from "openapi-fetch";
 import type { components, paths } from "./restreplicas.js";

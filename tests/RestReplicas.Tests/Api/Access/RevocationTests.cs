@@ -103,24 +103,6 @@ public sealed class RevocationTests : FolderTest
     }
 
     [Fact]
-    public async Task Below_level_7_only_a_list_revokes_and_the_node_remembers_it()
-    {
-        (string, string)[] settings = [.. BothKeys, WebNode.StaysAtLevel(6), WriteList(Folder, "")];
-        await using (var node = await WebNode.StartAlone(Folder, settings))
-        {
-            (await node.Revoke()).IsProblem(409, "refused").AssertDetailContains("level 7");
-            Assert.False(await node.RefusesLeaver());
-            WriteList(Folder, LeaverHash);
-            await Eventually.Holds(node.RefusesLeaver);
-            await node.Stop();
-        }
-
-        WriteList(Folder, "");
-        await using var restarted = await WebNode.StartAlone(Folder, settings);
-        Assert.True(await restarted.RefusesLeaver());
-    }
-
-    [Fact]
     public async Task Only_other_keys_that_are_named_clearly_are_revoked()
     {
         var previous = Keys.Of("admin", "b");

@@ -9,7 +9,6 @@ public sealed class GeneratedIdTests(WebNodeFixture fixture) : IClassFixture<Web
     public async Task A_list_has_the_posts_and_upserts_of_a_batch_in_their_order()
     {
         var node = fixture.Node;
-        await node.Until(status => status.View.Level >= ClusterLevel.UniqueUpserts);
         (await node.DefineIndex("lines", """{"path":"n","unique":true}""")).Is(201);
         var numbers = Enumerable.Range(0, 30).ToList();
         var operations = numbers.Select(n => n % 3 == 0

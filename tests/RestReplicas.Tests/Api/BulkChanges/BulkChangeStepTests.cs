@@ -46,7 +46,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
     [Fact, Tier(Tier.Full)]
     public async Task A_step_of_a_restore_counts_the_unique_values_of_expired_rows_that_it_replaces()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         node.Node.StopsTime = true; // so that it does not remove the rows
         (await node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
@@ -96,7 +96,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
     public async Task The_outcome_of_a_step_shows_its_documents_and_not_the_stored_progress()
     {
         // The end must be the entry after the step. The shared node may write between them, to remove what other tests have emptied.
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         node.Node.StopsTime = true;
         (await node.DefineIndex(_c)).Is(201);

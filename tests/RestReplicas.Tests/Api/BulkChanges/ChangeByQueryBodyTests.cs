@@ -13,7 +13,6 @@ public sealed class ChangeByQueryBodyTests(ChangeByQueryBodyTests.NodeWithHistor
 
     public async ValueTask InitializeAsync()
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.ExactUndo);
         for (var n = 1; n <= 4; n++)
         {
             (await Node.Put($"{_books}/d{n}", $$"""{"n":{{n}}}""")).Is(201);

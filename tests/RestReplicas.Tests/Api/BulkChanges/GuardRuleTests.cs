@@ -17,7 +17,6 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
 
     public async ValueTask InitializeAsync()
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.UniqueFilters);
         await Node.Fill(_c, 2, Order);
     }
 

@@ -9,7 +9,7 @@ public sealed class ReadPlannerTests
         new(ReadConsistency.Local, MaxStaleness: null, MinPosition: null, TimeSpan.FromSeconds(5), OnlyIfCached: false);
 
     private static readonly ReadFacts Follower =
-        new(new Term(2), Applied: At(2, 10), Last: At(2, 12), Staleness: TimeSpan.FromSeconds(1), ClusterLevel.History);
+        new(new Term(2), Applied: At(2, 10), Last: At(2, 12), Staleness: TimeSpan.FromSeconds(1));
 
     private static readonly Dictionary<string, ReadRequirements> Reads = new()
     {
@@ -42,7 +42,6 @@ public sealed class ReadPlannerTests
         ["unbounded"] = Follower with { Staleness = null },
         ["damaged"] = Follower with { IsDamaged = true },
         ["without data"] = Follower with { AwaitsData = true },
-        ["first level"] = Follower with { Level = ClusterLevel.First },
         ["closed"] = Follower with { HasFoundLeader = true },
         ["seeking"] = Follower with { SeeksLeader = true },
     };
@@ -94,7 +93,6 @@ public sealed class ReadPlannerTests
     [InlineData("seen 2.13", "follower", true, "AskBriefly WaitBriefly Forward TooStale")]
     [InlineData("at noon", "follower", true, "AskBriefly WaitBriefly Forward TooStale")]
     [InlineData("at noon", "leader", true, "AskBriefly WaitBriefly WaitForRestorePoint Serve")]
-    [InlineData("at noon", "first level", true, "Refuse NoHistory")]
     [InlineData("at 2.13", "leader", true, "AskBriefly WaitBriefly WaitForNextEntry Wait Refuse TooStale")]
     public void A_read_takes_the_steps_in_the_table(string read, string node, bool confirms, string expected)
     {

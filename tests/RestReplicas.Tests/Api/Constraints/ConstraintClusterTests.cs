@@ -30,7 +30,7 @@ public sealed class ConstraintClusterTests
     [Fact]
     public async Task A_write_is_checked_against_a_constraint_that_precedes_it_in_the_log_but_is_not_yet_committed()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(2);
+        await using var cluster = await HistoryRequests.StartCluster(2);
         var leader = await cluster.Leader();
         var follower = (await cluster.Follower()).Name;
         (await leader.Put("/v1/dropped/_schema", NeedsN)).Is(201);
@@ -67,7 +67,7 @@ public sealed class ConstraintClusterTests
     [Fact]
     public async Task A_new_leader_finishes_checking_unique_indexes_and_enforces_all_constraints()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(2);
+        await using var cluster = await HistoryRequests.StartCluster(2);
         var (first, second) = (await cluster.Leader(), await cluster.Follower());
         await first.UniqueCheckService().StopAsync(Cancelled);
         await first.FillNumbered("good", 450);

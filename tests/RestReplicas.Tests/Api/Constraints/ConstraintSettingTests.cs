@@ -4,7 +4,6 @@ using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Constraints;
 
-/// <summary>Rules on nodes with keys, with a clock that is moved, and at an earlier level.</summary>
 [Tier(Tier.Full)]
 public sealed class ConstraintSettingTests : FolderTest
 {
@@ -50,7 +49,7 @@ public sealed class ConstraintSettingTests : FolderTest
     [Fact]
     public async Task The_unique_value_of_an_expired_document_can_be_reused()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         var version = (await node.DefineIndex("c")).Is(201).Field("version")!;
         (await node.PutN("c", "a?expires=1h", 1)).Is(201);
@@ -65,28 +64,11 @@ public sealed class ConstraintSettingTests : FolderTest
     }
 
     [Fact]
-    public async Task Below_cluster_feature_level_5_a_schema_or_unique_index_change_gets_409_with_advice_to_upgrade()
-    {
-        await using var node = await WebNode.StartAlone(Folder, WebNode.StaysAtLevel4);
-        (await node.PutN("c", "a", 1)).Is(201);
-
-        TestResponse[] refusals = [await node.DefineIndex("c"), await node.Put("/v1/c/_schema", "{}"), await node.Delete("/v1/c/_schema")];
-
-        Assert.All(refusals, refusal => refusal.IsProblem(409, "refused").AssertDetailContains("POST /cluster/level", "5"));
-        (await node.Get("/v1/c/_schema")).IsProblem(404, "not-found");
-        Assert.Equal("[]", (await node.Get("/v1/c/_indexes")).Field("indexes"));
-        Assert.Equal("a", (await node.ReadAsSinglePage("/v1/c?.valid=true")).JoinItemField("id"));
-    }
-
-    [Fact]
-    public async Task A_schema_with_emoji_modifiers_is_stored_only_from_level_6_on()
+    public async Task A_schema_with_emoji_modifiers_is_enforced()
     {
         const string Schema = """{"properties":{"mood":{"pattern":"^\\p{Emoji_Modifier_Base}\\p{Emoji_Modifier}?$"}}}""";
-        await using var earlier = await WebNode.StartAlone(Path.Combine(Folder, "earlier"), WebNode.StaysAtLevel5);
         await using var node = await WebNode.StartAlone(Folder);
 
-        (await earlier.Put("/v1/c/_schema", Schema)).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level", "level 6");
-        (await earlier.Put("/v1/c/_schema", """{"properties":{"mood":{"pattern":"\\p{Emoji}"}}}""")).Is(201);
         (await node.Put("/v1/c/_schema", Schema)).Is(201);
         (await node.Put("/v1/c/a", """{"mood":"👍🏽"}""")).Is(201);
         (await node.Put("/v1/c/b", """{"mood":"ok"}""")).IsProblem(422, "schema-violation");

@@ -77,7 +77,7 @@ public sealed class ExchangeUndoTests(ConstraintNode fixture) : IClassFixture<Co
     [Fact]
     public async Task A_chain_that_is_longer_than_a_batch_is_named_as_conflicting_and_repeated_undos_restore_it()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, ("Documents:MaxBatchOperations", "250"));
+        await using var cluster = await HistoryRequests.StartCluster(1, ("Documents:MaxBatchOperations", "250"));
         var node = await cluster.Leader();
         (await node.DefineIndex(_c)).Is(201);
         foreach (var numbers in Enumerable.Range(0, 600).Chunk(250))

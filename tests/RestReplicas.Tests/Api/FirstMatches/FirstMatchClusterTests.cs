@@ -78,15 +78,4 @@ public sealed class FirstMatchClusterTests
         (await node.Update("jobs", Claim)).IsProblem(422, "needs-index").AssertDetailContains("Documents:MaxScan");
         Assert.Equal(first.Text, (await node.Update("jobs", Claim, "key")).Text);
     }
-
-    [Fact]
-    public async Task Below_level_7_an_upsert_needs_an_id()
-    {
-        await using var cluster = await WebCluster.Start(1, WebNode.StaysAtLevel(6));
-        var node = await cluster.Leader();
-        (await node.DefineIndex("tags", UniqueName)).Is(201);
-
-        (await node.Update("tags", UpsertOf("""{".id":"a","name":"tea"}"""))).Is(201);
-        (await node.Update("tags", Count("tea"))).IsProblem(409, "refused").AssertDetailContains("level 7", "'.id'");
-    }
 }

@@ -111,6 +111,6 @@ public sealed class AuthorTests
     {
         var keys = ApiKeys.Settings("shop", "read,write").Concat(ApiKeys.Settings("office", "read,write,monitor,admin"));
         var settings = keys.Select(setting => (setting.Key.Replace("__", ":", StringComparison.Ordinal), setting.Value));
-        return HistoryRequests.StartAtExactUndoLevel(voters, [("Writes:OnFollower", "Forward"), .. settings]);
+        return HistoryRequests.StartCluster(voters, [("Writes:OnFollower", "Forward"), .. settings]);
     }
 }

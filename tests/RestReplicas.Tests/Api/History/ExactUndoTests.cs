@@ -6,7 +6,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task An_undo_in_a_busy_cluster_reverts_exactly_one_request_and_no_earlier_or_later_write()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         await node.Fill("rooms", 450, """{"n":1}""");
         for (var i = 0; i < 110; i++)
@@ -34,7 +34,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task An_undo_restores_only_the_indexes_that_the_undone_request_deleted()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         await node.Fill("rooms", 2, """{"n":1}""");
         (await node.Put("/v1/rooms/_indexes/n", """{"path":"n"}""")).Is(201);
@@ -52,7 +52,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task A_document_whose_expiry_was_extended_keeps_its_history()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/passes/a?expires=1h", """{"n":1}""")).Is(201);
         var renewed = (await node.Put("/v1/passes/a?expires=9h", """{"n":2}""")).Is(200)["Replica-Position"];
@@ -66,9 +66,8 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task A_document_that_was_patched_before_a_wrong_expiry_time_is_named_and_the_advice_brings_it_back()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
-        await node.Until(status => status.View.Level >= ClusterLevel.RequestNames);
         await node.Fill("carts", 3, """{"n":0}""");
         var wrong = await node.Post("/v1/carts/_patch", """{"where":{"n":0},"patch":{},"expires":"1h"}""");
         (await node.Merge("/v1/carts/d0000", """{"n":1}""")).Is(200);
@@ -90,7 +89,7 @@ public sealed class ExactUndoTests
     [InlineData(true)]
     public async Task An_expired_document_is_restored_only_by_an_undo_of_the_write_that_set_the_expiry(bool isRowRemoved)
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/passes/a", "{}")).Is(201);
         var expiry = isRowRemoved ? "1h" : "2001-01-01T00:00:00Z";
@@ -114,7 +113,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task An_undo_does_not_replace_a_live_document_with_a_version_that_has_since_expired()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/passes/a?expires=1h", """{"n":1}""")).Is(201);
         var renewal = (await node.Post("/v1/_batch", """
@@ -131,7 +130,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task An_undo_of_a_period_in_a_busy_cluster_does_not_revert_the_deposit_that_was_made_just_before_it()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         var account = "";
         var mistake = "";
@@ -158,7 +157,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task A_deleted_document_past_its_expiry_time_is_readable_in_the_history_but_is_not_restored()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/passes/a?expires=1h", "{}")).Is(201);
         var emptying = (await node.Send("DELETE", "/v1/passes?all=true")).Is(200);
@@ -174,7 +173,7 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task A_restore_whose_until_parameter_is_far_beyond_the_end_of_the_log_gets_400()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         await node.Fill("rooms", 1);
         var at = (await node.Send("DELETE", "/v1/rooms?all=true")).Is(200)["Replica-At"]!;
@@ -187,26 +186,11 @@ public sealed class ExactUndoTests
     [Fact]
     public async Task A_point_in_time_read_at_the_Replica_Until_position_of_a_delete_shows_the_deletion_without_a_later_write()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         await node.Fill("rooms", 2);
         var until = (await node.Send("DELETE", "/v1/rooms?.id=d0000")).Is(200)["Replica-Until"];
 
         Assert.Equal("d0001", (await node.Get($"/v1/rooms?.at={until}")).JoinItemField("id"));
-    }
-
-    [Fact]
-    public async Task Before_the_upgrade_to_cluster_feature_level_5_writes_record_no_author_and_return_no_Replica_Until_header()
-    {
-        await using var cluster = await WebCluster.Start(1, WebNode.StaysAtLevel4);
-        var node = await cluster.Leader();
-        (await node.Put("/v1/rooms/a", "{}", ("Replica-Actor", "%ff"))).Is(201);
-        (await node.Put("/v1/rooms/b", "{}", ("Replica-Actor", "ann"))).Is(201);
-
-        Assert.Equal("-,-", (await node.Get("/v1/rooms")).JoinItemField("updatedBy"));
-        (await node.Get("/v1/rooms?.updatedBy=ann")).IsProblem(400, "invalid-request").AssertDetailContains("level 5");
-        (await node.Put("/v1/rooms/_indexes/by", """{"path":".updatedBy"}""")).IsProblem(409, "refused");
-        Assert.Null((await node.Send("DELETE", "/v1/rooms?all=true")).Is(200)["Replica-Until"]);
-        Assert.Null((await node.Get("/cluster")).Field("nextLevel"));
     }
 }

@@ -11,7 +11,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task No_node_returns_a_deleted_documents_content_once_the_documents_history_is_erased()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
+        await using var cluster = await HistoryRequests.StartCluster(3);
         var leader = await cluster.Leader();
         var follower = await cluster.Follower();
         var since = (await leader.Put("/v1/guests/other", """{"name":"Stays"}""")).Is(201)["Replica-Position"];
@@ -47,7 +47,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task Erasing_a_documents_history_keeps_its_current_and_later_versions_in_the_feed()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/guests/g", $$"""{"name":"{{Name}}"}""")).Is(201);
         (await node.Put("/v1/guests/g", "{}")).Is(200);
@@ -64,7 +64,7 @@ public sealed class ForgettingTests
     [InlineData(200, 100)]
     public async Task A_backup_after_erasing_a_document_has_none_of_its_content_but_keeps_recent_idempotency_keys(int versions, int bytes)
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         for (var i = 0; i < versions; i++)
         {
@@ -87,7 +87,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task A_backup_has_no_field_names_of_refused_writes_and_still_replays_their_refusals()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/guests/_schema", """{"additionalProperties":false}""")).Is(201);
         (await node.Put("/v1/guests/g", "{}")).Is(201);
@@ -115,7 +115,7 @@ public sealed class ForgettingTests
     [Fact]
     public async Task Erasing_a_history_is_recorded_whenever_it_may_have_happened()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
+        await using var cluster = await HistoryRequests.StartCluster(3);
         var leader = await cluster.Leader();
         var followers = cluster.Nodes.Where(node => node != leader).Select(node => node.Name).ToList();
         (await leader.Send("DELETE", "/v1/guests/refused/_versions", ("If-Match", "*"))).Is(400);

@@ -106,7 +106,7 @@ public sealed partial class HistoryCostTests
     [Fact]
     public async Task After_clocks_jump_back_an_ambiguous_point_in_time_gets_400_with_times_to_use_instead()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3);
+        await using var cluster = await HistoryRequests.StartCluster(3);
         var leader = await cluster.Leader();
         var follower = await cluster.Follower();
         (await leader.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
@@ -133,7 +133,7 @@ public sealed partial class HistoryCostTests
     [Fact]
     public async Task Concurrent_point_in_time_reads_append_at_most_one_log_entry_per_100_ms()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/rooms/a", "{}")).Is(201);
         var before = node.Reader.Applied.Index;

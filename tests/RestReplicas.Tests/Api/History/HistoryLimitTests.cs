@@ -8,7 +8,7 @@ public sealed class HistoryLimitTests
     [Fact]
     public async Task Old_versions_expire_on_every_node_without_further_writes()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(3, ("History:Keep", "00:00:01"));
+        await using var cluster = await HistoryRequests.StartCluster(3, ("History:Keep", "00:00:01"));
         var leader = await cluster.Leader();
         (await leader.Put("/v1/rooms/a", """{"n":1}""")).Is(201);
         (await leader.Put("/v1/rooms/a", """{"n":2}""")).Is(200);

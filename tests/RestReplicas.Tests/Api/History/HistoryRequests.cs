@@ -6,13 +6,8 @@ internal static class HistoryRequests
     /// <summary>A read of a moment that the log has not reached waits for an entry, so it needs as much time as a write.</summary>
     public static readonly (string Key, string Value) LongReadTimeout = ("Reads:TimeLimit", "00:00:50");
 
-    /// <summary>Starts a cluster that has reached <see cref="ClusterLevel.ExactUndo"/>.</summary>
-    public static async Task<WebCluster> StartAtExactUndoLevel(int voters, params (string Key, string Value)[] settings)
-    {
-        var cluster = await WebCluster.Start(voters, [WebNode.KeepsLeading, LongReadTimeout, .. settings]);
-        await (await cluster.Leader()).Until(status => status.View.Level >= ClusterLevel.ExactUndo);
-        return cluster;
-    }
+    public static Task<WebCluster> StartCluster(int voters, params (string Key, string Value)[] settings) =>
+        WebCluster.Start(voters, [WebNode.KeepsLeading, LongReadTimeout, .. settings]);
 
     /// <summary>Moves the clocks of all nodes, and writes until the log has the new time.</summary>
     public static async Task AdvanceClocks(this WebCluster cluster, TimeSpan time, params (string Name, string Value)[] headers)

@@ -10,7 +10,6 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
 
     public async ValueTask InitializeAsync()
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.RequestNames);
         await Node.Fill(_c, 4, """{"n":0}""");
     }
 
@@ -112,29 +111,11 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
     [Fact, Tier(Tier.Full)]
     public async Task Missing_history_gives_410()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, ("History:Keep", "00:00:00"));
+        await using var cluster = await HistoryRequests.StartCluster(1, ("History:Keep", "00:00:00"));
         var node = await cluster.Leader();
         await node.Fill("a", 1, """{"n":0}""");
 
         (await node.UndoRequest("a", await node.Patch("/v1/a?n=0", Increment))).IsProblem(410, "history-gone");
-    }
-
-    [Fact, Tier(Tier.Full)]
-    public async Task Below_level_8_there_is_no_name_and_the_new_requests_are_refused()
-    {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, WebNode.StaysAtLevel(7));
-        var node = await cluster.Leader();
-        await node.Fill("a", 300, """{"n":0}""");
-        var change = (await node.Patch("/v1/a?n=0", Increment)).Is(200);
-
-        Assert.Null(change["Replica-Request"]);
-        TestResponse[] refusals =
-        [
-            await node.Send("POST", $"/v1/a/_restore?.request=s{change["Replica-At"]}"),
-            await node.Send("POST", $"/v1/a/_restore?.request=s{change["Replica-At"]}&preview=true"),
-            await node.Post("/v1/a/_erase", """{"where":{"n":0}}"""),
-        ];
-        Assert.All(refusals, refusal => refusal.IsProblem(409, "refused").AssertDetailContains("level 8"));
     }
 
     private async Task<TestResponse> IncrementTwo(TestResponse? after)

@@ -17,7 +17,7 @@ public sealed class ReusedIdTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        _cluster = await HistoryRequests.StartCluster(1);
         _node = await _cluster.Leader();
         (await _node.Put(Night, Booking)).Is(201);
     }

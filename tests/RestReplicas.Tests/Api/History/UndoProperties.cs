@@ -35,7 +35,6 @@ public sealed class UndoProperties
         await using var cluster = await WebCluster.Start(1);
         _node = await cluster.Leader();
         _random = new Random(seed);
-        await _node.Until(status => status.View.Level >= ClusterLevel.ExactUndo);
         for (var step = 0; step < Steps; step++)
         {
             _node.Node.WallOffset += 1000;

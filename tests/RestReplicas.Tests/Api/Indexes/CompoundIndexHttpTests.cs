@@ -8,7 +8,7 @@ public sealed class CompoundIndexHttpTests
     [Fact]
     public async Task The_index_suggested_by_a_422_needs_index_serves_the_refused_query()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1, ("Documents:MaxScan", "100"));
+        await using var cluster = await HistoryRequests.StartCluster(1, ("Documents:MaxScan", "100"));
         var node = await cluster.Leader();
         await node.Fill("orders", 150, """{"status":"open","tags":["a"],"total":1,"at":2}""");
 
@@ -35,7 +35,7 @@ public sealed class CompoundIndexHttpTests
     [Fact]
     public async Task An_invalid_index_definition_gets_400()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
 
         foreach (var (definition, path, detail) in new[]
@@ -63,7 +63,7 @@ public sealed class CompoundIndexHttpTests
     [Fact]
     public async Task A_restore_recreates_a_compound_index_with_all_its_paths()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         (await node.Put("/v1/things/_indexes/i", """{"paths":["a\\,b","c[]"]}""")).Is(201);
         await node.Fill("things", 1);
@@ -76,7 +76,7 @@ public sealed class CompoundIndexHttpTests
     [Fact]
     public async Task PostgreSQL_style_timestamps_are_compared_as_instants_in_deletes_filters_and_sorts()
     {
-        await using var cluster = await HistoryRequests.StartAtExactUndoLevel(1);
+        await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
         await node.Put("/v1/events/before", """{"at":"2026-12-22 00:30:00+01"}""");
         await node.Put("/v1/events/later", """{"at":"2026-12-22 10:30:00+01"}""");

@@ -57,7 +57,6 @@ public sealed class ForwardedQueryTests(WebClusterFixture fixture) : IClassFixtu
     private async Task<WebNode> FilledFollower()
     {
         var leader = await fixture.Cluster.Leader();
-        await leader.Until(status => status.View.Level >= ClusterLevel.ExactUndo);
         for (var n = 1; n <= 3; n++)
         {
             (await leader.Put($"{_books}/d{n}", $$"""{"n":{{n}}}""")).Is(201);

@@ -11,7 +11,6 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
 
     public async ValueTask InitializeAsync()
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.UniqueFilters);
         (await Node.Put($"{_orders}/a", Order)).Is(201);
     }
 

@@ -60,8 +60,6 @@ public sealed partial class ForeignValueTests(WebNodeFixture fixture) : IClassFi
     [InlineData("_delete", "_find")]
     public async Task The_advice_for_a_dry_run_names_the_preview_of_the_route(string route, string advice)
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.RequestNames);
-
         var refusal = await Node.PostQuery($"{_c}/{route}", """{"where":{"shop":"a"},"dryRun":true}""");
 
         refusal.IsProblem(400, "invalid-request").AssertDetailContains(advice);

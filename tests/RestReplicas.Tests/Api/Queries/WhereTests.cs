@@ -13,7 +13,6 @@ public sealed class WhereTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
 
     public async ValueTask InitializeAsync()
     {
-        await Node.Until(status => status.View.Level >= ClusterLevel.UniqueFilters);
         await Put(
             "a", """{"mail":"ann@example.org","zip":10,"tags":["vip"],"lines":[{"sku":"tea","size":"S"},{"sku":"cup","size":"L"}]}""");
         await Put("b", """{"mail":"joann@example.org","zip":20,"tags":["new"],"lines":[{"sku":"tea","size":"L"}]}""");

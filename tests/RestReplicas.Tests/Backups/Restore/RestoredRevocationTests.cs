@@ -50,11 +50,11 @@ public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
     }
 
     [Fact]
-    public async Task A_restore_of_level_6_keeps_revocations_and_other_nodes_get_them_from_the_location()
+    public async Task A_restore_keeps_the_revocations_of_a_list_and_other_nodes_get_them_from_the_location()
     {
         var settings = Settings();
         await using var node = await WebNode.StartAlone(
-            NewFolder("first"), [.. settings, .. BothKeys, WebNode.StaysAtLevel(6), WriteList(Folder, LeaverHash)]);
+            NewFolder("first"), [.. settings, .. BothKeys, WriteList(Folder, LeaverHash)]);
         await Write(node, "a");
         await node.Stop();
 
@@ -63,7 +63,6 @@ public sealed class RestoredRevocationTests(CephServer ceph) : RestoreTest(ceph)
         await using var other = await WebNode.Start("n2", NewFolder("other"), WebNode.Voters(3), [.. settings, .. BothKeys]);
 
         Assert.True(await restored.RefusesLeaver());
-        Assert.Equal(ClusterLevel.OldestServed, restored.Status.View.Level);
         await Eventually.Holds(other.RefusesLeaver);
     }
 }

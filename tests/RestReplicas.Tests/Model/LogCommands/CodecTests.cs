@@ -93,11 +93,11 @@ public sealed class CodecTests
     }
 
     [Fact]
-    public void The_encoding_of_a_put_that_undoes_an_expiry_is_stable_and_needs_level_6()
+    public void The_encoding_of_a_put_that_undoes_an_expiry_is_stable()
     {
         var command = new Command(null, [new Change.Put("a", "b", null, "{}"u8.ToArray()) { UndoesExpiry = true }]);
 
-        Assert.Equal(("010001100161016200027B7D0000", 6), (Convert.ToHexString(CommandCodec.Encode(command).Span), command.Level));
+        Assert.Equal("010001100161016200027B7D0000", Convert.ToHexString(CommandCodec.Encode(command).Span));
     }
 
     [Fact]

@@ -52,15 +52,14 @@ public class PatternTests
     }
 
     [Theory]
-    [InlineData(@"^\p{Emoji}\p{Emoji_Component}$", ClusterLevel.Constraints)]
-    [InlineData(@"^\p{Emoji_Modifier_Base}.$", ClusterLevel.EmojiModifiers)]
-    [InlineData(@"(?<=[^\p{Emoji_Modifier}])\p{Emoji}", ClusterLevel.EmojiModifiers)]
-    [InlineData(@"^(?=\p{ExtPict}\p{EComp})(?=\p{EPres}\P{RI})\p{EBase}\p{EMod}$", ClusterLevel.EmojiModifiers)]
-    public void A_schema_has_the_level_of_its_newest_property(string pattern, int level)
+    [InlineData(@"^\p{Emoji}\p{Emoji_Component}$")]
+    [InlineData(@"^\p{Emoji_Modifier_Base}.$")]
+    [InlineData(@"(?<=[^\p{Emoji_Modifier}])\p{Emoji}")]
+    [InlineData(@"^(?=\p{ExtPict}\p{EComp})(?=\p{EPres}\P{RI})\p{EBase}\p{EMod}$")]
+    public void A_schema_knows_the_properties_of_emoji(string pattern)
     {
         var schema = Compile(SchemaOf(pattern));
 
-        Assert.Equal(level, schema.Level);
         Assert.True(schema.Accepts("\"👍🏽\""));
         Assert.False(schema.Accepts("\"ab\""));
     }

@@ -24,11 +24,6 @@ public sealed class QueryBodyReader(RequestBodyReader bodies, RequestWork work, 
             return problem;
         }
 
-        if (body is null)
-        {
-            context.Features.Set<RequestBody>(null); // not forwarded, because a leader of an earlier release may refuse it
-        }
-
         return await handler(new QueryStringReader(context.Request, body));
     }
 

@@ -13,14 +13,14 @@ public static class NameRules
 
     public const int MaxIdLength = 128;
 
-    public const string IdCharacters = "1 to 128 ASCII letters, digits or - . _ ~ (with Documents:ExtendedIds, also @ : | + = ')";
+    public const string IdCharacters = "1 to 128 ASCII letters, digits or - . _ ~ @ : | + = '";
 
     /// <summary>Routes beside the documents of a collection. Routing ignores case, so <c>_Changes</c> is not a valid id either.</summary>
     private static readonly string[] Routes = ["_changes", "_indexes"];
 
     /// <summary>An id has no percent sign and no slash, so a path names the same id however often it is decoded.</summary>
     private static readonly SearchValues<char> InIds =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~" + ExtendedIds.Characters);
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~@:|+='");
 
     private static readonly SearchValues<char> InCollections = SearchValues.Create(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-");
@@ -33,7 +33,6 @@ public static class NameRules
             : Problems.InvalidRequest(
                 "collection", "A collection's name is a letter, then letters, digits, '_' or '-'; at most 64 characters.");
 
-    /// <summary>Checks the form of an id. A write may also need <see cref="ExtendedIds"/>.</summary>
     public static Problem? CheckId(string id) =>
         CanBeginId(id)
         && !IsReserved(id)

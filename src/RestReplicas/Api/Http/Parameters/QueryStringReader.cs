@@ -38,9 +38,6 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
     /// <summary>The JSON of the body's <c>where</c>; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Where => body?.Where ?? default;
 
-    /// <summary>The level of the cluster, on which some parameters depend; null if this node has no data yet.</summary>
-    public int? Level => Service<Node>().Status.KnownLevel;
-
     /// <summary>Returns the name that the client knows a parameter by: <c>.avg</c> is <c>avg</c> in a body.</summary>
     public string NameOf(string parameter) => body?.Route.Fields.FirstOrDefault(field => field.Parameter == parameter)?.Name ?? parameter;
 
@@ -145,9 +142,6 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
             ? TimeSpan.FromMilliseconds(value)
             : null;
 
-    /// <summary>
-    /// Reads the parameter <c>timeout</c>. The clients of 1.0.1931 need the refusal's message to begin with <c>'timeout'</c>.
-    /// </summary>
     public TimeSpan? Timeout(TimeSpan longest) => Milliseconds("timeout", TimeSpan.FromMilliseconds(1), longest);
 
     public Position? Position(string name)
@@ -221,7 +215,7 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         return Fault;
     }
 
-    /// <summary>Refuses a query that is partly in the URL: a node of an earlier release might follow that part alone.</summary>
+    /// <summary>Refuses a query that is partly in the URL, and partly in the body.</summary>
     private static Problem? CheckUrlBeside(QueryBody? body, QueryString url)
     {
         if (body is null || Parse(url).Find(given => !body.Route.Parameters.Contains(given.Key)) is not { Key: { } name })

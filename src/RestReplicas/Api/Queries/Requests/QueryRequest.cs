@@ -112,14 +112,6 @@ public sealed record QueryRequest(
             DocumentWork = where is null ? long.MaxValue : DocumentQuery.MaxDocumentWork,
             Limits = new QueryLimits(limit, options.MaxScan, options.MaxScanBytes),
         };
-        if (list.UsesAuthors && query.Level < ClusterLevel.Authors)
-        {
-            query.Refuse(
-                ".updatedBy",
-                $"Authors are stored from cluster level {ClusterLevel.Authors} on, and this cluster has level {query.Level}.");
-            return null;
-        }
-
         return new QueryRequest(list, filters, fields, queryKey) { Where = where, IsFromBody = query.IsFromBody };
     }
 

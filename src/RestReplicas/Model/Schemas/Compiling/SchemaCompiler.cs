@@ -28,8 +28,6 @@ internal sealed class SchemaCompiler(SchemaSource source)
 
     public List<string> PatternHints { get; } = [];
 
-    public int Level { get; private set; } = ClusterLevel.Constraints;
-
     public SchemaNode Compile()
     {
         if (source.Tree.TypeOf(JsonTree.Root) is not (JsonTypes.Object or JsonTypes.Boolean))
@@ -74,7 +72,6 @@ internal sealed class SchemaCompiler(SchemaSource source)
         {
             var pattern = _patterns.Find(text) ?? new Pattern(text, source.Budget, _dfaBudget);
             _patterns.TryAdd(text, pattern);
-            Level = Math.Max(Level, pattern.Level);
             PatternHints.AddRange(pattern.Hints().Except(PatternHints).Take(MaxPatternHints - PatternHints.Count).ToList());
             return pattern;
         }
