@@ -103,17 +103,20 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    /// <summary>Turns off the cluster's guard for lambdas, which <see cref="ChangeGuard"/> judges, and if the program says so.</summary>
+    /// <summary>
+    /// Turns off the cluster's guard if the program says so, and for lambdas that are not simple. <see cref="ChangeGuard"/> judges those.
+    /// </summary>
     private Request Confirmed(Request change, QueryParts query)
     {
         var hasOnlyStrings = query is { Given.Count: > 0, Predicate.IsTrue: true } && Format.TypeFilter.IsTrue;
-        if (hasOnlyStrings ? query.IsConfirmed : QueryBody.IsNeeded(change) || change.Query.HasFilterForMissing)
+        var plain = change with { Query = WithType(query.PlainFilters) };
+        if (hasOnlyStrings ? query.IsConfirmed : QueryBody.IsNeeded(plain) || plain.Query.HasFilterForMissing)
         {
             return change with { Query = change.Query.Append(QueryParameter.All) };
         }
 
         var everything = new RequestQuery(QueryParameter.All, QueryParameter.Of("keep", "indexes"));
-        return change.Query.Parameters is [] ? change with { Query = everything } : change;
+        return change.Query is { Parameters: [], NeedsBody: false } ? change with { Query = everything } : change;
     }
 
     private Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled) =>

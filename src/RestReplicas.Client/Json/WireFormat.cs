@@ -88,9 +88,8 @@ internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? N
 /// <param name="Next">The position from which to continue.</param>
 /// <param name="Emptied">
 /// Collections that were emptied before these events; with <c>since=now</c>, those whose documents are not all reported as deleted yet.
-/// Null from a node of an earlier release.
 /// </param>
-internal sealed record ChangePage(IReadOnlyList<ChangeEvent> Events, string Next, IReadOnlyList<string>? Emptied = null);
+internal sealed record ChangePage(IReadOnlyList<ChangeEvent> Events, string Next, IReadOnlyList<string> Emptied);
 
 /// <param name="Changes">More than one for a batch.</param>
 internal sealed record ChangeEvent(string Position, IReadOnlyList<DocumentChange> Changes);

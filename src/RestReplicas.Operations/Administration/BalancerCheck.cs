@@ -8,7 +8,7 @@ namespace RestReplicas.Operations.Administration;
 internal static class BalancerCheck
 {
     private const string CurrentReadsAdvice =
-        "Through the balancer, a read may miss a write that was just acknowledged. When all nodes have a release after 1.0.1931, add "
+        "Through the balancer, a read may miss a write that was just acknowledged. Add "
         + "\"Reads\": { \"Current\": true } to Settings in cluster.json, and run 'cluster deploy'. "
         + "To keep the quicker reads without this note, set it to false.";
 

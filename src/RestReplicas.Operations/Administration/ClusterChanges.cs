@@ -14,9 +14,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
     /// <summary>The time limit for raising the level. A new leader raises the level only after 30 seconds.</summary>
     private static readonly TimeSpan LevelLimit = TimeSpan.FromSeconds(45);
 
-    /// <summary>The last release that refuses to remove a non-voter without naming the reason in a field.</summary>
-    private static readonly Version LastWithoutParameter = new(1, 0, 1785);
-
     public async Task Promote(string name)
     {
         using var folderLock = api.Folder?.Lock();
@@ -84,7 +81,7 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
         await Repeat($"{name} was not removed", ChangeLimit, async state =>
         {
             var refusal = await api.Change(state, HttpMethod.Delete, VoterPath(name), stop);
-            return refusal is null || HasNoVote(refusal, state, name) ? null : refusal.Detail;
+            return refusal is null or { Status: HttpStatusCode.Conflict, Parameter: "name" } ? null : refusal.Detail;
         });
         Console.WriteLine(RemovalAdvice.For(name, api.Folder));
         api.Folder?.Description.Nodes.Remove(name);
@@ -134,24 +131,6 @@ internal sealed class ClusterChanges(ClusterApi api, CancellationToken stop)
                 ? null
                 : await Change(state, HttpMethod.Post, "cluster/level"));
         Console.WriteLine($"The upgrade is finished: all nodes have {before.Own.Version}, at level {before.NextLevel ?? before.Level}.");
-    }
-
-    /// <summary>Whether a removal was refused only because the node has no vote.</summary>
-    internal static bool HasNoVote(ChangeRefusal refusal, ClusterBody state, string name)
-    {
-        if (refusal.Status != HttpStatusCode.Conflict)
-        {
-            return false;
-        }
-
-        if (refusal.Parameter == "name")
-        {
-            return true;
-        }
-
-        // For earlier releases, fall back on the status. It does not show whether the leader keeps a vote for the node's new disk.
-        var wouldNameIt = Version.TryParse(state.Find(state.Leader!)?.Version, out var release) && release > LastWithoutParameter;
-        return !wouldNameIt && state.Quorum && state.Nodes.Count(node => node.Voter && node.Name != name) == state.Voters;
     }
 
     private static string VoterPath(string name) => $"cluster/voters/{Uri.EscapeDataString(name)}";

@@ -88,7 +88,7 @@ internal sealed class FolderComparison(ClusterFolder folder, ClusterNode node, N
         {
             var alternative = RepeatCommand(name) is { } command ? $", or run '{command}'" : "";
             Warnings.Add(revocations is null
-                ? $"The node does not confirm the revocation of '{name}'. Deploy the folder. If it has an earlier release, upgrade it."
+                ? $"The node does not confirm the revocation of '{name}'. Deploy the folder."
                 : $"The revocation of '{name}' is not in force. Deploy the folder{alternative}.");
         }
 
@@ -180,8 +180,8 @@ internal sealed class FolderComparison(ClusterFolder folder, ClusterNode node, N
         if (node.Reachable)
         {
             Notes.Add(
-                "The API keys, settings, backup location and backup key were not compared. For that, a node needs a release after "
-                + $"1.0.1785, and a file '{FileNames.Secret}' of at least {FolderContent.MinSecretLength} characters in its folder.");
+                "The API keys, settings, backup location and backup key were not compared. For that, a node needs "
+                + $"a file '{FileNames.Secret}' of at least {FolderContent.MinSecretLength} characters in its folder.");
         }
 
         if (!_own.Exists)

@@ -139,7 +139,6 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterCredentials cre
             {
                 HttpStatusCode.OK => (null, await response.Content.ReadAsStringAsync(stop)),
                 HttpStatusCode.Conflict => (await ReadRefusal(response, stop), ""),
-                HttpStatusCode.NotFound => throw new UserErrorException($"The release of {node.Name} cannot compact. Upgrade it first."),
                 _ => throw new UserErrorException(await Explain(url, response, stop)),
             };
         }
@@ -152,7 +151,7 @@ internal sealed class ClusterApi(IReadOnlyList<Uri> urls, ClusterCredentials cre
         }
     }
 
-    /// <summary>Returns the keys that one node refuses; null if it does not answer, or has an earlier release.</summary>
+    /// <summary>Returns the keys that one node refuses; null if it does not answer.</summary>
     public async Task<NodeRevocations?> ReadRevocations(Uri url, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -57,8 +57,7 @@ internal static class ClusterBodyExtensions
         public bool IsReady => node is { Reachable: true, Draining: not true, Damage: null, LagMs: < ClusterChecks.MaxLagMs };
 
         /// <param name="effect">One of <see cref="Effects"/>.</param>
-        public Finding? FindingWith(string effect) =>
-            ReleasedFindings.Complete(node.Findings, node.Warnings).FirstOrDefault(each => each.Effect == effect);
+        public Finding? FindingWith(string effect) => node.Findings?.FirstOrDefault(each => each.Effect == effect);
     }
 
     private static Uri? ParseUrl(string? url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed : null;

@@ -16,7 +16,7 @@ internal sealed class ClusterViews(IReadOnlyList<ClusterBody> views, ClusterDesc
         .. Best.Nodes
             .Concat(views.SelectMany(view => view.Nodes.Where(node => node.Name == view.Node)))
             .Concat(description?.Nodes.Keys.Select(name => new ClusterNode(name)) ?? [])
-            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(Completeness)!)
+            .GroupBy(node => node.Name, (_, reports) => reports.MaxBy(report => report.Reachable)!)
             .Where(node => node.Reachable || node.Voter || description?.Nodes.ContainsKey(node.Name) != false)
             .Select(WithVoteOfFolder)
             .OrderBy(node => node.Name, StringComparer.Ordinal),
@@ -25,10 +25,6 @@ internal sealed class ClusterViews(IReadOnlyList<ClusterBody> views, ClusterDesc
     /// <param name="more">Results that only the caller knows.</param>
     public List<CheckResult> RunChecks(params IEnumerable<CheckResult> more) =>
         ClusterChecks.Run(Best with { Nodes = Nodes }, more.Concat(CompareViews()));
-
-    /// <summary>A leader of an earlier release leaves out the fields of a report that it does not know.</summary>
-    private static (bool, bool, bool) Completeness(ClusterNode node) =>
-        (node.Reachable, node.Findings is not null, node.Folder is not null);
 
     /// <summary>The folder says who should vote, because a node's settings may not be deployed yet.</summary>
     private ClusterNode WithVoteOfFolder(ClusterNode node)

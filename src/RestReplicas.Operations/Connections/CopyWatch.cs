@@ -13,7 +13,7 @@ internal sealed class CopyWatch(HttpClient http, Uri node, string purpose)
 
     private volatile string _progress = "";
 
-    /// <summary>How long to wait without progress. The limit is long, because earlier releases report no progress.</summary>
+    /// <summary>How long to wait without progress.</summary>
     public TimeSpan StallLimit { get; init; } = TimeSpan.FromHours(1);
 
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);

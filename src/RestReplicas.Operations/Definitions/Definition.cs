@@ -3,8 +3,7 @@ using RestReplicas.Operations.Common;
 namespace RestReplicas.Operations.Definitions;
 
 /// <summary>
-/// An index or the schema of a collection, in the form that exports have. Only a plain index on one path has a <c>path</c> there. Earlier
-/// releases read nothing else, so they refuse the other definitions, and do not make a wrong index of them.
+/// An index or the schema of a collection, in the form that exports have. Only a plain index on one path has a <c>path</c> there.
 /// </summary>
 internal abstract record Definition(string Name)
 {
@@ -73,10 +72,10 @@ internal abstract record Definition(string Name)
         /// <summary>The JSON filter of a unique index, in one line; null if it has none.</summary>
         public string? Filter { get; init; }
 
-        /// <summary>Whether earlier releases know this kind of index.</summary>
+        /// <summary>Whether this is a plain index on one path.</summary>
         public bool IsSimple => this is { Paths: [_], IsUnique: false, IgnoresCase: false, Where: null, Filter: null };
 
-        /// <summary>Reads an index of an export, or of a node's answer. A node of an earlier release has only <c>path</c>.</summary>
+        /// <summary>Reads an index of an export, or of a node's answer.</summary>
         public static Index Of(JsonElement json)
         {
             JsonElement[] paths = Member("paths") is { } several ? [.. several.EnumerateArray()] : [json.GetProperty("path")];

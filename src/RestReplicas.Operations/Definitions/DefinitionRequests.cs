@@ -24,7 +24,7 @@ internal sealed class DefinitionRequests(ReplicaStore store, string collection, 
         return [.. json.RootElement.GetProperty("indexes").EnumerateArray().Select(StatusOf)];
     }
 
-    /// <summary>Returns null if the collection has no schema. A node of an earlier release takes the path for an invalid id.</summary>
+    /// <summary>Returns null if the collection has no schema.</summary>
     public async Task<Definition.Schema?> ReadSchema()
     {
         try
@@ -32,7 +32,7 @@ internal sealed class DefinitionRequests(ReplicaStore store, string collection, 
             var schema = await Get(PathOf(Definition.SchemaName));
             return new(Encoding.UTF8.GetString(ReadableJson.Compact(schema.Span)));
         }
-        catch (ReplicaStoreException refusal) when (refusal.Problem is "not-found" or "invalid-request")
+        catch (ReplicaStoreException refusal) when (refusal.Problem is "not-found")
         {
             return null;
         }

@@ -48,7 +48,7 @@ internal static class ExportWriter
         var separator = isArray ? "[\n" : "";
         foreach (var (collection, definition) in definitions)
         {
-            // A schema is in "index", too. With any other member, earlier releases would import every line as a document of its own.
+            // A schema is in "index", too, as in the files that users have.
             WriteStart(collection);
             output.Write(Printable.Json(Encoding.UTF8.GetBytes($"\"index\":{definition.ToJson()}}}")).Span);
         }

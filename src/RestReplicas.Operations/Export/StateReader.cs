@@ -21,7 +21,6 @@ internal sealed class StateReader(
 
     private long _read;
     private bool _wasEmptied; // whether the latest changes emptied a collection
-    private bool _isUnsure; // whether a node did not say which collections were emptied
 
     /// <summary>The number of documents in the pages read so far.</summary>
     public long Read => Interlocked.Read(ref _read);
@@ -145,18 +144,10 @@ internal sealed class StateReader(
         return await store.Send((first.After(cursor) ?? first) with { IsQuery = true, AcceptsPart = true }, CancellationToken.None);
     }
 
-    private async Task<Response> Find(string name, byte[] query)
+    private Task<Response> Find(string name, byte[] query)
     {
-        try
-        {
-            var request = new Request(HttpMethod.Post, $"/v1/{name}/_find") { Body = query, Consistency = ReadConsistency.Session };
-            return await store.Send(request with { IsQuery = true, AcceptsPart = true }, CancellationToken.None);
-        }
-        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.MethodNotAllowed)
-        {
-            throw new UserErrorException(
-                "A node has an earlier release, which takes no filter in JSON. Upgrade all nodes, or export without --where.");
-        }
+        var request = new Request(HttpMethod.Post, $"/v1/{name}/_find") { Body = query, Consistency = ReadConsistency.Session };
+        return store.Send(request with { IsQuery = true, AcceptsPart = true }, CancellationToken.None);
     }
 
     /// <summary>Reads the changes after the last page, until the state is consistent.</summary>
@@ -181,19 +172,12 @@ internal sealed class StateReader(
             if (!_wasEmptied && !Position.IsBefore(end, seen) && !awaitsDeletes)
             {
                 state.DeleteExpired();
-                if (_isUnsure || now.Emptied is null)
-                {
-                    ProgressBar.Say(
-                        "A node of an earlier release has answered. If a collection was emptied (?all=true) in the last minutes, "
-                        + "the export may still have its documents: export again.");
-                }
-
                 return position;
             }
 
             if (round == 40)
             {
-                ProgressBar.Say($"Waiting until the cluster has reported all deleted documents of {string.Join(", ", now.Emptied ?? [])}.");
+                ProgressBar.Say($"Waiting until the cluster has reported all deleted documents of {string.Join(", ", now.Emptied)}.");
             }
 
             await Task.Delay(Pause);
@@ -212,8 +196,7 @@ internal sealed class StateReader(
                 var answer = await store.GetChanges(collection, position, wait: default, CancellationToken.None);
                 var page = answer.Read(WireFormat.Default.ChangePage);
                 end ??= answer.Position ?? page.Next;
-                _isUnsure |= page.Emptied is null;
-                foreach (var name in page.Emptied ?? [])
+                foreach (var name in page.Emptied)
                 {
                     state.Empty(name);
                     _wasEmptied = true;

@@ -13,9 +13,10 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
 
     public IdSuggestion Suggestion { get; } = new();
 
-    /// <param name="id">Null to make the id from the content.</param>
-    public Outgoing Prepare(string file, InputEntry.Document read, string collection, string? id)
+    public Outgoing Prepare(string file, InputEntry.Document read, string collection)
     {
+        var id = read.Id;
+
         // Step 7 of "The life of an import" (docs/contribute/client-and-tool-internals.md):
         // every document has an id, the same one when the import is repeated.
         var document = new Outgoing(file, read.Line, collection, id ?? _contentIds.Next(read.ContentForId), read.Body, read.ExpiresAt);

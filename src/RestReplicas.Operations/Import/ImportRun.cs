@@ -81,7 +81,7 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
             }
             else if (entry is InputEntry.Document document)
             {
-                var id = preparer.Prepare(file.Name, document, document.Collection ?? options.Collection ?? "", document.Id).Id;
+                var id = preparer.Prepare(file.Name, document, document.Collection ?? options.Collection ?? "").Id;
                 if (documents++ < ShownDocuments)
                 {
                     var start = Encoding.UTF8.GetBytes($$"""{"id":"{{id}}","document":""");

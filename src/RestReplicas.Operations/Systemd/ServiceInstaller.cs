@@ -133,13 +133,6 @@ internal sealed class ServiceInstaller(NodeFolder source, bool isForced, bool re
             var reply = (await api.AskAll(stop))[0];
             _before = reply.State;
             InstallChecks.CheckLevel(_before);
-
-            // Prefer the leader's view, because a follower of an earlier release may lack a moved node's address.
-            if (_before is not null && await api.PreferLeader(_before, stop) is var view && view.Find(_before.Node) is not null)
-            {
-                reply = reply with { State = view with { Node = _before.Node } };
-            }
-
             _leaderless.Record(reply.State);
             var check = _leaderless.HasLasted
                 ? new RestartCheck(Note: $"{LeaderlessWatch.Finding} So the node restarts now.")

@@ -58,8 +58,7 @@ public sealed record ResponseReceived(NodeName From, long Sequence, Response Res
 /// </summary>
 /// <param name="Through">The index of the batch's last entry.</param>
 /// <param name="Bytes">The size of the batch's frame.</param>
-/// <param name="TakesEmptyBatch">Whether the follower takes batches without entries on that stream. Earlier releases do not.</param>
-public sealed record BatchStreamed(NodeName To, long Sequence, long Through, int Bytes, bool TakesEmptyBatch = false) : Input;
+public sealed record BatchStreamed(NodeName To, long Sequence, long Through, int Bytes) : Input;
 
 /// <summary>A <see cref="Send"/> got no response: it timed out, or there was no connection. It is not retried.</summary>
 public sealed record RequestFailed(NodeName To, long Sequence) : Input;

@@ -20,7 +20,7 @@ internal sealed class BatchWindow(ReplicaOptions options)
     /// <summary>The last index of the newest batch; null if that is unknown, or the window is empty.</summary>
     public long? End { get; private set; }
 
-    /// <summary>Whether the newest batch went on a stream that also takes batches without entries.</summary>
+    /// <summary>Whether the newest batch went on a stream, which also takes batches without entries.</summary>
     public bool TakesEmptyBatch { get; private set; }
 
     public bool HasRoom => Count == 0 || (End is not null && !_hasGap && Count < options.WindowBatches && Bytes < options.WindowBytes);
@@ -44,7 +44,7 @@ internal sealed class BatchWindow(ReplicaOptions options)
         _batches[_newest] = streamed.Bytes;
         Bytes += streamed.Bytes;
         End = streamed.Through;
-        TakesEmptyBatch = streamed.TakesEmptyBatch;
+        TakesEmptyBatch = true;
     }
 
     /// <param name="isAccepted">False if the batch got no response, or did not match the follower's log.</param>

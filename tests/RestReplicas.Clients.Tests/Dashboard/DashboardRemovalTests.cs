@@ -119,25 +119,6 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     }
 
     [Fact]
-    public async Task Undo_takes_a_period_if_the_deletion_has_no_name_as_below_level_8()
-    {
-        await Store("unnamed", [("1", """{"n":1}"""), ("2", """{"n":1}""")]);
-        await Page.RouteAsync("**/v1/unnamed/_delete*", async route =>
-        {
-            var response = await route.FetchAsync();
-            await route.FulfillAsync(new() { Response = response, Headers = response.Headers.Where(h => h.Key != "replica-request") });
-        });
-        await Open("data/unnamed?n=1");
-        await Delete("Delete 2 matching …", "Delete 2 matching?", "You can undo this");
-        await Expect(Ids).ToHaveCountAsync(0);
-
-        var undo = await Page.RunAndWaitForRequestAsync(() => Button("Undo").ClickAsync(), "**/_restore*");
-
-        await Expect(Ids).ToHaveTextAsync(["1", "2"]);
-        Assert.Contains("until", undo.Url + undo.PostData, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_document_with_an_extended_id_is_created_opened_deleted_and_restored()
     {
         const string Id = "+o'hara:a|b=c@example.org";

@@ -34,27 +34,4 @@ public sealed class ExtendedIdTests(ServedCluster served)
         Assert.Equal([ChangeKind.Created, ChangeKind.Replaced, ChangeKind.Replaced, ChangeKind.Deleted], ofId.Select(each => each.Kind));
         Assert.Equal("auth0|123", (await counters.ChangesByPrefixAsync("auth0|", since, Cancelled).FirstAsync(Cancelled)).Id);
     }
-
-    [Theory]
-    [InlineData("""{"type":"invalid-request","outcome":"none","parameter":"id"}""")]
-    [InlineData("""{"type":"invalid-request","outcome":"none","path":"/where","detail":"An id is 1 to 128 letters, digits"}""")]
-    public async Task An_id_that_the_cluster_refuses_is_not_found_and_only_its_creation_is_refused(string problem)
-    {
-        const string Id = "a@b";
-        using var nodes = new ScriptedNodes(_ => ScriptedNodes.Answer(HttpStatusCode.BadRequest, problem));
-        var counters = nodes.Counters();
-
-        Assert.Null(await counters.GetAsync(Id, cancellationToken: Cancelled));
-        Assert.Empty(await counters.VersionsAsync(Id, Cancelled).ToListAsync(Cancelled));
-        Assert.False(await counters.DeleteAsync(Id, cancellationToken: Cancelled));
-        await Fails("precondition-failed", counters.DeleteAsync(Id, "1.1", cancellationToken: Cancelled));
-        await Fails("not-found", counters.UpdateAsync(Id, counter => counter, Cancelled));
-        await Fails("not-found", counters.PatchAsync(Id, "{}", cancellationToken: Cancelled));
-        await Fails("not-found", counters.PatchAsync(Id, patch => patch.Set(c => c.Count, 1), cancellationToken: Cancelled));
-        await Fails("not-found", counters.ModifyAsync(Id, update => update.Set(c => c.Count, 1), cancellationToken: Cancelled));
-        await Fails("invalid-request", counters.PutAsync(Id, new Counter("", 1), cancellationToken: Cancelled));
-
-        static async Task Fails(string type, Task call) =>
-            Assert.Equal(type, (await Assert.ThrowsAsync<ReplicaStoreException>(() => call)).Problem);
-    }
 }

@@ -64,18 +64,6 @@ public sealed class LocalTests : FolderTest
         Assert.Single(File.ReadLines(Path.Combine(Folder, "n1.log")), line => line.ContainsAll(Foreign, "Access__Origins__1"));
     }
 
-    [Fact]
-    public async Task The_folder_of_an_earlier_release_gets_no_extended_ids()
-    {
-        Directory.CreateDirectory(Path.Combine(Folder, "n1"));
-        await using var local = Start(["--replicas", "1", "--redis", "none"]);
-        await local.WaitForLine("Ctrl-C");
-        using var http = new HttpClient();
-
-        Assert.Equal(HttpStatusCode.BadRequest, (await http.Put($"http://127.0.0.1:{_port}/v1/books/is:edda?timeout=60000", "{}")).Status);
-        await local.Stop();
-    }
-
     [Fact, Tier(Tier.Extended)]
     public async Task Killing_the_local_cluster_ends_all_replicas_and_keeps_the_data_unless_it_is_restarted_with_the_fresh_option()
     {

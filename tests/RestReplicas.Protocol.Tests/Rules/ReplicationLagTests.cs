@@ -20,7 +20,7 @@ public sealed class ReplicationLagTests : ReplicaTestBase
     [Fact]
     public void After_a_lone_write_every_follower_gets_the_entry_and_then_its_commit_on_the_stream()
     {
-        var batches = WriteAndStream(takesEmptyBatch: true);
+        var batches = WriteAndStream();
         Assert.Equal(All, Receivers(batches));
         Assert.All(batches, batch => Assert.Equal(Last, batch.Through));
 
@@ -33,9 +33,12 @@ public sealed class ReplicationLagTests : ReplicaTestBase
     }
 
     [Fact]
-    public void A_follower_that_takes_no_empty_batch_gets_the_commit_in_a_heartbeat_as_soon_as_it_has_acknowledged_the_entry()
+    public void A_follower_without_a_stream_gets_the_commit_in_a_heartbeat_as_soon_as_it_has_acknowledged_the_entry()
     {
-        foreach (var batch in WriteAndStream(takesEmptyBatch: false))
+        Driver.Propose();
+        var batches = Driver.Effects.OfType<Send>().ToList();
+        Driver.Save();
+        foreach (var batch in batches)
         {
             var heartbeat = Assert.Single(Driver.Ack(Peers.Number(batch.To), batch).OfType<Send>());
 
@@ -47,7 +50,7 @@ public sealed class ReplicationLagTests : ReplicaTestBase
     [Fact]
     public void An_empty_batch_tells_voters_which_entries_to_keep_as_a_heartbeat_does()
     {
-        var batches = WriteAndStream(takesEmptyBatch: true);
+        var batches = WriteAndStream();
 
         var commits = Driver.Ack(2, batches[0]).OfType<Send>().ToList();
 
@@ -92,12 +95,12 @@ public sealed class ReplicationLagTests : ReplicaTestBase
         return Receivers(sends.Where(send => Append(send).Previous.Index == Last && Append(send).Commit == Last)).SequenceEqual(All);
     }
 
-    private List<Send> WriteAndStream(bool takesEmptyBatch)
+    private List<Send> WriteAndStream()
     {
         Driver.Propose();
         var batches = Driver.Effects.OfType<Send>().ToList();
         Driver.Save();
-        batches.ForEach(batch => Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1, takesEmptyBatch)));
+        batches.ForEach(batch => Driver.Step(new BatchStreamed(batch.To, batch.Sequence, batch.Through, Bytes: 1)));
         return batches;
     }
 }

@@ -183,7 +183,6 @@ internal sealed partial class SimNode
             cluster.Observer.Count(Observer.EmptyBatches);
         }
 
-        var takesEmptyBatch = !cluster.Releases.IsEarlier(this) && !cluster.Releases.IsEarlier(cluster.Nodes.Find(n => n.Name == send.To)!);
         var isStreamed = send.Follows || cluster.HasStream();
         Exchange(send, append with { Entries = entries }, isStreamed);
         if (isStreamed)
@@ -191,7 +190,7 @@ internal sealed partial class SimNode
             Later(cluster.Random.Delay(0.2), () =>
             {
                 _window.Streamed(send);
-                Step(new BatchStreamed(send.To, send.Sequence, append.Previous.Index + entries.Count, bytes, takesEmptyBatch));
+                Step(new BatchStreamed(send.To, send.Sequence, append.Previous.Index + entries.Count, bytes));
             });
         }
     }

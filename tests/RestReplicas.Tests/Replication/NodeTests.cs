@@ -148,10 +148,9 @@ public sealed class NodeTests : FolderTest
         await using var second = await WebNode.Start("n2", Folder, voters);
         await first.Until(status => status.Leads);
         await second.Until(status => status.Leads);
-        second.Peers.Send(
-            new(new("n1"), 1, new ReadIndexRequest(new(new("n2"), second.Status.Disk, second.Status.View.Configuration!.Cluster, new(1)))),
-            append => append,
-            _ => { });
+        var header = new Header(new("n2"), second.Status.Disk, second.Status.View.Configuration!.Cluster, new(1));
+        var request = new ReadIndexRequest(header with { MaxLevel = ClusterLevel.Newest });
+        second.Peers.Send(new(new("n1"), 1, request), append => append, _ => { });
 
         await first.Until(status => status.LastError.ContainsAll("n2 ", "another cluster"));
         await second.Until(status => status.LastError.ContainsAll("n1 ", "another cluster"));

@@ -51,13 +51,8 @@ internal static partial class ExportedCell
         _ => Raw(value),
     };
 
-    public static string OfDefinition(Definition definition)
-    {
-        // Earlier releases crash without a path. With null, they store the documents before they fail.
-        var json = definition.ToJson();
-        var text = definition is Definition.Index { IsSimple: true } ? json : $"{json[..^1]},\"path\":null}}";
-        return IndexMark + EscapeFormulas(NotForXml().Replace(Printable.Lines(text), Printable.Escape));
-    }
+    public static string OfDefinition(Definition definition) =>
+        IndexMark + EscapeFormulas(NotForXml().Replace(Printable.Lines(definition.ToJson()), Printable.Escape));
 
     /// <summary>Puts a cell into quotes where it needs them.</summary>
     public static string Quote(string cell, char separator = ',') =>

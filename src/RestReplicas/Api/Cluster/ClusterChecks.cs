@@ -1,10 +1,11 @@
+using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>
 /// Decides whether a cluster is well: from the nodes' own findings, and from what only a view of all nodes shows. The tool runs the same
-/// checks, so it has them also for nodes of earlier releases.
+/// checks on the views of all nodes.
 /// </summary>
 internal static class ClusterChecks
 {
@@ -14,8 +15,6 @@ internal static class ClusterChecks
     /// <param name="more">Results that only the caller knows.</param>
     public static List<CheckResult> Run(ClusterBody cluster, params IEnumerable<CheckResult> more)
     {
-        // Followers of 1.0.2424 list remote learners among their nodes. The leader's view has their checks.
-        cluster = cluster with { Nodes = [.. cluster.Nodes.Where(node => node.HeardByLeader != true)] };
         var ofNodes = cluster.Nodes.SelectMany(node => OfNode(cluster, node));
         var found = Group([.. OfLeader(cluster), .. OfCluster(cluster), .. ofNodes, .. more]).ToLookup(result => result.Name);
         return [.. Check.All.SelectMany(check => found.Contains(check.Name) ? found[check.Name] : WithoutFinding(check, cluster))];
@@ -28,7 +27,7 @@ internal static class ClusterChecks
 
     public static CheckResult Result(Topic topic, Diagnostic diagnostic, params string[] nodes) => diagnostic.Under(topic).ToResult(nodes);
 
-    private static IEnumerable<Finding> FindingsOf(ClusterNode node) => ReleasedFindings.Complete(node.Findings, node.Warnings);
+    private static IEnumerable<Finding> FindingsOf(ClusterNode node) => node.Findings ?? [];
 
     private static bool HasEffect(ClusterNode node, string effect) => FindingsOf(node).Any(finding => finding.Effect == effect);
 
@@ -55,9 +54,8 @@ internal static class ClusterChecks
         return [.. Group(unknown).DefaultIfEmpty(check.Result(CheckStates.Ok, check.Holds))];
     }
 
-    private static CheckResult WithoutReport(Check check, ClusterNode node) => node.Reachable
-        ? check.Result(CheckStates.Unknown, "The node has an earlier release without this check.", node.Name)
-        : check.Result(CheckStates.Unknown, "The node gives no status.", node.Name) with { Topic = Topics.NoStatus };
+    private static CheckResult WithoutReport(Check check, ClusterNode node) =>
+        check.Result(CheckStates.Unknown, "The node gives no status.", node.Name) with { Topic = Topics.NoStatus };
 
     private static IEnumerable<CheckResult> OfLeader(ClusterBody cluster)
     {
@@ -153,6 +151,11 @@ internal static class ClusterChecks
         if (node.Reach is var (reached, blocked) && others.Select(other => other.Name).Except([.. reached, .. blocked]).Any())
         {
             yield return Check.PeerPorts.Result(CheckStates.Pending, "The node has not reached all other voters yet.", node.Name);
+        }
+
+        if (node is { Reachable: true, Findings: null })
+        {
+            yield return Result(Topics.Level, new("The node's release is too old for these checks.", PeerLevel.UpgradeStep), node.Name);
         }
 
         foreach (var finding in FindingsOf(node))

@@ -15,7 +15,8 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
     {
         var upgrade = context.Features.GetRequiredFeature<IHttpUpgradeFeature>();
         context.Response.Headers.Upgrade = StreamProtocol.Name;
-        if (!upgrade.IsUpgradableRequest || context.Request.Headers.Upgrade != StreamProtocol.Name)
+        var takesAllFrames = context.Request.Headers[StreamProtocol.EmptyBatchesHeader] == "true";
+        if (!upgrade.IsUpgradableRequest || context.Request.Headers.Upgrade != StreamProtocol.Name || !takesAllFrames)
         {
             context.Response.StatusCode = StatusCodes.Status426UpgradeRequired;
             return;
@@ -29,12 +30,8 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
         }
 
         context.Response.Headers[StreamProtocol.DiskLoadHeader] = "true";
-        var isPipelined = context.Request.Headers[StreamProtocol.PipeliningHeader] == "true";
         var connection = context.Features.GetRequiredFeature<OpenConnection>();
-        var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort, isPipelined)
-        {
-            TakesEmptyBatch = context.Request.Headers[StreamProtocol.EmptyBatchesHeader] == "true",
-        };
+        var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort);
         var stopping = context.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
         await using var closesAtShutdown = stopping.Register(stream.Close);
         await using var closesAtChange = credentialsChanged.Register(stream.Close);

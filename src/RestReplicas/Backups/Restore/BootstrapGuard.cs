@@ -13,8 +13,11 @@ namespace RestReplicas.Backups.Restore;
 /// </summary>
 internal sealed class BootstrapGuard : BackgroundService
 {
+    private const string StartsNothing = "This node has no data, and starts no empty cluster";
+
     /// <summary>The warning until the first check has ended.</summary>
-    private static readonly Diagnostic Checking = new(ReleasedFindings.ChecksLocation) { Effect = Effects.ChecksLocation };
+    private static readonly Diagnostic Checking =
+        new("This node has no data, and is checking whether its backup location has any.") { Effect = Effects.ChecksLocation };
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
@@ -110,13 +113,13 @@ internal sealed class BootstrapGuard : BackgroundService
     }
 
     private static Diagnostic DescribeRefusal(List<string> refusing) =>
-        new($"{ReleasedFindings.HoldsBootstrap}, because {RefusedSecret.Cause(refusing)}", RefusedSecret.Advice)
+        new($"{StartsNothing}, because {RefusedSecret.Cause(refusing)}", RefusedSecret.Advice)
         {
             Effect = Effects.HoldsBootstrap,
         };
 
-    private static bool Holds(PeerStatus peer) => ReleasedFindings.Complete(peer.Findings, peer.Warnings)
-        .Any(finding => finding.Effect is Effects.ChecksLocation or Effects.HoldsBootstrap);
+    private static bool Holds(PeerStatus peer) =>
+        peer.Findings?.Any(finding => finding.Effect is Effects.ChecksLocation or Effects.HoldsBootstrap) == true;
 
     /// <summary>Returns why an empty cluster might hide data; null if it cannot.</summary>
     private async Task<Diagnostic?> FindObstacle(CancellationToken stop)
@@ -168,7 +171,7 @@ internal sealed class BootstrapGuard : BackgroundService
         var advice = $"{firstAdvice} If other nodes still have their data, start them. To restore the backups, run '{Recover}' for one "
             + "node: with sudo for a service, or else in the stopped node's folder, or in a container with its volume and settings. "
             + $"To start empty this once, run as root or as the node's user: {startEmpty}";
-        return new($"{ReleasedFindings.HoldsBootstrap}, because {_options.To} {obstacle}", advice.TrimStart(), Severity.Critical)
+        return new($"{StartsNothing}, because {_options.To} {obstacle}", advice.TrimStart(), Severity.Critical)
         {
             Effect = Effects.HoldsBootstrap,
             Commands = [Recover, startEmpty],

@@ -41,7 +41,7 @@ public sealed class ScheduledBackups : BackgroundService
         _node = node;
         var own = new BackupNode(options, node, creator, directory, reader);
         _location = new(options, cluster, TimeProvider.System);
-        _schedule = new(options, own, _location, TimeProvider.System, new CategoryLogger<BackupSchedule>(logs));
+        _schedule = new(options, own, _location, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
         _archiver = new(options, own, _location, TimeProvider.System);
         if (options.To is not null)
         {

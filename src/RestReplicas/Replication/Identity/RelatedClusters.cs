@@ -251,11 +251,8 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
     private static bool HasHadLeader(NodeStatus status, ClusterLineage? lineage) =>
         HasLed(status, lineage) ?? status.LeaderKnownAt is not null;
 
-    /// <summary>
-    /// Whether the other node had a leader since this node's start; for a node of an earlier version, whether it has one now.
-    /// </summary>
-    private bool HasHadLeader(PeerStatus other) =>
-        other.ClusterName is null ? other.LeaderHeard : other.LeaderAgo <= NodeClock.Elapsed - _startedAt;
+    /// <summary>Whether the other node had a leader since this node's start.</summary>
+    private bool HasHadLeader(PeerStatus other) => other.LeaderAgo <= NodeClock.Elapsed - _startedAt;
 
     private void Save(ClusterLineage lineage)
     {

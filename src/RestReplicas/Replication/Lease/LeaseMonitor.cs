@@ -130,7 +130,7 @@ internal sealed class LeaseMonitor : IAsyncDisposable
         }
 
         return _options.OnLoss == LeaseLoss.StepDown
-            ? With(ReleasedFindings.PreventsLeading) with { Effect = Effects.PreventsLeading }
+            ? With("Until then nobody can become leader (Lease:OnLoss is StepDown).") with { Effect = Effects.PreventsLeading }
             : With("Until then leaders are elected without a lease, which takes longer.");
 
         Diagnostic With(string consequence) => diagnostic with { Advice = $"{diagnostic.Advice} {consequence}".TrimStart() };

@@ -22,8 +22,7 @@ public sealed partial class PeerClient
         var batch = new BatchFrame(filled, RestoredFrom, spans?.Names);
         var through = filled.Previous.Index + filled.Entries.Count;
         var stream = link.Stream.Current;
-        var streamed = stream?.TrySend(
-            batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes, stream.TakesEmptyBatch)));
+        var streamed = stream?.TrySend(batch, bytes => report(new BatchStreamed(send.To, send.Sequence, through, bytes)));
 
         // Only the oldest batch has a time limit, is retried, and counts for the circuit breaker.
         var isOldest = streamed is null ? !send.Follows : await streamed.WaitForEarlier();

@@ -107,7 +107,7 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
     }
 
     [Fact]
-    public async Task A_unique_index_with_the_earlier_condition_stays_and_a_warning_says_how_to_replace_it()
+    public async Task A_unique_index_with_the_earlier_condition_is_not_taken_for_the_exact_one()
     {
         var accounts = await Given<Account>("""{"email":"a"}""");
         var earlier = new Client.Sending.Request(HttpMethod.Put, $"/v1/{Name}/_indexes/email")
@@ -116,12 +116,9 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
         };
         await Store.Send(earlier with { IdempotencyKey = $"{Name}-1" }, Cancelled);
 
-        await accounts.PutIndexAsync("email", a => a.Email, unique: true, false, a => a.DeletedAt == null, Cancelled);
+        var exact = accounts.PutIndexAsync("email", a => a.Email, unique: true, false, a => a.DeletedAt == null, Cancelled);
 
-        Assert.Contains("another name", Warnings.Last(), StringComparison.Ordinal);
-        Assert.True((await Store.Send(earlier with { IdempotencyKey = $"{Name}-2" }, Cancelled)).IsSuccess);
-        var changed = accounts.PutIndexAsync("email", a => a.Email, unique: true, false, a => a.Plan == "free", Cancelled);
-        Assert.Equal("refused", await ProblemOf(changed));
+        Assert.Equal("refused", await ProblemOf(exact));
     }
 
     private sealed record Post(string Title, int[]? Votes, Stage Stage, int Stars = 3)

@@ -11,7 +11,7 @@ public sealed partial class PeerClientTests
     [Fact]
     public async Task Batches_follow_each_other_on_a_stream_and_get_their_own_responses()
     {
-        using var follower = await OpenStream(isPipelined: true);
+        using var follower = await OpenStream();
         await StreamBatches(follower, count: 3);
 
         for (var sequence = 1; sequence <= 3; sequence++)
@@ -29,7 +29,7 @@ public sealed partial class PeerClientTests
     public async Task When_a_stream_breaks_only_its_oldest_batch_is_retried_and_counts_for_the_circuit_breaker()
     {
         _wire.Answer = _ => Ok(Matched);
-        using var follower = await OpenStream(isPipelined: true);
+        using var follower = await OpenStream();
         await StreamBatches(follower, count: 50);
         await Respond(follower, Matched);
         Assert.Equal(new ResponseReceived(Peer, 1, Matched), Next());
@@ -44,25 +44,13 @@ public sealed partial class PeerClientTests
     [Fact]
     public async Task A_leader_that_steps_down_cancels_all_batches_on_its_stream()
     {
-        using var follower = await OpenStream(isPipelined: true);
+        using var follower = await OpenStream();
         await StreamBatches(follower, count: 3);
 
         _client.CancelBatches();
 
         Assert.All([Next(), Next(), Next()], result => Assert.IsType<RequestFailed>(result));
         Assert.Empty(_wire.Sent);
-    }
-
-    [Fact]
-    public async Task A_batch_to_a_follower_that_offered_no_pipelining_is_reported_only_with_its_response()
-    {
-        using var follower = await OpenStream(isPipelined: false);
-        StartBatch(follows: false);
-
-        await StreamProtocol.ReadAsync(follower, int.MaxValue);
-        await Respond(follower, Matched);
-
-        Assert.Equal(new ResponseReceived(Peer, 1, Matched), Next());
     }
 
     [Fact]
@@ -93,7 +81,7 @@ public sealed partial class PeerClientTests
     }
 
     /// <summary>Returns the follower's end.</summary>
-    private async Task<NetworkStream> OpenStream(bool isPipelined)
+    private async Task<NetworkStream> OpenStream()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -103,7 +91,7 @@ public sealed partial class PeerClientTests
         var leader = new NetworkStream(await listener.AcceptSocketAsync(Cancelled), ownsSocket: true);
         leader.Socket.NoDelay = true;
         var slot = _client.StreamTo(Peer)!;
-        _ = new LeaderStream(leader, leader.Dispose, isPipelined).Run(opened => slot.Accept(slot.Invitation!, opened), TimeProvider.System);
+        _ = new LeaderStream(leader, leader.Dispose).Run(opened => slot.Accept(slot.Invitation!, opened), TimeProvider.System);
         await StreamProtocol.ReadAsync(follower, maxBytes: 0);
         await follower.WriteAsync(StreamProtocol.Frame([]), Cancelled);
         await Eventually.Holds(() => slot.Current is not null);

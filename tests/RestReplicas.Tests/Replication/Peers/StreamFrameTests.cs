@@ -44,13 +44,12 @@ public sealed class StreamFrameTests
         Assert.Equal(Reply, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(Reply)));
 
     [Fact]
-    public void The_load_of_the_disk_is_sent_only_to_a_leader_that_reads_it()
+    public void The_load_of_the_disk_is_sent_in_frames_and_in_headers()
     {
         var machine = Machine with { Load = new(IoWork.LargeWrites, IsBehind: true, Pace: 2400) };
         var loaded = Reply with { Header = Reply.Header with { Machine = machine } };
 
-        Assert.Equal(loaded, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(loaded, withLoad: true)));
-        Assert.Equal(WireFormat.EncodeForStream(Reply).Span, WireFormat.EncodeForStream(loaded, withLoad: false).Span);
+        Assert.Equal(loaded, WireFormat.DecodeStreamedResponse(WireFormat.EncodeForStream(loaded)));
         Assert.Equal("disk=3, processor=0.4, overdrawn=2, pace=2400, behind, stands-back", MachineHeader.Text(machine));
         Assert.Equal(machine, MachineHeader.Read(MachineHeader.Text(machine)));
         Assert.Equal(Machine, MachineHeader.Read("disk=3, processor=0.4, overdrawn=-1, pace=99999999999, other, stands-back"));

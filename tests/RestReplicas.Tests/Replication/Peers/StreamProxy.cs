@@ -21,12 +21,6 @@ public enum UpgradeSupport
 
     /// <summary>The response 101 passes, and nothing after it.</summary>
     SwallowsFrames,
-
-    /// <summary>The follower seems to be of release 1.0.1785.</summary>
-    WithoutPipelining,
-
-    /// <summary>The follower seems to be of release 1.0.2424.</summary>
-    WithoutEmptyBatches,
 }
 
 /// <summary>A proxy before a peer port. It passes all requests, and breaks or holds back frames of a stream on command.</summary>
@@ -162,16 +156,6 @@ internal sealed class StreamProxy : IDisposable
         if (_support == UpgradeSupport.DropsHeader)
         {
             head = string.Join("\r\n", head.Split("\r\n").Where(line => !line.Contains("Upgrade", StringComparison.Ordinal)));
-        }
-
-        if (_support == UpgradeSupport.WithoutPipelining)
-        {
-            head = head.Replace($"{StreamProtocol.PipeliningHeader}: true\r\n", "", StringComparison.Ordinal);
-        }
-
-        if (_support is UpgradeSupport.WithoutPipelining or UpgradeSupport.WithoutEmptyBatches)
-        {
-            head = head.Replace($"{StreamProtocol.EmptyBatchesHeader}: true\r\n", "", StringComparison.Ordinal);
         }
 
         await leader.WriteAsync(Encoding.ASCII.GetBytes(head));

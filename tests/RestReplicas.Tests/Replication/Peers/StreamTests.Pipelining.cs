@@ -26,25 +26,6 @@ public sealed partial class StreamTests
         Assert.InRange(Volatile.Read(ref syncs), 1, 10); // one, unless the store was busy and took the first saves by themselves
     }
 
-    [Fact]
-    public async Task A_follower_that_does_not_offer_pipelining_gets_one_batch_at_a_time()
-    {
-        var proxy = await StartAndHoldBatches(UpgradeSupport.WithoutPipelining);
-
-        var writes = await SendOneByOne(proxy, 1, bytes: 10);
-        for (var i = 0; i < 5; i++)
-        {
-            var last = _leader.Status.View.Last.Index;
-            writes.Add(_leader.Write($"later{i}").AsTask());
-            await _leader.Until(status => status.View.Saved > last);
-        }
-
-        Assert.Equal(1, proxy.HeldBatches);
-        proxy.Release();
-
-        Assert.All(await Task.WhenAll(writes), result => Assert.IsType<WriteResult.Applied>(result));
-    }
-
     [Theory]
     [InlineData(10, Window)]
     [InlineData(600_000, 14)]

@@ -34,18 +34,16 @@ public sealed partial class StreamTests : FolderTest
         Assert.Same(stream, Slot.Current);
     }
 
-    [Theory]
-    [InlineData(UpgradeSupport.Full, true)]
-    [InlineData(UpgradeSupport.WithoutEmptyBatches, false)]
-    public async Task A_commit_travels_on_the_stream_only_if_the_follower_offers_that(UpgradeSupport support, bool isStreamed)
+    [Fact]
+    public async Task A_commit_travels_on_the_stream()
     {
-        var proxy = await StartBehindProxies(support, NoBatchTimeout);
+        var proxy = await StartBehindProxies(UpgradeSupport.Full, NoBatchTimeout);
         await WriteUntilStreamIsOpen();
 
         var end = _writes + 10;
         await WriteUntil(() => _writes == end);
 
-        Assert.Equal(isStreamed, proxy.EmptyBatches > 0);
+        Assert.NotEqual(0, proxy.EmptyBatches);
     }
 
     [Fact]

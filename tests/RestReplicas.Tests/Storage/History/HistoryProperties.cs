@@ -187,11 +187,10 @@ public sealed class HistoryProperties
         var ids = Enumerable.Range(0, 12).OrderBy(_ => random.Next()).Take(random.Next(5) == 0 ? random.Next(2, 6) : 1);
         return number < 23 ? new(null, [new Change.Forget(collection, $"d{ids.First()}")]) : new(null, [.. ids.Select(Change)]);
 
-        Change Change(int id) => random.Next(4) == 0 && model.Now.TryGetValue((collection, $"d{id}"), out var document) && !(document.Expires <= model.Time)
+        Change Change(int id) => random.Next(4) == 0 && model.Now.ContainsKey((collection, $"d{id}"))
             ? new Change.Delete(collection, $"d{id}", null)
             : new Change.Put(
-                collection, $"d{id}", null, Encoding.UTF8.GetBytes($$"""{"n":{{random.Next(10)}},"t":"{{Times[random.Next(Times.Length)]}}","s":"{{new string('x', random.Next(200))}}"}"""),
-                random.Next(8) == 0 ? new(random.Next(60_000), IsRelative: true) : null);
+                collection, $"d{id}", null, Encoding.UTF8.GetBytes($$"""{"n":{{random.Next(10)}},"t":"{{Times[random.Next(Times.Length)]}}","s":"{{new string('x', random.Next(200))}}"}"""));
     }
 
     private static void Check(Random random, StoreWorld world, Model model, bool isWhole)
@@ -203,7 +202,7 @@ public sealed class HistoryProperties
                 var isLast = !model.Moments.Any(other => other.Key > index && other.Value.Time == time);
                 var at = isLast && random.Next(2) == 0 ? PointInTime.Parse($"{DateTimeOffset.FromUnixTimeMilliseconds(time + 1):O}") : PointInTime.Parse($"1.{index}");
                 var (least, sort) = (random.Next(10), random.Next(4) switch { 0 => "", 1 => "-.id", 2 => "-n", _ => "t" });
-                var expected = state.Where(d => d.Key.Collection == collection && !(d.Value.Expires <= model.Time)).Select(d => (d.Key.Id, d.Value.Body)).ToList();
+                var expected = state.Where(d => d.Key.Collection == collection).Select(d => (d.Key.Id, d.Value.Body)).ToList();
                 try
                 {
                     var atLeast = new UrlCondition("n", "gte", $"{least}");
@@ -224,7 +223,7 @@ public sealed class HistoryProperties
         var known = world.Reader.Collections(latest, new(1, 1000, 1 << 30), Cancelled).Result.Counts;
         var trimmed = known.Where(c => !isWhole && c.Count is null).Select(c => c.Collection).ToHashSet(); // where the history begins later
         Assert.Equal(
-            model.Moments[model.Moments.Keys.Max()].State.Where(d => !(d.Value.Expires <= model.Time) && !trimmed.Contains(d.Key.Collection)).CountBy(d => d.Key.Collection)
+            model.Moments[model.Moments.Keys.Max()].State.Where(d => !trimmed.Contains(d.Key.Collection)).CountBy(d => d.Key.Collection)
                 .Select(c => (c.Key, (long?)c.Value)).Order(),
             known.Where(c => !trimmed.Contains(c.Collection)));
     }
@@ -284,14 +283,13 @@ public sealed class HistoryProperties
 
         public void Apply(IReadOnlyList<Change> changes)
         {
-            Now = Now.Where(document => !(document.Value.Expires <= Time)).ToDictionary();
             foreach (var change in changes)
             {
                 var name = (change.Collection, change.Id);
                 switch (change)
                 {
                     case Change.Put put:
-                        Now[name] = new(_index, Encoding.UTF8.GetString(put.Body.Span), put.Expiry?.From(Time));
+                        Now[name] = new(_index, Encoding.UTF8.GetString(put.Body.Span));
                         break;
                     case Change.Delete:
                         Now.Remove(name);
@@ -311,5 +309,5 @@ public sealed class HistoryProperties
         }
     }
 
-    private sealed record Document(long Version, string Body, long? Expires);
+    private sealed record Document(long Version, string Body);
 }

@@ -16,7 +16,6 @@ internal sealed class FollowerStream : IDisposable
     private readonly Stream _connection;
     private readonly ReceiveBuffer _input;
     private readonly ArrayBufferWriter<byte> _output = new();
-    private bool _reportsLoad;
 
     private FollowerStream(Stream connection, Socket socket)
     {
@@ -73,7 +72,7 @@ internal sealed class FollowerStream : IDisposable
         _output.ResetWrittenCount();
         foreach (var response in responses)
         {
-            _output.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response, _reportsLoad).Span));
+            _output.Write(StreamProtocol.Frame(WireFormat.EncodeForStream(response).Span));
         }
 
         _connection.Write(_output.WrittenSpan);
@@ -114,9 +113,7 @@ internal sealed class FollowerStream : IDisposable
         var url = request.RequestUri!;
         var headers = string.Concat(request.Headers.NonValidated.Select(header => $"{header.Key}: {header.Value}\r\n"));
         _connection.Write(Encoding.ASCII.GetBytes($"GET {url.PathAndQuery} HTTP/1.1\r\nHost: {url.Authority}\r\n{headers}\r\n"));
-        var head = ReadResponseHead().Split("\r\n");
-        _reportsLoad = head.Contains($"{StreamProtocol.DiskLoadHeader}: true", StringComparer.OrdinalIgnoreCase);
-        var statusLine = head[0];
+        var statusLine = ReadResponseHead().Split("\r\n")[0];
         if (!statusLine.StartsWith("HTTP/1.1 101", StringComparison.Ordinal))
         {
             throw new IOException($"The response to the upgrade was '{statusLine}'.");

@@ -7,8 +7,7 @@ namespace RestReplicas.Replication.Peers.Streams;
 /// ends the stream, so that no response can be taken for that of another batch.
 /// </summary>
 /// <param name="abort">Ends the connection, and with it all reads and writes. It may be called at any time, and repeatedly.</param>
-/// <param name="isPipelined">Whether the follower takes a batch before it has answered the previous one.</param>
-internal sealed class LeaderStream(Stream connection, Action abort, bool isPipelined)
+internal sealed class LeaderStream(Stream connection, Action abort)
 {
     private readonly Lock _lock = new();
     private readonly Queue<StreamedBatch> _unanswered = new();
@@ -16,9 +15,6 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
     private volatile bool _isClosed;
 
     public bool IsClosed => _isClosed;
-
-    /// <summary>Whether the follower has offered to take batches without entries.</summary>
-    public bool TakesEmptyBatch { get; init; }
 
     /// <summary>Reads the follower's frames until the stream ends.</summary>
     /// <param name="opened">Called when a frame has passed in each direction, which a proxy may prevent.</param>
@@ -49,15 +45,10 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
     /// <param name="written">Called with the size of the frame as soon as another batch may follow it.</param>
     public StreamedBatch? TrySend(BatchFrame batch, Action<int> written)
     {
-        if (batch.IsEmpty && !TakesEmptyBatch)
-        {
-            return null;
-        }
-
         var sent = new StreamedBatch(this);
         lock (_lock)
         {
-            if (_isClosed || _isWriting || (!isPipelined && _unanswered.Count > 0))
+            if (_isClosed || _isWriting)
             {
                 return null;
             }
@@ -126,9 +117,6 @@ internal sealed class LeaderStream(Stream connection, Action abort, bool isPipel
         }
 
         _isWriting = false;
-        if (isPipelined)
-        {
-            written(frame.Length);
-        }
+        written(frame.Length);
     }
 }

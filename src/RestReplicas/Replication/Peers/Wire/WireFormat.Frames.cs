@@ -15,7 +15,7 @@ internal static partial class WireFormat
         writer.Text(batch.Traces ?? "");
         if (append.KeepAfter is { } index)
         {
-            // Only an empty batch has this field, so only a follower that has sent StreamProtocol.EmptyBatchesHeader gets it.
+            // Only an empty batch has this field.
             writer.Long(index);
         }
 
@@ -34,8 +34,7 @@ internal static partial class WireFormat
         return new BatchFrame(append with { Header = header, KeepAfter = keepAfter }, restoredFrom, traces);
     });
 
-    /// <param name="withLoad">Whether the leader has sent <see cref="StreamProtocol.DiskLoadHeader"/>.</param>
-    public static ReadOnlyMemory<byte> EncodeForStream(Response response, bool withLoad = false)
+    public static ReadOnlyMemory<byte> EncodeForStream(Response response)
     {
         var writer = Begin(Kind.StreamedResponse, expectedSize: 512);
         writer.Blob(Encode(response).Span);
@@ -46,7 +45,7 @@ internal static partial class WireFormat
             writer.Long(machine.Disk.Ticks);
             writer.Long(machine.Processor.Ticks);
             writer.Flag(machine.StandsBack);
-            if (withLoad && machine.Load != default)
+            if (machine.Load != default)
             {
                 writer.Int((int)machine.Load.Overdrawn);
                 writer.Flag(machine.Load.IsBehind);

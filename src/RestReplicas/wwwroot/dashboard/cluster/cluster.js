@@ -5,7 +5,6 @@ import { encoded } from '../shared/names.js';
 import { availableOrigins, detectTunnel, knownOrigins, learn, problemOf, reachesNodes, send } from '../shared/nodes.js';
 import { GAP, SPAN, ceiling, draw } from './chart.js';
 import { showFindings, showOtherChecks } from './checks.js';
-import { checksOf } from './earlier-releases.js';
 import { showFacts } from './facts.js';
 import { findingsOf } from './findings.js';
 import { update } from './history.js';
@@ -43,12 +42,11 @@ async function look() {
 
 function show(found, changes) {
   const { url, at, status } = found;
-  // Try the leader first, because followers of earlier releases list no learners.
   const nodes = [...status.nodes, ...status.remoteLearners ?? []];
   learn([status.leaderUrl, url, ...nodes.map(node => node.publicUrl)]);
   update({ ...status, nodes });
   last = found;
-  const checks = checksOf(status);
+  const { checks } = status;
   const findings = findingsOf(checks);
   const { takesWrites, text } = availability(status, checks);
   const isServing = status.quorum && status.nodes.some(node => node.name === status.leader && node.serving);

@@ -9,7 +9,7 @@
  * @property {string[]} nodes
  * @property {string} [topic]
  * @property {boolean} [critical]
- * @property {string} [problem] Nodes of earlier releases send only the detail.
+ * @property {string} [problem]
  * @property {string} [advice]
  * @property {string[]} [commands]
  */
@@ -26,7 +26,7 @@
  * @property {string[]} [warnings]
  */
 
-/** @typedef {{ node: string, leader?: string, quorum: boolean, voters: number, nodes: Node[], checks?: Check[] }} Status */
+/** @typedef {{ node: string, leader?: string, quorum: boolean, voters: number, nodes: Node[], checks: Check[] }} Status */
 /** @typedef {{ nodes: string[], text: string, commands: string[] }} Advice */
 /** @typedef {{ severity: string, problem: string, nodes: string[], advice: Advice[] }} Finding */
 

@@ -54,11 +54,6 @@ export const LIST_TIMES = { timeout: 60_000, wait: QUERY_TIMEOUT + 2_000 };
 const STRING_FIELDS = ['sort', 'fields', 'cursor', 'group', 'sum', '.zone', '.at', '.until'];
 const JSON_FIELDS = ['where', 'limit', 'preview'];
 
-const NEEDS_UPGRADE = {
-  title: 'A node has an earlier release, which cannot do this.',
-  detail: 'Nothing was changed. Try again when all nodes are upgraded.',
-};
-
 export class Refusal extends Error {
   /**
    * @param {number} status
@@ -103,14 +98,14 @@ export const pathTo = (...names) => ['/v1', ...names.map(encodeURIComponent)].jo
 export async function call(path, options = {}) {
   const response = await request(path, options);
   if (!response.ok && response.status !== 304) {
-    throw new Refusal(response.status, response.status === 405 ? NEEDS_UPGRADE : await problemOf(response));
+    throw new Refusal(response.status, await problemOf(response));
   }
 
   return response;
 }
 
 /**
- * Sends a query: in the body if it has `where`, and otherwise in the URL, which nodes of all releases take.
+ * Sends a query: in the body if it has `where`, and otherwise in the URL.
  * @param {string} path of the route that takes the query in the URL
  * @param {URLSearchParams} query
  * @param {Options} options
@@ -171,7 +166,7 @@ export async function storedIn(response, path) {
   const text = await response.text();
   try {
     return { text, version: versionOf(response), expires: await expiryOf(response, path) };
-  } catch { // a node of an earlier release takes a second request for that
+  } catch { // that takes a second request if a proxy has dropped the header
     throw new Refusal(504, { title: 'No node could say when this document expires.', detail: 'Try again later.' });
   }
 }

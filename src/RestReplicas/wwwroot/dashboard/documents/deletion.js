@@ -79,13 +79,12 @@ async function putBack(page, { text, expires }, deletion) {
  * @param {Page} page
  * @param {Period} deletion
  */
-async function restore({ collection, id }, { before, until, request }) {
-  if (!before || !until) {
+async function restore({ collection, id }, { request }) {
+  if (!request) {
     return false;
   }
 
-  const query = new URLSearchParams(request ? { '.request': request } : { '.at': before, '.until': until });
-  query.set('.id', id);
+  const query = new URLSearchParams({ '.request': request, '.id': id });
   const response = await call(`${pathTo(collection, '_restore')}?${query}`, { method: 'POST' });
   const { restored } = await response.json();
   return restored === 1;

@@ -14,9 +14,8 @@ import { make } from '../shared/dom.js';
 
 /**
  * @typedef {object} Period
- * @property {string} [before] the moment before a change; missing below level 4
- * @property {string} [until] the position after it; missing below level 5
- * @property {string} [request] the name that undoes it alone; missing below level 8
+ * @property {string} [before] the moment before a change
+ * @property {string} [request] the name that undoes it alone; missing if nothing was changed
  */
 
 /**
@@ -52,12 +51,11 @@ export async function changeAll(kind, collection, selection, show) {
       show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
       const response = await callWithQuery(pathTo(collection, ...route), query, { method, headers: IN_PARTS });
       const answer = await response.json();
-      const { before, until, request } = periodOf(response);
+      const { before, request } = periodOf(response);
       result.request = request;
       result.before ??= before;
-      result.until = until ?? result.until;
       result.number += answer[kind];
-      result.skipped += answer.skipped ?? answer.changed ?? 0; // the leader may have an earlier release
+      result.skipped += answer.skipped ?? 0;
       addConflicts(result, answer);
       next = answer.next;
       query.set('cursor', next);
@@ -77,7 +75,6 @@ export async function changeAll(kind, collection, selection, show) {
 export function periodOf({ headers }) {
   return {
     before: headers.get('Replica-At') ?? undefined,
-    until: headers.get('Replica-Until') ?? undefined,
     request: headers.get('Replica-Request') ?? undefined,
   };
 }

@@ -9,10 +9,12 @@ import { describeSelection } from '../data/query.js';
 import { selectionOf } from '../data/where.js';
 import { count, documents } from '../data/formatting.js';
 import { changeAll, periodOf } from './bulk.js';
-import { reportDeletion, schemaVersionFor } from './undo.js';
+import { reportDeletion } from './undo.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
+
+const WAY_BACK = 'You can undo this right afterwards, or later with “As it was …”.';
 
 /**
  * Deletes the rows if the user agrees, all or none. Returns whether they were deleted.
@@ -21,8 +23,7 @@ import { reportDeletion, schemaVersionFor } from './undo.js';
  */
 export async function deleteSelected({ collection, signal }, items) {
   const question = `Delete ${documents(items.length)}?`;
-  const explanation = await wayBack(collection);
-  if (signal.aborted || !await confirmChange({ question, explanation, action: 'Delete', isGrave: true })) {
+  if (signal.aborted || !await confirmChange({ question, explanation: WAY_BACK, action: 'Delete', isGrave: true })) {
     return false;
   }
 
@@ -32,8 +33,7 @@ export async function deleteSelected({ collection, signal }, items) {
     const body = JSON.stringify({ operations });
     const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
     const ids = items.map(({ id }) => id);
-    const selection = new URLSearchParams({ '.id[in]': ids.join(',') });
-    reportDeletion(message, { collection, selection, ids, number: items.length, ...periodOf(response) });
+    reportDeletion(message, { collection, ids, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
@@ -66,8 +66,7 @@ export async function deleteMatching(page) {
     return;
   }
 
-  const words = await questionFor(page, counted);
-  const schemaVersion = await schemaVersionFor(collection, selection);
+  const words = questionFor(page, counted);
   message.close();
   if (signal.aborted || !await confirmChange({ ...words, action: 'Delete', isGrave: true })) {
     return;
@@ -75,8 +74,7 @@ export async function deleteMatching(page) {
 
   const asked = deletionQuery(selection, counted.position);
   const { refusal, ...done } = await changeAll('deleted', collection, asked, progress => message.show(progress));
-  const deletion = { collection, selection: selection.size ? asked : selection, schemaVersion, ...done };
-  reportDeletion(message, deletion, refusal && failure(refusal));
+  reportDeletion(message, { collection, ...done }, refusal && failure(refusal));
 }
 
 /**
@@ -101,29 +99,14 @@ function deletionQuery(selection, position) {
  * @param {Page} page
  * @param {{ number: number, isExact: boolean }} counted
  */
-async function questionFor({ collection, query }, { number, isExact }) {
+function questionFor({ collection, query }, { number, isExact }) {
   const amount = `${isExact ? '' : 'at least '}${count.format(number)}`;
-  const undoing = await wayBack(collection);
   if (!selectionOf(query).size) {
-    return { question: `Delete all ${amount} of ${collection}?`, explanation: undoing };
+    return { question: `Delete all ${amount} of ${collection}?`, explanation: WAY_BACK };
   }
 
   return {
     question: `Delete ${amount} matching?`,
-    explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${undoing}`,
+    explanation: `They are the documents of ${collection} in which ${describeSelection(query)}. ${WAY_BACK}`,
   };
-}
-
-/**
- * Says whether a deletion can be undone. Clusters below level 4 have no history, and refuse a request for versions.
- * @param {string} collection
- */
-async function wayBack(collection) {
-  try {
-    await call(`${pathTo(collection, '-', '_versions')}?limit=1`);
-    return 'You can undo this right afterwards, or later with “As it was …”.';
-  } catch (error) {
-    asRefusal(error);
-    return 'It may take a backup to bring them back.';
-  }
 }

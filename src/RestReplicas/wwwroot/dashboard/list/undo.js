@@ -1,13 +1,10 @@
 // @ts-check
 // Reports a deletion, undoes it, and says what has become of each document.
 
-import { asRefusal, find, PageReader, pathTo } from '../data/api.js';
+import { asRefusal, PageReader, pathTo } from '../data/api.js';
 import { busy, failure } from '../data/parts.js';
-import { isSchemaFilter, without } from '../data/query.js';
 import { documents, documentsAre } from '../data/formatting.js';
-import { schemaPath } from '../constraints/schemas.js';
 import { button, make } from '../shared/dom.js';
-import { versionOf } from '../shared/nodes.js';
 import { changeAll, conflictNotice } from './bulk.js';
 
 /** @import { Item } from '../data/api.js' */
@@ -18,15 +15,11 @@ import { changeAll, conflictNotice } from './bulk.js';
 /**
  * @typedef {object} Deleted
  * @property {string} collection
- * @property {URLSearchParams} selection
  * @property {number} number
  * @property {string[]} [ids] if the user has selected rows
- * @property {string} [schemaVersion] if the schema has selected the documents
  */
 
 /** @typedef {Deleted & Period} Deletion */
-
-const NOT_EXACT = 'They are as they were up to ten seconds before the deletion. Check what was changed in that time.';
 
 /**
  * Shows what was deleted, with a button that undoes it. The button gets the focus, unless the user is typing.
@@ -49,9 +42,9 @@ export function offerUndo(message, text, undo, trouble) {
  * @param {Content} [trouble]
  */
 export function reportDeletion(message, deletion, trouble) {
-  const { collection, selection, number, before, until, request } = deletion;
+  const { collection, number, before, request } = deletion;
   const text = `Deleted ${documents(number)} of ${collection}.`;
-  if (!before) {
+  if (!request || !before) {
     message.show((number > 0 || !trouble) && make('p', {}, text), trouble);
     return;
   }
@@ -61,7 +54,7 @@ export function reportDeletion(message, deletion, trouble) {
   const undo = async () => {
     message.show(busy('Restoring …'));
     takenIds = await existingAmong(collection, takenIds); // a second undo must not find what the first has restored
-    const query = request ? requestQuery(request, deletion.ids) : await undoQuery(deletion, before);
+    const query = requestQuery(request, deletion.ids);
     const result = await changeAll('restored', collection, query, progress => message.show(progress));
     restored += result.number;
     const back = `${documentsAre(restored)} back.`;
@@ -70,16 +63,12 @@ export function reportDeletion(message, deletion, trouble) {
       return;
     }
 
-    // Otherwise, other documents were skipped, too.
-    const isOnlyOwn = request !== undefined || [...selection.keys()].every(name => query.has(name));
     const rest = number - restored - result.conflicts;
-    const account = [text, back, ...describeRest(rest, takenIds, isOnlyOwn ? result.skipped : 0)].join(' ');
+    const account = [text, back, ...describeRest(rest, takenIds, result.skipped)].join(' ');
     if (result.conflicts) {
       offerUndo(message, account, undo, await conflictNotice(collection, before, result));
     } else if (rest > 0) {
       message.show(make('p', {}, account));
-    } else if (!until) {
-      message.show(make('p', {}, `${back} ${NOT_EXACT}`));
     } else {
       message.finish(back);
     }
@@ -136,26 +125,6 @@ async function existingAmong(collection, ids) {
 }
 
 /**
- * Returns the version of the schema if the selection depends on it, and it can be read.
- * @param {string} collection
- * @param {URLSearchParams} selection
- * @returns {Promise<string | undefined>}
- */
-export async function schemaVersionFor(collection, selection) {
-  if (![...selection.keys()].some(isSchemaFilter)) {
-    return undefined;
-  }
-
-  try {
-    const response = await find(schemaPath(collection));
-    return response && versionOf(response);
-  } catch (error) {
-    asRefusal(error);
-    return undefined;
-  }
-}
-
-/**
  * Returns the query that undoes one request. The ids spare the node a search of the whole collection.
  * @param {string} request
  * @param {string[] | undefined} ids
@@ -163,24 +132,3 @@ export async function schemaVersionFor(collection, selection) {
 function requestQuery(request, ids) {
   return new URLSearchParams({ '.request': request, ...ids && { '.id[in]': ids.join(',') } });
 }
-
-/**
- * Returns the query that undoes a period. With .until, what others have deleted since stays deleted. But .until
- * also overwrites what they have written between the steps of a deletion, so it is only for one that took one step.
- * Nodes judge .valid by today's schema, so that filter stays only if it is needed and still means the same.
- * @param {Deletion} deletion
- * @param {string} before
- */
-async function undoQuery({ collection, selection, until, schemaVersion }, before) {
-  const query = new URLSearchParams([['.at', before], ...selection]);
-  if (until && indexOf(until) === indexOf(before) + 1) {
-    query.set('.until', until);
-    return without(query, isSchemaFilter);
-  }
-
-  const isSameSchema = schemaVersion !== undefined && schemaVersion === await schemaVersionFor(collection, selection);
-  return isSameSchema ? query : without(query, isSchemaFilter);
-}
-
-/** @param {string} position such as 7.48100 */
-const indexOf = position => Number(position.split('.')[1]);
