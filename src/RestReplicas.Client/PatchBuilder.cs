@@ -38,7 +38,7 @@ public sealed class PatchBuilder<T>
         var step = PatchStep.Of(target, [.. withoutOther, .. isLeftOut ? putAndRemove : [put]]);
         Prepare(target.Parent!);
         _prepared.RemoveWhere(pointer => $"{pointer}/".StartsWith($"{target.Pointer}/", StringComparison.Ordinal));
-        return Add(step with { Released = target.Omits(stored) ? putAndRemove : [put] });
+        return Add(step);
     }
 
     /// <summary>Adds to a number. Concurrent increments are not lost. A stored null is refused.</summary>

@@ -187,7 +187,7 @@ public sealed partial class ReplicaBatch
         return this;
     }
 
-    internal ReplicaBatch AddPatch(string collection, Func<IAttempt> begin)
+    private ReplicaBatch AddPatch(string collection, Func<IAttempt> begin)
     {
         ThrowIfTakenBack();
         BeginOperation();

@@ -24,7 +24,7 @@ public sealed partial class ReplicaCollection<T>
     public IAsyncEnumerable<Change<T>> ChangesAsync(string? since = null, CancellationToken cancellationToken = default) =>
         Changes(filters: [], since, cancellationToken);
 
-    /// <summary>Like <see cref="ChangesAsync"/>, for one document. The nodes need a release after 1.0.2089.</summary>
+    /// <summary>Like <see cref="ChangesAsync"/>, for one document.</summary>
     /// <param name="id">The document's id. The document need not exist yet.</param>
     /// <param name="since">The position of the last change that was seen; null for changes from now on.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
@@ -34,7 +34,7 @@ public sealed partial class ReplicaCollection<T>
         return Changes([QueryParameter.Of(".id", id)], since, cancellationToken);
     }
 
-    /// <summary>Like <see cref="ChangesAsync"/>, for the ids with a prefix. The nodes need a release after 1.0.2089.</summary>
+    /// <summary>Like <see cref="ChangesAsync"/>, for the ids with a prefix.</summary>
     /// <param name="prefix">The beginning of the ids, such as <c>acme:</c>.</param>
     /// <param name="since">The position of the last change that was seen; null for changes from now on.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>

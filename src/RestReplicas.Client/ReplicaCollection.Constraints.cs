@@ -93,21 +93,8 @@ public sealed partial class ReplicaCollection<T>
         return PutRule($"{_path}/_schema", schema, cancellationToken);
     }
 
-    private async Task PutIndex(string name, IndexBody definition, CancellationToken cancelled)
-    {
-        var path = $"{_path}/_indexes/{Names.Check(name)}";
-        try
-        {
-            await PutRule(path, definition.Json, cancelled).ConfigureAwait(false);
-        }
-        catch (ReplicaStoreException refusal)
-            when (definition.Earlier is { } earlier && refusal is { Problem: "refused" } or { StatusCode: HttpStatusCode.BadRequest })
-        {
-            // The earlier definition is stored, or the cluster cannot take the exact one.
-            await PutRule(path, earlier, cancelled).ConfigureAwait(false);
-            _store.Logger.KeepsEarlierCondition(path, refusal.Message);
-        }
-    }
+    private async Task PutIndex(string name, IndexBody definition, CancellationToken cancelled) =>
+        await PutRule($"{_path}/_indexes/{Names.Check(name)}", definition.Json, cancelled).ConfigureAwait(false);
 
     /// <summary>Repeats the request while the cluster answers 202, which means that it still checks the stored documents.</summary>
     private async Task PutRule(string path, string definition, CancellationToken cancelled)

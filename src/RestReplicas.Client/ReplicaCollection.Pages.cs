@@ -65,17 +65,7 @@ public sealed partial class ReplicaCollection<T>
     {
         request = request with { IsQuery = !request.IsPlain };
         var needsBody = QueryBody.IsNeeded(request) || !UrlLimits.Allow(request);
-        try
-        {
-            return await _store.Send(needsBody ? QueryBody.Convert(request) : request, cancelled).ConfigureAwait(false);
-        }
-        catch (ReplicaStoreException refusal)
-            when ((needsBody && QueryBody.IsUnknownToNode(refusal)) || QueryBody.HasUnknownParameter(request, refusal))
-        {
-            throw refusal.With(
-                $"A node cannot read this query. Upgrade all nodes before the programs that use them. The node says: {refusal.Message}",
-                refusal.Operation);
-        }
+        return await _store.Send(needsBody ? QueryBody.Convert(request) : request, cancelled).ConfigureAwait(false);
     }
 
     /// <summary>Returns the documents of all pages.</summary>
@@ -85,13 +75,7 @@ public sealed partial class ReplicaCollection<T>
     {
         for (var next = request; next is not null;)
         {
-            var sending = SendForPart(next, cancelled);
-            var answer = id is null ? await sending.ConfigureAwait(false) : await sending.UnlessIdIsRefused().ConfigureAwait(false);
-            if (answer is null)
-            {
-                yield break;
-            }
-
+            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.ListPage);
             LogHint(request!, page.Hint);
             foreach (var document in DocumentsOf(page, answer, id))

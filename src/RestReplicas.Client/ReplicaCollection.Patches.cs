@@ -37,15 +37,15 @@ public sealed partial class ReplicaCollection<T>
     {
         ArgumentNullException.ThrowIfNull(patch);
         var request = PatchRequest(id, patch, ifVersion, idempotencyKey ?? Names.Create());
-        var answer = await _store.Send(request, cancellationToken).UnlessIdIsRefused().ConfigureAwait(false);
-        return answer?.ReadVersion() ?? throw NoDocument(id, ifVersion);
+        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
+        return answer.ReadVersion();
     }
 
     private async Task<string> Patch(PatchAttempt attempt, string idempotencyKey, CancellationToken cancelled)
     {
         Request Create() => PatchRequest(attempt.Id, attempt.Json, attempt.IfVersion, idempotencyKey);
-        var answer = await PatchSender.Send(_store, Create, new() { [0] = attempt }, cancelled).UnlessIdIsRefused().ConfigureAwait(false);
-        return answer?.ReadVersion() ?? throw NoDocument(attempt.Id, attempt.IfVersion);
+        var answer = await PatchSender.Send(_store, Create, new() { [0] = attempt }, cancelled).ConfigureAwait(false);
+        return answer.ReadVersion();
     }
 
     private Request PatchRequest(string id, string patch, string? ifVersion, string idempotencyKey)

@@ -91,7 +91,7 @@ public sealed partial class ReplicaCollection<T>
         {
             var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.RestoreResponse);
-            var skipped = page.SkippedDocuments
+            var skipped = page.SkippedDocuments // release 1.0.2555 has none
                 ?? throw new ReplicaStoreException("The leader lists no skipped documents. Upgrade all nodes.", WriteOutcome.NotApplied);
             foreach (var document in skipped)
             {
@@ -105,7 +105,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
     {
         var first = request with { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var result = new RestoreResult(Restored: 0, Changed: 0);
+        var result = new RestoreResult(Restored: 0, Skipped: 0);
         for (var next = first; next is not null;)
         {
             var answer = await SendForPart(next, cancelled).ConfigureAwait(false);

@@ -7,7 +7,7 @@ using RestReplicas.Client.Updates;
 
 namespace RestReplicas.Client;
 
-// Sends typed updates. They use only routes and fields that a node of an earlier release refuses.
+// Sends typed updates.
 public sealed partial class ReplicaCollection<T>
 {
     /// <summary>Changes properties of the document atomically in the cluster, and returns the changed document.</summary>
@@ -32,10 +32,7 @@ public sealed partial class ReplicaCollection<T>
             throw NoDocument(id, ifVersion);
         }
 
-        var modifying = Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken);
-        return upsert
-            ? await modifying.ConfigureAwait(false)
-            : await modifying.UnlessIdIsRefused().ConfigureAwait(false) ?? throw NoDocument(id, ifVersion);
+        return await Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken).ConfigureAwait(false);
     }
 
     internal SingleUpdate UpdateOfId(string id, Action<UpdateBuilder<T>> update, bool upsert, string? ifVersion) =>
@@ -100,14 +97,7 @@ public sealed partial class ReplicaCollection<T>
             update.Write(json, onInsert: []);
             json.WriteEndObject();
         });
-        try
-        {
-            return await SendQuery(request with { Body = Encoding.UTF8.GetBytes(body) }, cancelled).ConfigureAwait(false);
-        }
-        catch (ReplicaStoreException refusal) when (TypedUpdate.ExplainOldNode(refusal) is { } explained)
-        {
-            throw explained;
-        }
+        return await SendQuery(request with { Body = Encoding.UTF8.GetBytes(body) }, cancelled).ConfigureAwait(false);
     }
 
     /// <summary>Other workers may take all converted matches, while more wait in an earlier form.</summary>

@@ -91,11 +91,7 @@ public sealed partial class ReplicaCollection<T>
             IfVersion = ifVersion,
             MayFindNothing = true,
         };
-        if (await _store.Send(request, cancellationToken).UnlessIdIsRefused().ConfigureAwait(false) is not { } answer)
-        {
-            return NotFound();
-        }
-
+        var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
         if (answer.IsSuccess)
         {
             return true;

@@ -61,8 +61,8 @@ public sealed partial class ReplicaCollection<T>
             PrefersLeader = isForWrite,
             MayFindNothing = true,
         };
-        var answer = await _store.Send(request, deadline, cancelled).UnlessIdIsRefused().ConfigureAwait(false);
-        if (answer is null || answer.SaysNotFound())
+        var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
+        if (answer.SaysNotFound())
         {
             return null;
         }
@@ -76,19 +76,12 @@ public sealed partial class ReplicaCollection<T>
         }
 
         // The headers lack the version or the expiry, so get the document from a list, which has both in its body.
-        try
+        var hasId = new QueryParameter(".id", JsonText.Quote(id), $".id=%22{Names.Check(id)}%22");
+        var listRequest = request with { Path = _path, Query = new RequestQuery(hasId), MayFindNothing = false };
+        var list = await _store.Send(listRequest, deadline, cancelled).ConfigureAwait(false);
+        if (list.Read(WireFormat.Default.ListPage).Items is [var item])
         {
-            var hasId = new QueryParameter(".id", JsonText.Quote(id), $".id=%22{Names.Check(id)}%22");
-            var listRequest = request with { Path = _path, Query = new RequestQuery(hasId), MayFindNothing = false };
-            var list = await _store.Send(listRequest, deadline, cancelled).ConfigureAwait(false);
-            if (list.Read(WireFormat.Default.ListPage).Items is [var item])
-            {
-                return Read(item, list, unknown);
-            }
-        }
-        catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.BadRequest && document is not null)
-        {
-            // A node whose release cannot filter by id has no documents that expire, so the first answer is enough.
+            return Read(item, list, unknown);
         }
 
         return document is null ? null : Read(document, answer, unknown);

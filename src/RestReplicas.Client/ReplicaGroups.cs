@@ -45,7 +45,9 @@ public sealed class ReplicaGroups<TKey, TRow>
         return Run(_aggregation.Of(number) with { Top = count }, totals => totals.Sum, cancellationToken);
     }
 
-    internal ReplicaGroups<TKey, TElement> WithElementsOf<TElement>(LambdaExpression list) =>
+    /// <summary>Returns the same groups with all elements of a list in their documents, to count them or add them up.</summary>
+    /// <param name="list">The list: <c>o =&gt; o.Lines</c>.</param>
+    public ReplicaGroups<TKey, TElement> SelectMany<TElement>(Expression<Func<TRow, IEnumerable<TElement>?>> list) =>
         new(_aggregation.SelectMany(list, typeof(TElement)));
 
     private static async Task<IReadOnlyList<KeyValuePair<TKey, TValue>>> Run<TValue>(

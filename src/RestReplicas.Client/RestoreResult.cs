@@ -4,13 +4,10 @@ namespace RestReplicas.Client;
 
 /// <summary>The result of <see cref="ReplicaCollection{T}.RestoreAsync"/>.</summary>
 /// <param name="Restored">The number of restored documents.</param>
-/// <param name="Changed">The former name of <see cref="Skipped"/>, with the same number.</param>
-public sealed record RestoreResult(long Restored, long Changed)
+/// <param name="Skipped">The number of documents that stay as they are, although they may differ from their earlier content.</param>
+public sealed record RestoreResult(long Restored, long Skipped)
 {
     private const int MaxNamed = 100;
-
-    /// <summary>The number of documents that stay as they are, although they may differ from their earlier content.</summary>
-    public long Skipped => Changed;
 
     /// <summary>The first 100 skipped documents. <c>PreviewSkippedAsync</c> lists all.</summary>
     public IReadOnlyList<SkippedDocument> SkippedDocuments { get; init; } = [];
@@ -33,13 +30,13 @@ public sealed record RestoreResult(long Restored, long Changed)
     /// <summary>Compares the three outcomes. The other properties only describe them further.</summary>
     /// <param name="other">Another result.</param>
     public bool Equals(RestoreResult? other) =>
-        other is not null && (Restored, Changed, Conflicts) == (other.Restored, other.Changed, other.Conflicts);
+        other is not null && (Restored, Skipped, Conflicts) == (other.Restored, other.Skipped, other.Conflicts);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Restored, Changed, Conflicts);
+    public override int GetHashCode() => HashCode.Combine(Restored, Skipped, Conflicts);
 
     /// <summary>Returns the result after one more request of the same restore.</summary>
-    internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + (step.Skipped ?? step.Changed))
+    internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + step.Skipped)
     {
         SkippedDocuments = [.. SkippedDocuments.Concat(step.SkippedDocuments ?? []).Take(MaxNamed)],
         MayBeIncomplete = MayBeIncomplete || step.MayBeIncomplete,

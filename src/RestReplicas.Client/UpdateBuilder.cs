@@ -123,12 +123,17 @@ public sealed class UpdateBuilder<T>
         return this;
     }
 
-    internal static TypedUpdate Build(Action<UpdateBuilder<T>> update, DocumentFormat<T> format) => Build(update, format.Document);
-
-    internal UpdateBuilder<T> AddElementUpdate<TElement>(
-        LambdaExpression list, LambdaExpression predicate, Action<UpdateBuilder<TElement>> update)
+    /// <summary>Changes each element of a list that meets a predicate. Does nothing if there is none.</summary>
+    /// <param name="list">The list of objects: <c>c =&gt; c.Lines</c>.</param>
+    /// <param name="predicate">The condition, as in a query's <c>Any</c>: <c>l =&gt; l.Sku == sku</c>.</param>
+    /// <param name="changes">The changes: <c>line =&gt; line.Increment(l =&gt; l.Count, 1)</c>.</param>
+    public UpdateBuilder<T> ModifyElements<TElement>(
+        Expression<Func<T, IEnumerable<TElement>?>> list,
+        Expression<Func<TElement, bool>> predicate,
+        Action<UpdateBuilder<TElement>> changes)
         where TElement : notnull
     {
+        ArgumentNullException.ThrowIfNull(predicate);
         var end = Targets.FindEnd(list, _document, typeof(TElement));
         var element = end.Parent!.Element(end.Type);
         if (element.Kind != JsonTypeInfoKind.Object)
@@ -136,9 +141,11 @@ public sealed class UpdateBuilder<T>
             throw Unsupported.Because(list, "Its elements are not objects. Use RemoveAll and Append, or UpdateAsync.");
         }
 
-        var changes = UpdateBuilder<TElement>.Build(update, element with { IsElement = false });
-        return Add(new ElementUpdate(PredicateTranslator.Translate(predicate, element), changes).On(end.Parent, list));
+        var update = UpdateBuilder<TElement>.Build(changes, element with { IsElement = false });
+        return Add(new ElementUpdate(PredicateTranslator.Translate(predicate, element), update).On(end.Parent, list));
     }
+
+    internal static TypedUpdate Build(Action<UpdateBuilder<T>> update, DocumentFormat<T> format) => Build(update, format.Document);
 
     private static TypedUpdate Build(Action<UpdateBuilder<T>> update, StoredMember document)
     {

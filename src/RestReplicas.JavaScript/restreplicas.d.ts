@@ -46,9 +46,9 @@ export interface ReadOptions extends CallOptions {
 export interface FeedOptions {
   /** The position of the last change that was processed. */
   since?: string;
-  /** Selects the changes of the document with this id. The nodes need a release after 1.0.2089. */
+  /** Selects the changes of the document with this id. */
   id?: Id;
-  /** Selects the changes of documents whose ids begin with this string. The nodes need a release after 1.0.2089. */
+  /** Selects the changes of documents whose ids begin with this string. */
   idPrefix?: string;
   signal?: AbortSignal;
 }
@@ -169,16 +169,12 @@ export interface SubscriptionContext {
   readonly isReplay: boolean;
 }
 
-/** The reason why a subscription does not advance. */
-export interface SubscriptionError extends Error {
+/** The reason why a subscription does not advance. It is the error that onError gets. */
+export interface SubscriptionFailure extends Error {
   /** The id of the document whose change has failed; undefined if the failure concerns no change. */
   readonly id?: string;
   /** The error of the handler, or of the store. */
   readonly cause: unknown;
-}
-
-/** The error that onError gets. */
-export interface SubscriptionFailure extends SubscriptionError {
   /** The change that has failed; undefined if the failure concerns no change. */
   readonly change?: FeedChange<any>;
   /** How often the change has failed in this instance. Only failures with canSkip count. */
@@ -201,25 +197,23 @@ export interface SubscriptionLag {
 }
 
 /** This instance's part in a subscription. No failure ends it, and it keeps the process running until it is stopped. */
-export interface Subscription {
+export interface ReplicaSubscription {
   /** Whether this instance holds the lease, and so is the one that handles changes. */
   readonly isLeading: boolean;
   /** The failure that keeps this instance from advancing, for a health check; undefined if there is none. */
-  readonly error: SubscriptionError | undefined;
+  readonly error: SubscriptionFailure | undefined;
   /**
    * Waits for a running handler, commits it if it returns within stopTimeout, and releases the lease. An aborted handler is awaited for
    * another 5 s, and keeps the lease until it returns. In the handler, call it without await, or the change comes again.
    */
   stop(): Promise<void>;
-}
-
-/** What subscribe returns. */
-export interface ReplicaSubscription extends Subscription {
   /** Returns how far the subscription is behind, whichever instance leads. */
   getLag(options?: CallOptions): Promise<SubscriptionLag>;
   /** Waits until any instance has handled or skipped all changes up to a position, such as the version of a write. */
   waitFor(position: string, options?: CallOptions): Promise<void>;
 }
+
+export type Subscription = ReplicaSubscription;
 
 export interface FetchOptions extends ReadOptions, ChangeOptions {
   method?: string;
@@ -287,11 +281,11 @@ export interface Group {
 
 /** `restore(result)` or `restore({ request })` undoes one change, and no other write. */
 export interface NamedRequest {
-  /** Missing if nothing was changed, or below level 8. It is not enumerable, so `{ ...result }` and JSON leave it out. */
+  /** Missing if nothing was changed. It is not enumerable, so `{ ...result }` and JSON leave it out. */
   request?: string;
 }
 
-/** `restore(at, query, { until })` undoes the change's period. Both are missing if nothing was changed; until needs level 5. */
+/** `restore(at, query, { until })` undoes the change's period. Both are missing if nothing was changed. */
 export interface Undo extends NamedRequest {
   at?: string;
   until?: string;
@@ -305,8 +299,6 @@ export interface RestoreResult extends NamedRequest {
   skippedDocuments?: SkippedDocument[];
   /** True if the time lies between two restore points, so that documents that existed only there may be missing. */
   mayBeIncomplete?: boolean;
-  /** The former name of `skipped`, with the same number. */
-  changed: number;
   /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
   conflicts?: number;
   /** The first 100 of the documents that `conflicts` counts. */
@@ -315,7 +307,7 @@ export interface RestoreResult extends NamedRequest {
   invalid?: number;
 }
 
-export interface RestorePreview<T> extends Page<T>, Omit<RestoreResult, 'restored' | 'changed' | 'request'> {}
+export interface RestorePreview<T> extends Page<T>, Omit<RestoreResult, 'restored' | 'request'> {}
 
 export interface SkippedDocument {
   id: string;
@@ -579,12 +571,9 @@ export interface ReplicaCollection<T> {
    * happen exactly once, and its other effects at least once. A new subscription begins with all documents, as 'created'.
    * @param handler is called again for the same change if it throws, or if its batch is refused
    */
-  subscribe<R = ReplicaSubscription>(
+  subscribe(
     name: string, handler: (change: FeedChange<T>, context: SubscriptionContext) => unknown, options?: SubscriptionOptions
-  ): Refined<R>;
-  subscribe<R = ReplicaSubscription>(
-    name: string, handler: (change: FeedChange<T>, context: SubscriptionContext) => unknown, options?: SubscriptionOptions
-  ): Subscription;
+  ): ReplicaSubscription;
   /**
    * Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked.
    * @returns hint names a likely mistake, such as the path 'room,from'. The type includes void for programs that use the call as a Promise<void>.
@@ -720,16 +709,16 @@ export interface ReplicaQuery<T> {
     Max extends TotalPath<T> = never, Avg extends TotalPath<T> = never,
   >(options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
   /** Like watch without `count`; a change of the count is a change of the page, too. */
-  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never, R = WatchState>(
+  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     options: WatchOptions & PageShape<T, F> & Omission<O> & { count: true }
-  ): AsyncGenerator<CountedPage<Selected<T, F, O>>, void> & Refined<R>;
+  ): AsyncGenerator<CountedPage<Selected<T, F, O>>, void> & WatchState;
   /**
    * Returns the current page, and again whenever it has changed, at most five times a second. It outlasts failovers and
    * outages; `timeout` bounds only the first page. return() ends it at any time.
    */
-  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never, R = WatchState>(
+  watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     options?: WatchOptions & PageShape<T, F> & Omission<O>
-  ): AsyncGenerator<Page<Selected<T, F, O>>, void> & Refined<R>;
+  ): AsyncGenerator<Page<Selected<T, F, O>>, void> & WatchState;
   /** Patches all documents, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
   patch(
     patch: PatchOf<T>, options?: SelectionOptions & Expiry
@@ -917,14 +906,14 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Returns a query for the documents that match a filter; {} selects all. */
   readonly where: Where<T> & WhereOfConstraint<T, T>;
   /** Stores the document, or replaces the existing one. The result's value is the argument. */
-  put<R = T>(id: Id, document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
-  put<R = T>(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  put(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
+  put(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document under a generated id. */
-  add<R = T>(document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
-  add<R = T>(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  add(document: T, options?: PutOptions): Promise<Document<T>>;
+  add(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
-  add<R = T>(id: Id, document: T, options?: PutOptions): Promise<Document<Refined<R>>>;
-  add<R = T>(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  add(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
+  add(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
   /** Changes fields atomically, in one request, and returns the new document. Without upsert, the document must exist. */
   modify(id: Id, update: UpdateArgument<T>, options?: ModifyOptions): Promise<Document<Stored<T>>>;
   /** Reads the document, changes it and writes what is different. Starts again if somebody else was faster. */
@@ -1045,12 +1034,6 @@ type Scalar = string | number | bigint | boolean | Date;
 type Value = Scalar | object;
 type Leaf = Scalar | { toJSON(...parameters: any): unknown } | null | undefined;
 type Period = 'year' | 'month' | 'week' | 'day' | 'hour';
-
-/**
- * A result that says more than in earlier releases. R is a type parameter that callers leave at its default. The compiler ignores it when
- * it compares a function with overloads, so a fake with the earlier result fits. All overloads declare R, or a fake's parameters get no types.
- */
-type Refined<R> = Fixed<R>;
 
 /** Keeps T from being inferred at this place, as NoInfer does from TypeScript 5.4 on. */
 type Fixed<T> = [T][T extends unknown ? 0 : never];

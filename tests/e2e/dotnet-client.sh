@@ -2,7 +2,6 @@
 # TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
-source tests/e2e/released-clients.bash
 # The packages and the first program of docs/clients/dotnet-client.md, and the shop of docs/build/recipes.md, in empty projects.
 installed
 (cd /tmp && exec restreplicas >/tmp/replicas) &
@@ -10,48 +9,7 @@ until_true 60 curl -sfo /dev/null http://127.0.0.1:8081/health/ready
 example() { page docs/build/recipes.md 'A shop in ASP.NET Core' "$1"; }
 export TreatWarningsAsErrors=true
 
-# keeps_working RELEASE: for programs that were written for the client of that commit.
-keeps_working() {
-    local release=/tmp/release-$1 program=/tmp/program-$1 folder
-    local assembly=src/RestReplicas.Client/bin/Release/net10.0/RestReplicas.Client.dll
-
-    validate_package "$1"
-
-    step "A program that was compiled against $1 runs with the new assembly, and again with its own"
-    dotnet new web --name earlier --output "$program" --no-restore
-    cp tests/e2e/released-program.cs "$program/Program.cs"
-    [[ $1 != bbcd822e && $1 != 9bc78a8d ]] || cp tests/e2e/released-breaks.cs "$program"
-    sed -i "s|<PropertyGroup>|&<DefineConstants>R$1</DefineConstants>|" "$program/earlier.csproj"
-    sed -i "s|</Project>|<ItemGroup><Reference Include=\"$release/$assembly\" /></ItemGroup>&|" "$program/earlier.csproj"
-    dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
-    for folder in "$release" . "$release"; do
-        cp "$folder/$assembly" "$program/out"
-        [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
-    done
-
-    step "Its source compiles against the new assembly, but for the listed breaks, and does the same"
-    sed -i "s|$release/|$PWD/|" "$program/earlier.csproj"
-    if [[ -e $program/released-breaks.cs ]]; then
-        diff <(dotnet build "$program" | grep -oP 'released-breaks.cs\(\K\d+' | sort -nu) \
-            <(grep -n '// breaks$' "$program/released-breaks.cs" | cut -d: -f1)
-        rm "$program/released-breaks.cs"
-    fi
-    dotnet build "$program" --nologo --verbosity quiet --output "$program/out"
-    [[ $(command dotnet "$program/out/earlier.dll") == 'ann 3 1 True 1 1' ]]
-}
-
 page docs/clients/dotnet-client.md 'Getting started' 1
-if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
-    step "skipped: this clone has no history to build the released clients from"
-else
-    keeps_working bbcd822e
-    keeps_working 9bc78a8d
-    keeps_working 5edd1175
-    keeps_working 1b186caa
-    keeps_working 8ca6f05b
-    keeps_working 5bef82d0
-    keeps_working c4245fe1
-fi
 
 step "The first program compiles in an empty project, without a warning, and prints what the page shows"
 (

@@ -39,6 +39,12 @@ step "The tests of $released pass with today's clients and nodes"
 git restore --source "$released" --worktree $project ":!$project/Program.cs" # which only chooses the tiers
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
+# The steps of the upgrade notes.
+sed -i -E 's/(Restored: [0-9], )Changed:/\1Skipped:/; s/result\.Changed/result.Skipped/' $project/DotNet/*.cs
+sed -i -E 's/(skipped: [0-9]), changed: [0-9]/\1/; s/, changed: 0 \};/ };/; s/(import \{ |type \{)SubscriptionError/\1SubscriptionFailure/' \
+    $project/javascript/*/*.mjs $project/javascript/types.mts
+rm $project/javascript/{released,fakes}.mts # code for releases before that one
+sed -i '/body\.Earlier/d' $project/DotNet/Queries/TranslationTests.cs # an internal member, in a test that is left out
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"

@@ -9,14 +9,13 @@ using RestReplicas.Client.UrlForms;
 namespace RestReplicas.Client.Indexes;
 
 /// <summary>The definition of an index whose paths and condition are expressions.</summary>
-/// <param name="Earlier">The definition that released clients write, if its meaning differs; otherwise null.</param>
-internal sealed record IndexBody(string Json, string? Earlier = null)
+internal sealed record IndexBody(string Json)
 {
     public static IndexBody Of(
         StoredMember document, IEnumerable<LambdaExpression> selectors, bool isUnique, bool ignoresCase, LambdaExpression? where)
     {
         var paths = selectors.SelectMany(selector => PathsOf(selector, document)).Select(JsonText.Quote).ToList();
-        var fields = paths is [var only] ? $"\"path\":{only}" : $"\"paths\":[{string.Join(',', paths)}]"; // all releases know "path"
+        var fields = paths is [var only] ? $"\"path\":{only}" : $"\"paths\":[{string.Join(',', paths)}]";
         if (!isUnique)
         {
             return new($"{{{fields}}}");
@@ -29,8 +28,7 @@ internal sealed record IndexBody(string Json, string? Earlier = null)
         }
 
         var inUrl = UrlCondition.Of(condition);
-        var withWhere = inUrl is null ? null : Unique("where", JsonText.Quote(inUrl.Text));
-        return inUrl is { IsExact: true } ? new(withWhere!) : new(Unique("filter", FilterOf(condition, inUrl)), withWhere);
+        return new(inUrl is { IsExact: true } ? Unique("where", JsonText.Quote(inUrl.Text)) : Unique("filter", FilterOf(condition, inUrl)));
 
         string Unique(string name, string json) =>
             $$"""{{{fields}},"unique":true,"ignoreCase":{{(ignoresCase ? "true" : "false")}},"{{name}}":{{json}}}""";

@@ -70,11 +70,9 @@ internal sealed record ListItem(
     string? DeletedBy = null);
 
 /// <param name="Next">The cursor of the next page or step; null after the last.</param>
-/// <param name="Skipped">Null from nodes of earlier releases, which call it <paramref name="Changed"/>.</param>
 internal sealed record RestoreResponse(
     long Restored,
-    long? Skipped,
-    long Changed,
+    long Skipped,
     IReadOnlyList<SkippedDocument>? SkippedDocuments,
     long Conflicts,
     IReadOnlyList<RestoreConflict>? Conflicting,
@@ -90,6 +88,10 @@ internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? N
 /// Collections that were emptied before these events; with <c>since=now</c>, those whose documents are not all reported as deleted yet.
 /// </param>
 internal sealed record ChangePage(IReadOnlyList<ChangeEvent> Events, string Next, IReadOnlyList<string> Emptied);
+
+internal sealed record ServerList(IReadOnlyList<ListedServer> Servers);
+
+internal sealed record ListedServer(string Url);
 
 /// <param name="Changes">More than one for a batch.</param>
 internal sealed record ChangeEvent(string Position, IReadOnlyList<DocumentChange> Changes);
@@ -108,6 +110,7 @@ internal sealed record DocumentChange(
 /// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]
 [JsonSerializable(typeof(Problem))]
+[JsonSerializable(typeof(ServerList))]
 [JsonSerializable(typeof(BatchResponse))]
 [JsonSerializable(typeof(WriteResponse))]
 [JsonSerializable(typeof(IndexDefinition))]

@@ -28,7 +28,7 @@ internal sealed partial record StoredMember
     public bool IsElement { get; init; }
 
     /// <summary>
-    /// Whether the member is in the condition of a unique index. That condition must stay as released programs have stored it, because
+    /// Whether the member is in the condition of a unique index. That condition must stay as programs have stored it, because
     /// the cluster refuses another one under the same name.
     /// </summary>
     public bool IsInUniqueIndex { get => field || Parent?.IsInUniqueIndex == true; init; }

@@ -12,12 +12,9 @@ internal sealed class PatchAttempt(string id, IReadOnlyList<PatchStep> steps, st
     /// <summary>The version that the document had when the earlier variants were refused.</summary>
     private string? _examined;
 
-    /// <summary>Whether the patch is written as released clients write it.</summary>
-    public bool IsInReleasedForm { get; set; }
-
     public string Id => id;
 
-    public string Json => PatchVariant.ToJson(IsInReleasedForm ? steps.Select(step => new PatchVariant(step.Released)) : Variants);
+    public string Json => PatchVariant.ToJson(Variants);
 
     public string? IfVersion => NeedsExaminedVersion ? _examined : ifVersion;
 

@@ -11,19 +11,12 @@ internal static class PatchSender
         ReplicaStore store, Func<Request> create, Dictionary<int, IAttempt> attempts, CancellationToken cancelled)
     {
         var deadline = store.Deadline();
-        var patches = attempts.Values.OfType<PatchAttempt>().ToList();
         for (var round = 0; ; round++)
         {
             var request = create() with { Round = round };
             try
             {
                 return await store.Send(request, deadline, cancelled).ConfigureAwait(false);
-            }
-            catch (ReplicaStoreException refusal) when (refusal.Problem == "idempotency-mismatch" && round == 0 && patches.Count > 0)
-            {
-                // The program may have made this call before its upgrade. The key is taken, so this request can only get that outcome.
-                patches.ForEach(attempt => attempt.IsInReleasedForm = true);
-                return await store.Send(create(), deadline, cancelled).ConfigureAwait(false);
             }
             catch (ReplicaStoreException refusal) when (FindRefused(request, refusal, attempts) is { } attempt)
             {

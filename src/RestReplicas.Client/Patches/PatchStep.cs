@@ -15,11 +15,7 @@ internal sealed record PatchStep(string Path, IReadOnlyList<PatchVariant> Varian
     /// <summary>Whether the step only stores a field in today's form, for the steps after it.</summary>
     public bool IsPreparation { get; private init; }
 
-    /// <summary>The operations that released clients send for the step.</summary>
-    public IReadOnlyList<string> Released { get; init; } = [];
-
-    public static PatchStep Of(StoredMember target, params string[] operations) =>
-        new(target.Path, [new PatchVariant(operations)]) { Released = operations };
+    public static PatchStep Of(StoredMember target, params string[] operations) => new(target.Path, [new PatchVariant(operations)]);
 
     /// <summary>Returns the step after which a field is stored under its own name, with the value that it reads as.</summary>
     /// <param name="isCounter">Whether an increment follows, which takes a missing field for 0.</param>

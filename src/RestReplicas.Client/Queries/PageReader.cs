@@ -17,7 +17,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
     /// <summary>The matches beyond a node's largest offset that are still to be skipped, by reading their ids.</summary>
     private long _unskipped = Math.Max(0, offset - MaxOffset);
 
-    private long _nodeOffset = Math.Min(offset, MaxOffset);
+    private readonly long _nodeOffset = Math.Min(offset, MaxOffset);
     private long _maxLimit = MaxPageSize;
 
     /// <summary>The cursor of the next page; null before the first page and after the last.</summary>
@@ -43,7 +43,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
         return (page with { Items = [] }, answer);
     }
 
-    /// <summary>Asks again for less if the node has a smaller page size, or a release without offsets.</summary>
+    /// <summary>Asks again for less if the node has a smaller page size.</summary>
     private async Task<Response> Send(long? wanted, bool wantsCount)
     {
         while (true)
@@ -57,11 +57,6 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
             catch (ReplicaStoreException refusal) when (limit > 1 && refusal.Details is { Parameter: "limit" } or { Path: "/limit" })
             {
                 _maxLimit = limit.Value / 2;
-            }
-            catch (ReplicaStoreException refusal) when (request.Has(".offset") && refusal.StatusCode == HttpStatusCode.BadRequest)
-            {
-                _unskipped += _nodeOffset;
-                _nodeOffset = 0;
             }
         }
     }

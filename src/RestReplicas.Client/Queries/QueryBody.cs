@@ -9,17 +9,6 @@ internal static class QueryBody
     /// <summary>Whether no URL can express the request, however short it is.</summary>
     public static bool IsNeeded(Request request) => request.Method == HttpMethod.Patch || request.Query.NeedsBody;
 
-    /// <summary>A node of an earlier release lacks the route, or ignores the body of a restore and misses its time.</summary>
-    public static bool IsUnknownToNode(ReplicaStoreException refusal) =>
-        refusal.StatusCode == HttpStatusCode.MethodNotAllowed
-        || refusal.Message.Contains("Give a time before the mistake", StringComparison.Ordinal);
-
-    /// <summary>A node of an earlier release takes a newer parameter for a path in a URL, and for an unknown field in a body.</summary>
-    public static bool HasUnknownParameter(Request request, ReplicaStoreException refusal) =>
-        refusal.StatusCode == HttpStatusCode.BadRequest
-        && ReservedParameters.Newer.Where(request.Has).Any(name =>
-            refusal.Details?.Path == $"/{name[1..]}" || refusal.Message.Contains("begins with a dot", StringComparison.Ordinal));
-
     /// <summary>Returns the <c>POST</c> that does the same as a request with a query in its URL.</summary>
     public static Request Convert(Request request)
     {

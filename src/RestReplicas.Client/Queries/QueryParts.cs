@@ -35,7 +35,10 @@ internal sealed record QueryParts(StoredMember Document)
     public string? Ambiguity { get; private init; }
 
     /// <summary>All filters; empty if all documents match.</summary>
-    public RequestQuery Filters => UrlQuery.Write(Predicate, Given);
+    public RequestQuery Filters => new RequestQuery(Given).Where(Filter);
+
+    /// <summary>The same filters, with the simple conditions as URL filters.</summary>
+    public RequestQuery PlainFilters => QueryText.Write(Predicate, Given);
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;
@@ -88,7 +91,7 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>Returns the filters and the sort as a string that <see cref="RequestQuery.Parse"/> reads.</summary>
     public override string ToString()
     {
-        var filters = Filters;
+        var filters = PlainFilters;
         var where = filters.NeedsBody ? QueryParameter.Of(WhereJson.Parameter, filters.WriteWhere()) : null;
         return QueryParameter.Join(filters.Append(where, Sort).Parameters);
     }

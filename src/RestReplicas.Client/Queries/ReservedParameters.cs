@@ -10,10 +10,8 @@ internal static class ReservedParameters
     /// <summary>These stay in the URL of a request that has its query in the body.</summary>
     public static readonly string[] OfRequest = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
 
-    /// <summary>The parameters that nodes of 1.0.1785 and earlier refuse.</summary>
-    public static readonly string[] Newer = [".offset", ".omit", ".sort", ".limit"];
-
-    public static readonly string[] OfList = [.. OfRequest, .. Newer, "sort", "fields", "cursor", "limit", ".at"];
+    public static readonly string[] OfList =
+        [.. OfRequest, ".offset", ".omit", ".sort", ".limit", "sort", "fields", "cursor", "limit", ".at"];
     public static readonly string[] OfSummary = [.. OfList, "group", "sum", "min", "max", ".avg", ".zone"];
     public static readonly string[] OfChange = [.. OfList, "all", "keep"];
     public static readonly string[] OfRestore = [.. OfList, "all", Preview, ".until", ".request"];

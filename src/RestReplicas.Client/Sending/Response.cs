@@ -104,7 +104,7 @@ internal sealed class Response
         JsonSerializer.Deserialize(Body.Span, type) ?? throw new JsonException("The answer is null.");
 
     /// <summary>
-    /// Whether the headers say when a document expires. They do not if a node of an earlier release answered, or a proxy removed some
+    /// Whether the headers say when a document expires. They do not if a proxy removed some
     /// headers.
     /// </summary>
     /// <param name="isForWrite">

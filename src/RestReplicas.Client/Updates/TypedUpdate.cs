@@ -12,18 +12,6 @@ internal sealed class TypedUpdate
     /// <summary>Null if the document keeps its expiry.</summary>
     public string? Expires { get; set; }
 
-    /// <summary>Returns the error for a node that knows no updates; null for other refusals.</summary>
-    public static ReplicaStoreException? ExplainOldNode(ReplicaStoreException refusal)
-    {
-        var isUnknown = refusal.StatusCode == HttpStatusCode.MethodNotAllowed
-            || (refusal.StatusCode == HttpStatusCode.BadRequest && refusal.Details?.Path is { } path && IsUpdateField(path));
-        var message = $"A node cannot read this update. Upgrade all nodes before the programs that use them. It says: {refusal.Message}";
-        return isUnknown ? refusal.With(message, refusal.Operation) : null;
-
-        static bool IsUpdateField(string path) =>
-            path.Split('/') is ["", "update" or "arrayFilters"] or ["", "operations", _, "update" or "patch" or "arrayFilters"];
-    }
-
     public void Add(UpdateOperation operation)
     {
         var path = operation.Target.Path;

@@ -66,7 +66,7 @@ internal sealed class UpdateAttempt<T>(ReplicaCollection<T> collection, SingleUp
     {
         if (refusal.Problem is not ("not-found" or "precondition-failed"))
         {
-            return TypedUpdate.ExplainOldNode(refusal) ?? refusal;
+            return refusal;
         }
 
         // Only a batch tells a missing document from one in an earlier form.

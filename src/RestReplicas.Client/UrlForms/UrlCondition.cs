@@ -6,7 +6,7 @@ using RestReplicas.Client.Queries;
 namespace RestReplicas.Client.UrlForms;
 
 /// <summary>
-/// The condition of a unique index as URL filters. Released programs have stored these, and the cluster refuses another definition under
+/// The condition of a unique index as URL filters. Stored indexes have these, and the cluster refuses another definition under
 /// the same name, so the filters for a lambda must never change.
 /// </summary>
 internal sealed class UrlCondition(List<UrlTerm> allTerms)
@@ -42,8 +42,7 @@ internal sealed class UrlCondition(List<UrlTerm> allTerms)
     }
 
     /// <summary>
-    /// Adds these filters to the exact condition as an alternative, if they are not too wide and fit. A node then sees that the index
-    /// enforces the earlier definition too, and accepts that definition from a released client.
+    /// Adds these filters to the exact condition as an alternative, if they are not too wide and fit. Stored indexes have that form.
     /// </summary>
     public Condition AddTo(Condition exact)
     {

@@ -2,7 +2,6 @@ import { checkVersion } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { nameText } from './arguments/names.js';
 import { CALL_OPTIONS, checkOptions, forModification, forNewDocument, WRITE_OPTIONS } from './arguments/options.js';
-import { explainBatchRefusal } from './documents/earlier-releases.js';
 import { incrementPatch } from './documents/increment.js';
 import { withRequest } from './documents/undo.js';
 import { writeRequest } from './documents/writing.js';
@@ -144,8 +143,7 @@ export class ReplicaBatch {
       { fence, text: operationText('check', fence.collection, id, { ifVersion }) })));
     const body = `{"operations":[${[...own, ...checks.map(({ text }) => text)].join(',')}]}`;
     try {
-      const request = writeRequest('POST', '/v1/_batch', body, checked);
-      const reply = await this.#connection.send({ ...request, explain: problem => explainBatchRefusal(own, problem) });
+      const reply = await this.#connection.send(writeRequest('POST', '/v1/_batch', body, checked));
       const { position } = reply.json();
       return checked.undoable ? withRequest({ position, ...reply.undo }, reply.request) : position;
     } catch (error) {

@@ -90,8 +90,6 @@ export interface StoreRequest {
   accepts?: (status: number, problem: Problem) => boolean;
   /** How to learn whether the write happened, if repeating the call with its idempotencyKey is not possible. */
   advice?: string;
-  /** Returns a message for a refusal whose own detail would mislead. */
-  explain?: (problem: Problem) => string | undefined;
 }
 
 /** A route that takes a query. */

@@ -179,7 +179,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Expect(Total).ToHaveTextAsync("60 documents match");
     }
 
-    /// <summary>Without the header Replica-Expires, as from an earlier release, a poll makes a second request before it shows.</summary>
+    /// <summary>Without the header Replica-Expires, as behind some proxies, a poll makes a second request before it shows.</summary>
     [Fact]
     public async Task A_background_refresh_does_not_close_or_reset_an_editor_that_was_just_opened()
     {

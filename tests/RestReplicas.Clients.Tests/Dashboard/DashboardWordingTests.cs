@@ -9,7 +9,6 @@ namespace RestReplicas.Clients.Tests.Dashboard;
 public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
 {
     private const string Current = "1.0.2425";
-    private const string Earlier = "1.0.2424";
     private const string Full = "Disks are full: only deletes are accepted.";
 
     private const string Silent =
@@ -48,10 +47,8 @@ public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
 
     [Theory]
     [InlineData(Current, "", "All is well.", "")]
-    [InlineData(Earlier, "", Full, "Warning Note")]
-    [InlineData(Earlier, null, Full, "Warning Warning Note")]
-    [InlineData("1.0.0", ThreeFindings, Full, "Warning Note")]
-    public async Task The_page_derives_only_the_checks_that_an_earlier_release_lacks(
+    [InlineData(Current, ThreeFindings, Full, "Warning Note")]
+    public async Task The_page_shows_the_checks_of_the_node_and_derives_none(
         string release, string? checks, string headline, string others)
     {
         var status = Status(release, checks);
@@ -69,7 +66,6 @@ public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
 
     [Theory]
     [InlineData(Current, "\"no-status\"")]
-    [InlineData(Earlier, "null")]
     public async Task Checks_that_are_unknown_only_because_a_node_is_silent_are_left_out(string release, string topic)
     {
         await Show(Status(release, $$"""

@@ -31,15 +31,4 @@ public sealed class ConstraintTests
 
         Assert.Equal(new RestoreResult(10, 0) { Conflicts = 3 }, result);
     }
-
-    [Fact]
-    public async Task A_restore_counts_skipped_documents_also_from_nodes_that_call_them_changed()
-    {
-        using var nodes = new ScriptedNodes(got => Answer(
-            HttpStatusCode.OK, got.Number == 1 ? """{"restored":0,"skipped":2,"next":"x"}""" : """{"restored":0,"changed":1}"""));
-
-        var result = await nodes.Counters().RestoreAsync(DateTimeOffset.UnixEpoch, cancellationToken: Cancelled);
-
-        Assert.Equal((3, 3), (result.Skipped, result.Changed));
-    }
 }

@@ -11,12 +11,10 @@ public sealed class HeaderTests
 
     private static readonly Request Write = new(HttpMethod.Put, "/v1/counters/a") { IdempotencyKey = "mine" };
 
-    /// <param name="list">What its answer is: nodes that refuse ids in filters know no documents that expire, either.</param>
     [Theory]
     [InlineData("ETag: W/\"1.1\"; Replica-Expires: 2099-12-31T12:00:00.250Z; Expires: 0", 200, "GET/a PUT/a?expires=2099-12-31T12:00:00.250Z GET/a")]
     [InlineData("ETag: \"1.1-gzip\"; Replica-Expires: never; Expires: 0", 200, "GET/a PUT/a GET/a")]
-    [InlineData("ETag: \"1.1\"; Expires: 0", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")] // a node of an earlier release
-    [InlineData("ETag: \"1.1\"", 400, "GET/a GET?.id=%22a%22 PUT/a GET/a")]
+    [InlineData("ETag: \"1.1\"; Expires: 0", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")]
     [InlineData("ETag: \"5f3a-61b\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")] // a proxy's own
     [InlineData("ETag: \"1234\"; Replica-Expires: never", 200, "GET/a GET?.id=%22a%22 PUT/a?expires=2099-12-31T12:00:00.250Z GET/a GET?.id=%22a%22")]
     public async Task UpdateAsync_keeps_a_documents_expiry_even_if_the_response_headers_are_unusable(

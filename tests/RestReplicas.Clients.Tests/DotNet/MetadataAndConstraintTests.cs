@@ -143,7 +143,7 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
 
         var result = await counters.RestoreAsync(before, cancellationToken: Cancelled);
 
-        Assert.Equal(new RestoreResult(Restored: 1, Changed: 0) { Conflicts = 1 }, result);
+        Assert.Equal(new RestoreResult(Restored: 1, Skipped: 0) { Conflicts = 1 }, result);
         Assert.Equal(1, result.Invalid);
         Assert.Equal([new RestoreConflict("a", "owner", "c")], result.Conflicting);
     }

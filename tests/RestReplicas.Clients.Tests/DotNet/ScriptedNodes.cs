@@ -23,9 +23,6 @@ internal sealed class ScriptedNodes(Func<RecordedRequest, Task<HttpResponseMessa
     /// <summary>What the nodes say that the nodes are.</summary>
     public IReadOnlyList<string> AdvertisedNodes { get; init; } = [];
 
-    /// <summary>Where they say it.</summary>
-    public string NodeListFile { get; init; } = "servers.json";
-
     /// <summary>The cluster to which a balancer sends requests for that list.</summary>
     public string? Cluster { get; init; }
 
@@ -74,7 +71,7 @@ internal sealed class ScriptedNodes(Func<RecordedRequest, Task<HttpResponseMessa
         if (request.RequestUri!.AbsolutePath.StartsWith("/swagger", StringComparison.Ordinal))
         {
             var servers = string.Join(',', AdvertisedNodes.Select(url => $$"""{ "url": "{{url}}" }"""));
-            return request.RequestUri.AbsolutePath.EndsWith(NodeListFile, StringComparison.Ordinal)
+            return request.RequestUri.AbsolutePath.EndsWith("servers.json", StringComparison.Ordinal)
                 ? Answer(HttpStatusCode.OK, $$"""{ "openapi": "3.0.4", "servers": [{{servers}}], "externalDocs": { "url": "http://docs" } }""", cluster: Cluster)
                 : Answer(HttpStatusCode.NotFound);
         }

@@ -28,11 +28,9 @@ public sealed class SendingTests
                 && await counters.GetAsync("a", cancellationToken: Cancelled) is not null && nodes.Received[^1].Node == "n9");
     }
 
-    [Theory, Tier(Tier.Full)]
-    [InlineData("servers.json")]
-    [InlineData("swagger.json")] // where nodes of earlier releases list them
-    public Task The_client_fails_over_to_discovered_nodes_when_its_only_configured_node_dies(string lists) =>
-        Play(["put: n1 → 200", "put: n1 → reset, n2 → 200", "put: n2 → reset, n1 → 200"], lists);
+    [Fact, Tier(Tier.Full)]
+    public Task The_client_fails_over_to_discovered_nodes_when_its_only_configured_node_dies() =>
+        Play(["put: n1 → 200", "put: n1 → reset, n2 → 200", "put: n2 → reset, n1 → 200"]);
 
     [Fact]
     public async Task The_client_refreshes_its_node_list_when_the_leader_changes()
@@ -214,7 +212,7 @@ public sealed class SendingTests
     private static ReplicaCollection<Counter> Counters(ReplicaStore store) => store.Collection<Counter>("counters");
 
     /// <param name="calls">Each with its requests and their answers: a status, the position and the cluster; or the node that leads.</param>
-    private static async Task Play(string[] calls, string lists = "servers.json", string? cluster = null)
+    private static async Task Play(string[] calls, string? cluster = null)
     {
         var requests = new Queue<string>();
         var nodes = new ScriptedNodes(got =>
@@ -229,7 +227,7 @@ public sealed class SendingTests
                 _ => Refusal(Enum.Parse<HttpStatusCode>(words[1]), "some"),
             };
         })
-        { AdvertisedNodes = ["/", "http://n2"], NodeListFile = lists, Cluster = cluster };
+        { AdvertisedNodes = ["/", "http://n2"], Cluster = cluster };
         var counters = Counters(nodes.Store(timeout: Timeout.InfiniteTimeSpan));
         foreach (var call in calls.Select(call => call.Split(": ")))
         {

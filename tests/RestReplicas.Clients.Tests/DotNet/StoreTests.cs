@@ -127,7 +127,7 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
         var versions = await counters.VersionsAsync("a", Cancelled).ToListAsync(Cancelled);
         Assert.Equal(["a now", "a before"], versions.Select(version => $"{version.Id} {(version.Until is null ? "now" : "before")}"));
         var until = await _store.CreateRestorePoint();
-        Assert.Equal(new(Restored: 2, Changed: 0), await counters.RestoreAsync(before, until: until, cancellationToken: Cancelled));
+        Assert.Equal(new(Restored: 2, Skipped: 0), await counters.RestoreAsync(before, until: until, cancellationToken: Cancelled));
     }
 
     /// <summary>Else each write would have all others begin again: 5,000 times for 100 of them.</summary>

@@ -118,4 +118,4 @@ export function fakeBatch(real: ReplicaBatch): Pick<ReplicaStore, 'batch'> {
   return { batch: () => fake };
 }
 
-export const fakeRestoreResult: RestoreResult = { restored: 1, changed: 0 };
+export const fakeRestoreResult: RestoreResult = { restored: 1 };

@@ -85,15 +85,15 @@ public sealed class KeyRevokeTests : ClusterFolderTest
     }
 
     [Fact]
-    public async Task With_a_file_or_below_level_7_the_key_is_only_recorded()
+    public async Task With_a_file_or_before_the_cluster_has_started_the_key_is_only_recorded()
     {
         await Init($"n1={Address()}");
         var before = Read("keys.json");
-        await using var earlier = new WebServer(context => context.Response.OutputStream.WriteAsync(
-            """{"cluster":"c","name":"shop","node":"n1","leader":"n1","level":6,"nodes":[{"name":"n1"}]}"""u8.ToArray()).AsTask());
+        await using var unstarted = new WebServer(context => context.Response.OutputStream.WriteAsync(
+            """{"name":"shop","node":"n1","nodes":[{"name":"n1"}]}"""u8.ToArray()).AsTask());
 
-        Assert.Contains("is at level 6", await Run($"key revoke admin --nodes {earlier.Url}", code: 1));
-        Assert.Contains("NOT in force yet", await Run($"key revoke admin --nodes {earlier.Url} --file keys.json", code: 1));
+        Assert.Contains("has not started", await Run($"key revoke admin --nodes {unstarted.Url}", code: 1));
+        Assert.Contains("NOT in force yet", await Run($"key revoke admin --nodes {unstarted.Url} --file keys.json", code: 1));
         Assert.Contains("Copy keys.json and keys.json.revoked", await Run("key revoke monitor --file keys.json"));
 
         Assert.Contains("Revoked: admin, monitor", await Run("key list"));

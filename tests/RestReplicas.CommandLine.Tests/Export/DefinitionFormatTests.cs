@@ -39,22 +39,6 @@ public sealed class DefinitionFormatTests
         });
     }
 
-    /// <summary>Earlier releases make an index of a name and a path, and recognise an export by the members of its lines.</summary>
-    [Fact]
-    public void New_index_definitions_are_exported_without_the_path_field_that_earlier_releases_read()
-    {
-        var lines = Encoding.UTF8.GetString(Write(ExportFormat.Ndjson)).Split('\n').Take(Definitions.Length);
-        Assert.All(lines, line =>
-        {
-            var member = Assert.Single(JsonElement.Parse(line).EnumerateObject());
-            Assert.Equal("index", member.Name);
-            Assert.False(member.Value.TryGetProperty("path", out _));
-        });
-
-        var rows = Encoding.UTF8.GetString(Write(ExportFormat.Csv)).Split('\n').Skip(1).Take(Definitions.Length);
-        Assert.All(rows, row => Assert.Matches("^\"_index .*\"\"path\"\":null", row));
-    }
-
     [Theory]
     [InlineData("""{"name":"a","path":"a","sparse":true}""")]
     [InlineData("""{"name":"a","path":"a","unique":"yes"}""")]

@@ -6,12 +6,11 @@ public sealed class DefinitionResponseTests : FolderTest
 {
     private const string Unique = """{"index":{"name":"n","paths":["n"],"unique":true}}""";
     private const string Plain = """{"index":{"name":"by-m","path":"m"}}""";
-    private const string InvalidId = """{"type":"invalid-request","detail":"An id is 1 to 128 letters."}""";
+    private const string NoSchema = """{"type":"not-found","detail":"The collection has no schema."}""";
 
     [Theory]
-    [InlineData(409, """{"type":"refused","detail":"POST /cluster/level raises the cluster to level 5."}""", "level 5")]
     [InlineData(400, """{"type":"invalid-document","detail":"The body has a path."}""", "The body has a path")]
-    public async Task Import_into_a_cluster_too_old_for_constraints_creates_plain_indexes_and_reports_the_skipped_constraints(
+    public async Task Import_into_a_cluster_that_refuses_a_constraint_creates_plain_indexes_and_reports_the_skipped_constraints(
         int status, string refusal, string advice)
     {
         var hasPlain = false;
@@ -20,7 +19,7 @@ public sealed class DefinitionResponseTests : FolderTest
             hasPlain |= path == "/v1/c/_indexes/by-m";
             return (method, path) switch
             {
-                ("GET", "/v1/c/_schema") => (400, InvalidId),
+                ("GET", "/v1/c/_schema") => (404, NoSchema),
                 ("GET", "/v1/c/_indexes") => (200, """{"indexes":[]}"""),
                 ("PUT", "/v1/c/_indexes/by-m") => (201, "{}"),
                 _ => (status, refusal),
@@ -54,38 +53,6 @@ public sealed class DefinitionResponseTests : FolderTest
         await Import(node, code, Unique);
 
         Assert.True(reads > 1);
-    }
-
-    [Fact]
-    public async Task Export_includes_the_indexes_when_the_server_runs_an_earlier_release()
-    {
-        await using var node = Node((_, path) => path switch
-        {
-            "/v1" => (200, """{"collections":[{"name":"c","count":0}]}"""),
-            "/v1/c" => (200, """{"items":[],"next":null}"""),
-            "/v1/c/_indexes" => (200, """{"indexes":[{"name":"by-m","path":"m","version":"1.1","state":"ready","progress":1}]}"""),
-            "/v1/c/_schema" => (400, InvalidId),
-            _ => (200, """{"events":[],"next":"1.1","emptied":[]}"""),
-        });
-
-        var said = await Cli.Output([.. Cli.Local, "export", "--from", node.Url, "--collection", "c"]);
-
-        Assert.Contains(Plain, said, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Export_with_a_filter_says_that_a_node_of_an_earlier_release_needs_an_upgrade()
-    {
-        await using var node = Node((_, path) => path switch
-        {
-            "/v1" => (200, """{"collections":[{"name":"c","count":1}]}"""),
-            "/v1/c/_find" => (405, """{"type":"method-not-allowed","detail":"POST is not allowed here."}"""),
-            _ => (200, """{"events":[],"next":"1.1","emptied":[]}"""),
-        });
-
-        var said = await Cli.Output([.. Cli.Local, "export", "--from", node.Url, "--where", """{"n":1}"""], code: 1);
-
-        Assert.Contains("Upgrade all nodes", said, StringComparison.Ordinal);
     }
 
     /// <param name="answer">Returns the status and the body for a method and a path below <c>/v1</c>.</param>

@@ -270,8 +270,7 @@ export class Call {
     // Clear the doubt only if the refusal went through the log, which knows the key of earlier attempts.
     this.#isInDoubt &&= reply.position === undefined;
     const { problem } = reply;
-    const detail = this.#request.explain?.(problem)
-      ?? problem.detail
+    const detail = problem.detail
       ?? `${this.title} got the status ${reply.status}, but not from a node of RestReplicas.`;
     throw this.#error(this.#isInDoubt ? `${detail} An earlier attempt may have happened.` : detail, {
       statusCode: reply.status,

@@ -60,7 +60,7 @@ export function indexDefinition(given) {
 export async function readIndexes(connection, collectionPath, options) {
   /** @type {{ indexes: api.Index[] }} */
   const { indexes } = await connection.read({ method: 'GET', path: `${collectionPath}/_indexes`, options });
-  return indexes.map(index => ({ ...index, paths: index.paths ?? [index.path] })); // earlier releases have only path
+  return indexes;
 }
 
 /**

@@ -203,9 +203,8 @@ class SelectionProgress {
    * @param {api.Undo} undo the response's
    */
   add(step, { at, until }) {
-    const counts = { skipped: step.changed, ...step }; // nodes of earlier releases send only `changed`
     for (const name of /** @type {(keyof typeof this.counts)[]} */ (Object.keys(this.counts))) {
-      this.counts[name] += counts[name] ?? 0;
+      this.counts[name] += step[name] ?? 0;
     }
 
     this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_NAMED);
@@ -234,7 +233,6 @@ class SelectionProgress {
     const result = {
       restored,
       skipped,
-      changed: skipped,
       ...this.skippedDocuments.length > 0 && { skippedDocuments: this.skippedDocuments },
       ...this.mayBeIncomplete && { mayBeIncomplete: true },
       ...conflicts > 0 && { conflicts, conflicting: this.conflicting },

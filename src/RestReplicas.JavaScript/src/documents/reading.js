@@ -33,12 +33,7 @@ export async function readDocument(connection, collectionPath, id, { options, re
     path: withQuery(collectionPath, [['.id', JSON.stringify(nameText(id, 'The id'))]]),
     options,
     readsFromLeader,
-    accepts: () => document !== null, // nodes of earlier releases refuse this filter, and have no expiry to report
   });
-  if (!list.ok) {
-    return { document, text: reply.text };
-  }
-
   const [item] = list.json().items;
   return { document: item ? documentOfItem(item) : null, text: list.text };
 }

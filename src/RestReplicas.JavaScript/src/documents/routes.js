@@ -1,7 +1,6 @@
 // The two forms in which a query is sent. Pages and steps work on its parameters, and do not know the form.
 
 import { withQuery } from '../arguments/query.js';
-import { explainBodyRefusal, explainPathRefusal } from './earlier-releases.js';
 import { writeRequest } from './writing.js';
 
 /** @import { Options, Parameter, QueryRoute } from '../types.js' */
@@ -27,7 +26,7 @@ export function urlRoute(method, path, body) {
         return writeRequest(method, target, body, options);
       }
 
-      return { method, path: target, options, explain: problem => explainPathRefusal(parameters, problem) };
+      return { method, path: target, options };
     },
   };
 }
@@ -44,8 +43,7 @@ export function bodyRoute(path) {
       const fields = [...parameters, ['.at', at], ['expires', expires]]
         .filter(/** @returns {parameter is Parameter} */ parameter => parameter[1] !== undefined)
         .map(fieldText);
-      const request = writeRequest('POST', path, `{${fields.join(',')}}`, options);
-      return { ...request, explain: problem => explainBodyRefusal(parameters, problem) };
+      return writeRequest('POST', path, `{${fields.join(',')}}`, options);
     },
   };
 }

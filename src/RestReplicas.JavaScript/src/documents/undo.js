@@ -30,7 +30,7 @@ export function restoreTarget(target) {
 
   if (target.request === undefined) {
     throw new TypeError(
-      'restore takes a time, or { request }. A result has no request if nothing was changed, below cluster level 8, '
+      'restore takes a time, or { request }. A result has no request if nothing was changed, '
       + 'or if it was copied without that property.');
   }
 

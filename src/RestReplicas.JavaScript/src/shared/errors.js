@@ -50,7 +50,7 @@ export function hasStatus(error, ...statuses) {
 
 /**
  * Whether a node has refused a request because it has no such route, as when the store's address ends with /v1. Nodes
- * of all releases give that the status and type of a missing document, so only the text tells.
+ * give that the status and type of a missing document, so only the text tells.
  * @param {unknown} detail the problem's, or the message of its error
  */
 export function saysUnknownRoute(detail) {

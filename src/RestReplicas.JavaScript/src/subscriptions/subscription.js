@@ -38,7 +38,7 @@ export class Subscription {
 
   isLeading = false;
 
-  /** @type {api.SubscriptionError | undefined} */
+  /** @type {api.SubscriptionFailure | undefined} */
   error;
 
   /**

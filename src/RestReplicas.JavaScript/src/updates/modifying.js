@@ -1,4 +1,4 @@
-// Updates of one document. They use _update, because nodes of earlier releases store a PATCH's operators as fields.
+// Updates of one document. They use _update.
 
 import { idOfResult, nameText } from '../arguments/names.js';
 import { withParameters } from '../arguments/query.js';

@@ -57,8 +57,7 @@ public sealed class IndexHandler(
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
-        var definition = FindCovering(collection, name, unique) ?? unique;
-        var put = new ConstraintChange.PutUniqueIndex(collection, name, definition.Text);
+        var put = new ConstraintChange.PutUniqueIndex(collection, name, unique.Text);
         var answer = await Define(put);
         return answer is WriteResponse written ? await WaitForCheck(put, written, deadline, context) : answer;
 
@@ -92,13 +91,6 @@ public sealed class IndexHandler(
         var found = Describe(collection, indexes.Where(index => index.Name == name));
         return (applied, found is [var body] ? TypedResults.Ok(body) : Problems.NotFound(Missing));
     });
-
-    /// <summary>Returns the stored definition if it enforces the wanted one in another form; otherwise null.</summary>
-    private UniqueDefinition? FindCovering(string collection, string name, UniqueDefinition wanted) =>
-        reader.Constraints[collection].Find(name) is { Row.State: ConstraintState.Ready or ConstraintState.Checking } index
-        && IndexCoverage.Covers(index.Definition, wanted)
-            ? index.Definition
-            : null;
 
     private List<IndexBody> Describe(string collection, IEnumerable<StoredIndex> indexes)
     {

@@ -41,20 +41,6 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
     }
 
     [Fact]
-    public async Task A_patch_that_a_released_client_has_sent_can_be_repeated_with_its_key()
-    {
-        const string Released = """[{"op":"increment","path":"/credits","value":1},{"op":"add","path":"/plan","value":"a"}]""";
-        static void Change(PatchBuilder<Account> patch) => patch.Increment(a => a.Credits, 1).Set(a => a.Plan, "a");
-        var accounts = await Given<Account>("""{"credits":1}""");
-        var version = await accounts.PatchAsync("0", Released, null, Name, Cancelled);
-        var position = await Store.CreateBatch().Patch(accounts, "0", Released).ExecuteAsync($"{Name}-2", Cancelled);
-
-        Assert.Equal(version, await accounts.PatchAsync("0", Change, null, Name, Cancelled));
-        Assert.Equal(position, await Store.CreateBatch().Patch(accounts, "0", Change).ExecuteAsync($"{Name}-2", Cancelled));
-        Assert.Equal(["""{"credits":3,"plan":"a"}"""], await Stored());
-    }
-
-    [Fact]
     public async Task Concurrent_increments_of_a_missing_field_are_not_lost()
     {
         var accounts = await Given<Account>("{}", """{"Credits":100}""");

@@ -47,7 +47,7 @@ public sealed class TranslationTests : IDisposable
     [Fact]
     public void A_second_filter_on_a_field_is_combined_with_AND_but_a_duplicate_raw_query_parameter_throws()
     {
-        Assert.Equal("name[eq]=a&[name,name][eq]=b", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
+        Assert.Equal("name[eq]=a&{name:{$eq:b}}", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
         Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
         Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
     }
@@ -156,38 +156,27 @@ public sealed class TranslationTests : IDisposable
         Assert.Equal($"name[eq]={text}", Sent(Articles.Where(a => a.Name == text)));
 
     [Fact]
-    public async Task The_exception_for_a_node_of_an_earlier_release_says_to_upgrade_nodes_first()
-    {
-        using var nodes = new ScriptedNodes(_ => ScriptedNodes.Refusal(HttpStatusCode.MethodNotAllowed, "method-not-allowed"));
-
-        var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Counters().Where(c => c.Count < 9).CountAsync(Cancelled));
-
-        Assert.Contains("Upgrade all nodes before the programs", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void The_URL_filters_of_a_unique_index_are_those_that_released_programs_have_stored()
     {
-        (string Where, bool IsExact, Expression<Func<Article, bool>> Predicate)[] cases =
+        (string? Where, Expression<Func<Article, bool>> Predicate)[] cases =
         [
-            ("stage[ne]=3&isActive[eq]=true", true, a => a.Stage != Stage.Cancelled && a.IsActive),
-            ("stage[in]=1,2", true, a => a.Stage == Stage.Paid || a.Stage == Stage.InTransit),
-            ("note[exists]=true&note[ne]=null", true, a => a.Note != null),
-            ("maker.founded[eq]=1", true, a => a.Maker != null && a.Maker.Founded == 1),
-            ("maker.founded[ne]=1", true, a => a.Maker == null || a.Maker.Founded != 1),
-            ("tags.0[exists]=true&stock.a[exists]=false", true, a => a.Tags.Count > 0 && !a.Stock.ContainsKey("a")),
-            ("shape.$type[in]=4,\"ring\"", true, a => a.Shape is Square || a.Shape is Ring),
-            ("isActive[eq]=false", false, a => !a.IsActive),
-            ("isActive[eq]=false&limit[ne]=1", false, a => !(a.IsActive || a.Limit == 1)),
-            ("note[eq]=null&note[ne]=\"null\"", false, a => a.Note == null),
-            ("plan[ne]=\"ab\"", false, a => a.Plan != "ab"),
+            ("stage[ne]=3&isActive[eq]=true", a => a.Stage != Stage.Cancelled && a.IsActive),
+            ("stage[in]=1,2", a => a.Stage == Stage.Paid || a.Stage == Stage.InTransit),
+            ("note[exists]=true&note[ne]=null", a => a.Note != null),
+            ("maker.founded[eq]=1", a => a.Maker != null && a.Maker.Founded == 1),
+            ("maker.founded[ne]=1", a => a.Maker == null || a.Maker.Founded != 1),
+            ("tags.0[exists]=true&stock.a[exists]=false", a => a.Tags.Count > 0 && !a.Stock.ContainsKey("a")),
+            ("shape.$type[in]=4,\"ring\"", a => a.Shape is Square || a.Shape is Ring),
+            (null, a => !a.IsActive),
+            (null, a => !(a.IsActive || a.Limit == 1)),
+            (null, a => a.Note == null),
+            (null, a => a.Plan != "ab"),
         ];
 
-        foreach (var (where, isExact, predicate) in cases)
+        foreach (var (where, predicate) in cases)
         {
             var body = Client.Indexes.IndexBody.Of(Articles.Format.Document, [], isUnique: true, ignoresCase: false, predicate);
-            Assert.Equal(where, Uri.UnescapeDataString($"{JsonNode.Parse(body.Earlier ?? body.Json)!["where"]}"));
-            Assert.True(isExact == body.Earlier is null, where);
+            Assert.Equal(where ?? "", Uri.UnescapeDataString($"{JsonNode.Parse(body.Json)!["where"]}"));
         }
     }
 

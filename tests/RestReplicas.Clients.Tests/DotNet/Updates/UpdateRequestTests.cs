@@ -104,7 +104,6 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
 
     [Theory]
     [InlineData(200, """{"id":"a","version":"1.7"}""", "has applied the update to 'a'")]
-    [InlineData(405, """{"type":"method-not-allowed"}""", "Upgrade all nodes")]
     public async Task A_response_without_a_document_is_explained(int status, string body, string expected)
     {
         using var caller = new InterceptedStore(

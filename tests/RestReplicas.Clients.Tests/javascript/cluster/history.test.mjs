@@ -23,7 +23,7 @@ test('restore undoes a call by its result, whose name does not change comparison
   same(Object.keys(mistake), ['patched', 'unfit', 'at', 'until']);
   same((await rooms.restore(mistake, {}, { preview: true })).items.map(({ id }) => id), ['a']);
   const undo = await rooms.restore(mistake);
-  same([undo, (await rooms.get('a'))?.value.price], [{ restored: 1, skipped: 0, changed: 0 }, 90]);
+  same([undo, (await rooms.get('a'))?.value.price], [{ restored: 1, skipped: 0 }, 90]);
   await rooms.restore(undo.request ?? '');
   same((await rooms.get('a'))?.value.price, 0);
 });

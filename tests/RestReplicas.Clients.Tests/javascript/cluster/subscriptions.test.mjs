@@ -5,7 +5,7 @@ import { gate, intercepted, withJournal } from '../support/journal.mjs';
 import { json } from '../support/responses.mjs';
 import { test } from '../support/test.mjs';
 
-/** @import { SubscriptionError } from 'restreplicas' */
+/** @import { SubscriptionFailure } from 'restreplicas' */
 
 /**
  * Returns a handler that throws for one document.
@@ -172,7 +172,7 @@ test("A quiet collection's position advances with the log, but not by its own wr
 test('A handler that throws is repeated, and reported until it succeeds', withJournal(async journal => {
   await journal.put(1, 'a', 'b');
 
-  /** @type {SubscriptionError[]} */
+  /** @type {SubscriptionFailure[]} */
   const errors = [];
   const subscription = journal.subscribe(change => errors.length < 2 && failAt('a')(change), {
     onError: error => errors.push(error),

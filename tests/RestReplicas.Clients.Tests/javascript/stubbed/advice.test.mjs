@@ -1,24 +1,8 @@
-// What the client says about earlier releases, late repetitions and converted validators.
+// What the client says about late repetitions and converted validators.
 import { refused, same } from '../support/checks.mjs';
 import { json } from '../support/responses.mjs';
 import { inTurn, stubbed } from '../support/stubs.mjs';
 import { test } from '../support/test.mjs';
-
-test('A call that a node of an earlier release refuses asks for an upgrade', async () => {
-  const { store, books } = stubbed(inTurn(
-    json(405, { type: 'method-not-allowed' }),
-    json(400, { detail: "'patch' takes only these fields: op, collection, id, patch, ifMatch, expires." }),
-    json(400, { detail: 'The body of _find takes only these fields: where, filters, sort, fields, limit, cursor.' }),
-    json(400, { detail: 'A path that begins with a dot is .id, .version, .updatedAt or .updatedBy.' })));
-  const errors = [
-    await refused(books.modify('a', { n: 1 })),
-    await refused(store.typedBatch().modify(books, 'a', { n: 1 }).execute()),
-    await refused(books.where({}).page({ offset: 1 })),
-    await refused(books.page({}, { omit: 'n' })),
-  ];
-  const features = errors.map(({ message }) => /does not know (.*)\. Upgrade all nodes/.exec(message)?.[1]);
-  same(features, ['modify()', 'modify()', "the option 'offset'", "the option 'omit'"]);
-});
 
 test('A late repetition of modify succeeds, and only reading its value fails', async () => {
   const call = stubbed(() => json(200, { id: 'a', version: '1.2' })).books.modify('a', { n: 1 });

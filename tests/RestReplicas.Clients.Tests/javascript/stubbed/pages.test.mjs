@@ -94,9 +94,9 @@ test('restore adds up the counts and conflicts of its steps', async () => {
   const conflict = (/** @type {string} */ id) => ({ id, index: 'night', holder: 'h' });
   const { books } = stubbed(inTurn(
     json(200, { restored: 1, skipped: 2, conflicts: 1, conflicting: [conflict('a')], invalid: 0, next: 'c1' }),
-    json(200, { restored: 2, changed: 1, conflicts: 1, conflicting: [conflict('b')], invalid: 0, next: null })));
+    json(200, { restored: 2, skipped: 1, conflicts: 1, conflicting: [conflict('b')], invalid: 0, next: null })));
   const conflicting = ['a', 'b'].map(conflict);
-  same(await books.restore('2026'), { restored: 3, skipped: 3, changed: 3, conflicts: 2, conflicting });
+  same(await books.restore('2026'), { restored: 3, skipped: 3, conflicts: 2, conflicting });
 });
 
 test('putIndex repeats its request while documents are checked, and reports a duplicate', async () => {
@@ -142,7 +142,7 @@ test('restore names the skipped documents of all steps, and says if documents ma
   const { books } = stubbed(inTurn(
     json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[0]], mayBeIncomplete: true, next: 'c1' }),
     json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[1]], next: null })));
-  same(await books.restore('2026'), { restored: 0, skipped: 2, changed: 2, skippedDocuments, mayBeIncomplete: true });
+  same(await books.restore('2026'), { restored: 0, skipped: 2, skippedDocuments, mayBeIncomplete: true });
 });
 
 test('Only the calls that follow next ask for parts', async () => {

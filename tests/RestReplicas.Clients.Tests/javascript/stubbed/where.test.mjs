@@ -149,13 +149,3 @@ test("A query's patch follows its cursor with one idempotency key, and keeps the
   same([sent[1].target, sent[1].body], ['/_patch', '{"patch":{"n":1.10},"all":true,"cursor":"c1","expires":"1h"}']);
   same(sent[1].headers['idempotency-key'], sent[0].headers['idempotency-key']);
 });
-
-test('If a node of an earlier release refuses a query, the error asks for an upgrade', async () => {
-  const { books } = stubbed(inTurn(
-    json(405, { type: 'method-not-allowed', detail: 'Use GET.' }),
-    json(400, { type: 'invalid-request', detail: "'.at': Give a time before the mistake: the documents…" }),
-    json(400, { type: 'invalid-request', detail: 'Another reason.' })));
-  const query = books.where({ n: 1 });
-  const errors = [await refused(query.page()), await refused(query.restore('2026')), await refused(query.delete())];
-  same(errors.map(({ message }) => message.includes('Upgrade all nodes')), [true, true, false]);
-});

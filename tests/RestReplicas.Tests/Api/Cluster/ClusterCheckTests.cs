@@ -24,18 +24,10 @@ public sealed class ClusterCheckTests
     [Fact]
     public void A_note_is_no_warning_and_the_last_line_does_not_hide_it()
     {
-        var cluster = ClusterOf(node => node with { Findings = [new Finding("backup-directory", CheckStates.Note, "It is local.")] });
+        var note = new Finding("backup-directory", CheckStates.Note, "It is local.") { Check = Check.Backups.Name };
+        var cluster = ClusterOf(node => node with { Findings = [note] });
 
         Assert.Contains("n1, n2, n3: It is local.\nAll is well, but see the note on backups.", Print(ClusterChecks.Run(cluster)));
-    }
-
-    [Fact]
-    public void The_checks_that_an_earlier_release_lacks_do_not_hold_and_its_warnings_show()
-    {
-        var checks = ClusterChecks.Run(ClusterOf(node => node with { Findings = null, Reach = null, Warnings = ["It is slow."] }));
-
-        Assert.All(checks.Where(check => check.Name is "redis" or "peer-ports"), check => Assert.Equal("unknown", check.State));
-        Assert.Contains("- n1, n2, n3: It is slow.", Print(checks));
     }
 
     [Fact]
@@ -151,11 +143,11 @@ public sealed class ClusterCheckTests
     }
 
     [Fact]
-    public void A_check_that_an_earlier_release_lacks_stays_in_the_text_beside_a_silent_node()
+    public void A_node_without_findings_is_reported_as_too_old()
     {
         var checks = ClusterChecks.Run(ClusterOf(node => node.Name == "n3" ? Silent(node) : node with { Findings = null }));
 
-        Assert.Matches(@"Could not tell \(.*storage.*\): n1, n2: The node has an earlier release", Print(checks));
+        Assert.Matches("n1, n2: The node's release is too old", Print(checks));
     }
 
     [Fact]
