@@ -2,7 +2,7 @@
 # LIMIT 3600
 source tests/e2e/lib.bash
 source tests/e2e/upgrade.bash
-# docs/operate/upgrade.md, from the newest release. After the next release, this commit moves to the lists of upgrade-others.sh.
+# docs/operate/upgrade.md, from the newest release.
 
 released=c4245fe1
 upgrade_from $released

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# For upgrade-newest.sh, upgrade-oldest.sh and upgrade-others.sh.
+# For upgrade-newest.sh and upgrade-too-old.sh.
 # shellcheck disable=SC2154 # lib.bash sets "clone".
 unset Replication__KeepSlowLeader # earlier releases refuse a setting that they lack
 
@@ -15,11 +15,15 @@ program() {
     echo "$tree/src/RestReplicas/bin/Release/net10.0/RestReplicas.dll"
 }
 
+build_release() {
+    git worktree add --quiet --detach "/tmp/$1" "$1"
+    (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
+}
+
 # upgrade_from RELEASE: builds that commit, and runs UpgradeTests with it.
 upgrade_from() {
     step "from $1, node by node under load: there, back, and to the newest level"
-    git worktree add --quiet --detach "/tmp/$1" "$1"
-    (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
+    build_release "$1"
     # As in tests/run, nodes that live for seconds compile nothing twice.
     RESTREPLICAS_EARLIER=$(program "$1") DOTNET_TC_CallCounting=0 \
         tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests'
@@ -72,17 +76,14 @@ is_restorable() { [[ $(curl -sf $url/cluster | grep -oP '"restorableUntil":"\K[^
 has_only_backups_after() { [[ $(find place -name '*.db.gpg' | grep -oP '\d{8}T\d{6}Z' | sort | sed -n 1p) > $1 ]]; }
 
 # take_over RELEASE ID: a node of that release goes on with the data and the place. It writes a document, replaces all backups, and has
-# no warning. If the release archives its log, the node writes a second document, and archives it.
+# no warning. Then it writes a second document, and archives it.
 take_over() {
-    local settings=(--Backups:To="$PWD/place" --Backups:KeyFile="$PWD/key" --Backups:Every=00:00:03 --Backups:Keep=1)
-    [[ $1 == 6a089ff ]] || settings+=(--Backups:LogEvery=00:00:00.2)
+    local settings=(--Backups:To="$PWD/place" --Backups:KeyFile="$PWD/key" --Backups:Every=00:00:03 --Backups:Keep=1 --Backups:LogEvery=00:00:00.2)
     serve "$1" data "${settings[@]}" >log
     put "$2"
     until_true 60 has_only_backups_after "$(date -u +%Y%m%dT%H%M%SZ)"
-    if [[ $1 != 6a089ff ]]; then
-        put "$2-logged"
-        until_true 60 is_restorable "$(date -u +%FT%T.%3NZ)"
-    fi
+    put "$2-logged"
+    until_true 60 is_restorable "$(date -u +%FT%T.%3NZ)"
 
     # On a busy machine, a backup can take longer than this short period, and the node warns until it has ended.
     until_true 20 has_no_warning $url || { cat log && return 1; }
@@ -101,9 +102,7 @@ restores() {
 
 # hand_over_backups RELEASE: that release continues today's backups. Call upgrade_from first, which builds the release.
 hand_over_backups() {
-    local reader=$1
-    [[ $1 != 6a089ff ]] || reader=a5aa2d1 # the first release that reads an archived log
-    step "$1 goes on with backups in a place that has today's records, and both today's and $reader's recover give all documents"
+    step "$1 goes on with backups in a place that has today's records, and both today's and its recover give all documents"
     cd "$(mktemp -d)" && mkdir place
     (umask 077 && openssl rand -base64 32 >key)
     written=()
@@ -113,7 +112,7 @@ hand_over_backups() {
     [[ -n $(find place/records -type f) ]]
     take_over "$1" b
     restores today
-    restores "$reader"
+    restores "$1"
     cd "$clone" || exit
 }
 

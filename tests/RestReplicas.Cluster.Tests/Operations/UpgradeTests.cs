@@ -1,10 +1,8 @@
-using RestReplicas.Operations.Verification;
-
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// Nodes of an earlier release and of this one are one cluster, in any mixture, whoever leads. tests/e2e/upgrade.bash builds earlier
-/// releases from the history, and runs these with the path of each RestReplicas.dll in RESTREPLICAS_EARLIER.
+/// Nodes of the previous release and of this one are one cluster, in any mixture, whoever leads. tests/e2e/upgrade.bash builds that
+/// release from the history, and runs these with the path of its RestReplicas.dll in RESTREPLICAS_EARLIER.
 /// </summary>
 [Collection(TimeLimits.Name)]
 public sealed class UpgradeTests : ClusterTest
@@ -18,15 +16,6 @@ public sealed class UpgradeTests : ClusterTest
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
 
     private static string Earlier => Needs.EarlierRelease();
-
-    /// <summary>The first release with queries in JSON and with the setting <c>Replication:KeepSlowLeader</c>.</summary>
-    private static readonly Version ReleaseOfLevel6 = new(1, 0, 1785);
-
-    /// <summary>The first release whose nodes refuse no request while they stop.</summary>
-    private static readonly Version ReleaseOfLevel8 = new(1, 0, 2216);
-
-    /// <summary>The oldest releases have the version 1.0.0, followed by a plus sign and their commit.</summary>
-    private static Version EarlierVersion => Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
 
     /// <summary>The leader goes first, and the new release does not prove itself.</summary>
     [Fact, Tier(Tier.Release)]
@@ -52,15 +41,10 @@ public sealed class UpgradeTests : ClusterTest
         await using var load = await Upgrade.Start(PrepareCluster(new() { RedisServers = 1, HasStableLeader = true }));
         var cluster = load.Cluster;
         var status = (await Ask(await cluster.Leader(), "GET", "/cluster")).Json;
-        var level = status.TryGetProperty("level", out var field) ? field.GetInt32() : Protocol.ClusterLevel.First;
-        var hasNewestLevel = level == OfferedLevel;
-        var isFoundedWithHistory = level >= Protocol.ClusterLevel.History;
-        var beforeFounding = isFoundedWithHistory ? """{"collections":[]}""" : "only in backups";
+        var hasNewestLevel = status.GetProperty("level").GetInt32() == OfferedLevel;
         for (var upgraded = new HashSet<ReplicaProcess>(); upgraded.Count < cluster.Nodes.Count;)
         {
             Assert.NotEqual(HttpStatusCode.OK, (await Raise(cluster.Nodes[0])).Status);
-            var past = await Task.WhenAll(upgraded.Select(node => Ask(node, "GET", "/v1?.at=2026-01-01")));
-            Assert.All(past, answer => Assert.Contains(beforeFounding, answer.Text, StringComparison.Ordinal));
             var leader = await cluster.Leader();
             var next = cluster.Nodes.Except(upgraded).OrderBy(node => node == leader).First();
             await load.Replace(next, Programs.Replica);
@@ -74,8 +58,6 @@ public sealed class UpgradeTests : ClusterTest
 
         Assert.Contains($"level {OfferedLevel}", (await Raise(cluster.Nodes[0])).Text, StringComparison.Ordinal);
         var now = DateTimeOffset.UtcNow;
-        var longAgo = await Ask(await cluster.Leader(), "GET", "/v1?.at=2026-01-01");
-        Assert.Equal(isFoundedWithHistory ? HttpStatusCode.OK : HttpStatusCode.Gone, longAgo.Status);
         foreach (var node in cluster.Nodes)
         {
             var then = await Ask(node, "GET", $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
@@ -84,7 +66,7 @@ public sealed class UpgradeTests : ClusterTest
         }
 
         var extended = await Ask(await cluster.Leader(), "PUT", "/v1/users/ann@example.org", "{}");
-        Assert.Contains("needs the setting Documents:ExtendedIds", extended.Text, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Created, extended.Status);
         var back = (await cluster.Followers())[0];
         if (hasNewestLevel)
         {
@@ -96,52 +78,6 @@ public sealed class UpgradeTests : ClusterTest
         }
 
         await load.End();
-    }
-
-    /// <summary>A release without these queries must refuse them. A node that ignored the body would select all documents.</summary>
-    [Fact, Tier(Tier.Release)]
-    public async Task An_earlier_release_never_ignores_a_query_in_JSON_also_if_a_new_node_forwards_it()
-    {
-        var cluster = PrepareCluster(new() { HasStableLeader = true });
-        foreach (var node in cluster.Nodes)
-        {
-            Install(node, Earlier);
-        }
-
-        await cluster.Start();
-        (await cluster.Put("/v1/books/edda", """{"n":1}""")).Dispose();
-        var upgraded = (await cluster.Followers())[0];
-        await upgraded.Process.Stop();
-        Install(upgraded, Programs.Replica);
-        upgraded.Settings["Writes:OnFollower"] = "Forward";
-        upgraded.Start();
-        await upgraded.WaitUntilLive();
-        await cluster.AllReady();
-        var leader = await cluster.Leader();
-        Assert.NotEqual(upgraded, leader);
-
-        (string Route, string Query)[] requests =
-        [
-            ("_find?consistency=leader", """{"where":{"n":2}}"""),
-            ("_summary?consistency=leader", """{"where":{"n":2}}"""),
-            ("_delete", """{"where":{"n":2}}"""),
-            ("_patch", """{"where":{"n":2},"patch":{"n":3}}"""),
-            ("_restore", """{"where":{"n":2},"at":"2026-01-01"}"""),
-        ];
-        HttpStatusCode[] expected = EarlierVersion >= ReleaseOfLevel6
-            ? [HttpStatusCode.OK]
-            : [HttpStatusCode.MethodNotAllowed, HttpStatusCode.BadRequest];
-        foreach (var node in (ReplicaProcess[])[leader, upgraded])
-        {
-            foreach (var (route, query) in requests)
-            {
-                var answer = await Ask(node, "POST", $"/v1/books/{route}", query);
-                Assert.True(expected.Contains(answer.Status), $"{route}: {answer.Text}");
-                Assert.DoesNotMatch("\"edda\"|\"count\":1", answer.Text);
-            }
-        }
-
-        Assert.Equal("""{"n":1}""", (await Ask(leader, "GET", "/v1/books/edda")).Text);
     }
 
     [Fact, Tier(Tier.Release)]
@@ -171,10 +107,10 @@ public sealed class UpgradeTests : ClusterTest
     }
 
     /// <summary>Chooses the program of the node's next start. Earlier releases refuse to start with a setting that they lack.</summary>
-    private static void Install(ReplicaProcess node, string program)
+    internal static void Install(ReplicaProcess node, string program)
     {
         node.Program = program;
-        node.Settings[TestCluster.KeepSlowLeader] = program == Earlier && EarlierVersion < ReleaseOfLevel6 ? null : "true";
+        node.Settings[TestCluster.KeepSlowLeader] = "true";
         node.Settings["Lease__CallLimit"] = program == Earlier ? null : "00:00:00.9"; // a busy machine must not cause a warning about Redis
         node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = null; // as users run it
     }
@@ -202,8 +138,6 @@ public sealed class UpgradeTests : ClusterTest
     /// <summary>A cluster that starts with the earlier release, and clients that know nothing of it.</summary>
     private sealed class Upgrade(TestCluster cluster, Workload load) : IAsyncDisposable
     {
-        private readonly List<(string Node, TimeSpan From, TimeSpan To)> _stopsOfEarlier = [];
-
         public TestCluster Cluster => cluster;
 
         public static async Task<Upgrade> Start(TestCluster cluster)
@@ -223,13 +157,7 @@ public sealed class UpgradeTests : ClusterTest
 
         public async Task Replace(ReplicaProcess node, string program)
         {
-            var stopping = load.Now;
             await node.Process.Stop();
-            if (node.Program == Earlier && EarlierVersion < ReleaseOfLevel8)
-            {
-                _stopsOfEarlier.Add((node.Name, stopping, load.Now));
-            }
-
             Install(node, program);
             node.Start();
             await node.WaitUntilLive();
@@ -245,15 +173,11 @@ public sealed class UpgradeTests : ClusterTest
         public async Task End()
         {
             await load.StopAndVerify();
-            Assert.All(load.Failures, failure => Assert.True(IsRefusalOfStoppingRelease(failure), failure.ToString()));
+            Assert.Empty(load.Failures);
             Assert.DoesNotContain(Cluster.Nodes.SelectMany(node => node.Process.Output), BrokenDependencyTests.IsNewWarning);
         }
 
         public ValueTask DisposeAsync() => load.DisposeAsync();
-
-        /// <summary>Up to 1.0.2089, a stopping node responds with 503 once it has shut out the leader's heartbeats.</summary>
-        private bool IsRefusalOfStoppingRelease(Operation failure) => failure.Outcome == OperationOutcome.Never
-            && _stopsOfEarlier.Exists(stop => stop.Node == failure.Node && failure.Ended >= stop.From && failure.Sent <= stop.To);
     }
 
     /// <summary>Writes go on, and from when the leader holds the lease until this returns, nobody else has it on any server.</summary>

@@ -31,6 +31,9 @@ internal sealed class WebCluster : IAsyncDisposable
     /// <summary>In which each node has a data directory of its name.</summary>
     public string Folder => _directory.FullName;
 
+    /// <summary>By how much the wall clocks of the nodes that start from now on are ahead.</summary>
+    public TimeSpan Ahead { get; set; }
+
     public WebNode this[string name] => _nodes[name];
 
     /// <summary>All of them, with a leader that everybody follows.</summary>
@@ -52,7 +55,7 @@ internal sealed class WebCluster : IAsyncDisposable
     public async Task<WebNode> Start(string name, params (string Key, string Value)[] settings)
     {
         var listens = _listens.GetOrAdd(name, _ => $"http://127.0.0.1:{Ports.Free()}");
-        var node = await WebNode.Start(name, Folder, Voters, [("Node:PublicListen", listens), .. _settings, .. settings]);
+        var node = await WebNode.Start(name, Folder, Voters, Ahead, [("Node:PublicListen", listens), .. _settings, .. settings]);
         lock (_nodes)
         {
             _nodes.Add(name, node);

@@ -1,11 +1,7 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using Dapper;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
-using RestReplicas.Storage.Idempotency;
-using RestReplicas.Tests.Api.Swagger;
 
 namespace RestReplicas.Tests.Storage.Formats;
 
@@ -34,49 +30,44 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1785", 6)]
     [InlineData("1.0.1931", 7)]
     [InlineData("1.0.2216", 8)]
-    public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_before_and_after_format_upgrades(string version, int level)
+    public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_when_its_node_raises_the_level(string version, int level)
     {
         await Extract(version);
         using var expected = ReadExpected();
-        await Check(expected.RootElement, level);
-        Assert.Equal(5 + level, Format()); // that version could still go on with it
+        Assert.Equal(5 + level, Format());
 
-        foreach (var raised in (int[])[Math.Max(level, ClusterLevel.History), ClusterLevel.Newest])
-        {
-            RaiseFormat(raised);
-            await Check(expected.RootElement, level);
-            Assert.Equal(5 + raised, Format());
-        }
+        await Check(expected.RootElement);
+        Assert.Equal(5 + ClusterLevel.OldestServed, Format());
+        await Check(expected.RootElement);
     }
 
     /// <summary>The reads show the features of the release's level. write-directory.py lists those features.</summary>
     [Theory]
-    [InlineData("1.0.1210", 4)]
-    [InlineData("1.0.1785", 6)]
-    [InlineData("1.0.1931", 7)]
-    [InlineData("1.0.2216", 8)]
-    public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version, int level)
+    [InlineData("1.0.1210")]
+    [InlineData("1.0.1785")]
+    [InlineData("1.0.1931")]
+    [InlineData("1.0.2216")]
+    public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version)
     {
         await Extract(version);
         using var expected = ReadExpected();
-        foreach (var raised in (int[])[level, ClusterLevel.Newest])
+        for (var start = 0; start < 2; start++) // the first one raises the level
         {
-            RaiseFormat(raised);
             await using var node = await Start();
             foreach (var read in expected.RootElement.GetProperty("reads").EnumerateObject())
             {
-                AssertIncludes(read.Value, (await node.Get(read.Name)).Is(200).Json, read.Name);
+                Fixtures.AssertIncludes(read.Value, (await node.Get(read.Name)).Is(200).Json, read.Name);
             }
         }
     }
 
     /// <summary>Each of the two lists has a client's key and a relay's key.</summary>
     [Theory]
-    [InlineData("1.0.1210", 4)]
-    [InlineData("1.0.1785", 6)]
-    [InlineData("1.0.1931", 7)]
-    [InlineData("1.0.2216", 8)]
-    public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version, int level)
+    [InlineData("1.0.1210")]
+    [InlineData("1.0.1785")]
+    [InlineData("1.0.1931")]
+    [InlineData("1.0.2216")]
+    public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version)
     {
         await Extract(version);
         using var expected = ReadExpected();
@@ -87,9 +78,8 @@ public sealed class FormatTests : FolderTest
         Assert.True(saved.Max(key => key.Index) <= trimmedThrough, "the saved keys are no longer in the log");
         Assert.True(logged.Min(key => key.Index) > savedThrough, "the other keys are only in the log");
 
-        foreach (var raised in (int[])[level, ClusterLevel.Newest])
+        for (var start = 0; start < 2; start++) // the first one raises the level
         {
-            RaiseFormat(raised);
             await using var node = await Start();
             foreach (var used in saved.Concat(logged))
             {
@@ -120,7 +110,6 @@ public sealed class FormatTests : FolderTest
         using var expected = ReadExpected();
         var revoked = expected.RootElement.GetProperty("revokedKey").GetString()!;
         var valid = ApiKeys.Of("valid");
-        RaiseFormat(ClusterLevel.Newest);
 
         await using var node = await Start([.. SettingsOfKey("revoked", revoked), .. SettingsOfKey("valid", valid)]);
 
@@ -145,70 +134,16 @@ public sealed class FormatTests : FolderTest
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>
     [Theory]
-    [InlineData("1.0.297", true)]
-    [InlineData("1.0.488", false)]
-    public async Task A_cluster_restored_from_an_old_release_offers_a_level_upgrade_only_if_all_nodes_respond(
-        string version, bool allAnswer)
+    [InlineData("1.0.297")]
+    [InlineData("1.0.488")]
+    public async Task A_snapshot_of_an_old_release_is_restored_at_the_served_level(string version)
     {
         await Extract(version);
         var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
         await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
-        await using var node = await WebNode.StartAlone(restored, allAnswer ? Patient : [.. Patient, ("Cluster:Voters:n2", $"http://127.0.0.1:{Ports.Free()}")]);
-        Assert.Equal(allAnswer ? $"{ClusterLevel.Newest}" : "null", (await node.Get("/cluster")).Json.GetProperty("nextLevel").GetRawText());
-        Assert.Equal("""{"pages":10}""", (await node.Get("/v1/books/egil")).Text);
-        Assert.Equal((ClusterLevel.First, 1), (node.Node.Status.View.Level, node.Node.Status.View.Configuration!.Voters.Count));
-    }
-
-    /// <summary>The last backup is older than the end of the upgrade, which stands in the log beside it.</summary>
-    [Fact, Tier(Tier.Extended)]
-    public async Task New_nodes_join_a_cluster_whose_restored_log_raises_the_cluster_level()
-    {
-        await Extract("1.0.297");
-        var (place, started) = (Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName, Path.Combine(Folder, "started"));
-        (string, string)[] settings = [.. Patient, ("Backups:To", place), ("Backups:LogEvery", "00:00:00.2")];
-        await ServerCommands.Recover(["--from", Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), "--data", Path.Combine(started, "n1"), "--name", "n1", "--force"]);
-        await using (var node = await WebNode.StartAlone(started, settings))
-        {
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
-            TestResponse raised = null!;
-            await Eventually.Holds(async () => (raised = await node.Send("POST", "/cluster/level")).Status == 200); // after half a minute
-            var description = await Description.Of(node);
-            Assert.Empty(description.Bodies.FindErrors(description.Schema("Level"), raised.Json));
-            await node.Write("late");
-            var written = DateTime.UtcNow;
-            await Eventually.Holds(() => node.Node.RestorableUntil > written);
-        }
-
-        await using var cluster = WebCluster.Empty(3, Patient);
-        await ServerCommands.Recover(["--from", place, "--data", Path.Combine(cluster.Folder, "n1"), "--name", "n1", "--force"]);
-        await cluster.Start("n1");
-        foreach (var name in (string[])["n2", "n3"])
-        {
-            await cluster.Start(name);
-            await Eventually.Holds(async () => (await (await cluster.AnyLeader()).Send("PUT", $"/cluster/voters/{name}")).Status == 200);
-        }
-
-        await cluster.Leader();
-        await Eventually.Holds(() => cluster.Nodes.All(node => node.Body("late") is not null && node.Status.View.Level == ClusterLevel.Newest));
-    }
-
-    /// <summary>Earlier releases stop at an entry with a path that they cannot read. What only lists ask for does not enter the log.</summary>
-    [Theory]
-    [InlineData(".updatedAt", "sort=-.updatedAt")]
-    [InlineData(".version", ".version[gt]=1.1&sort=.version")]
-    [InlineData("tags[]", "tags[contains]=none")]
-    public async Task An_index_path_that_earlier_releases_cannot_read_is_refused_until_the_level_is_raised(string path, string query)
-    {
-        await Extract("1.0.297");
-        var (backup, restored) = (Directory.GetFiles(Path.Combine(Node, "snapshots")).Single(), Path.Combine(Folder, "restored"));
-        await ServerCommands.Recover(["--from", backup, "--data", Path.Combine(restored, "n1"), "--name", "n1", "--force"]);
         await using var node = await WebNode.StartAlone(restored, Patient);
-        var (index, applied) = ($$"""{"path":"{{path}}"}""", node.Node.Status.Applied);
-
-        (await node.Put("/v1/books/_indexes/later", index)).IsProblem(409, "refused").AssertDetailContains("POST /cluster/level");
-        Assert.Matches("without an index\"$", (await node.Get($"/v1/books?{query}")).Is(200)["Server-Timing"]);
-        Assert.Equal(applied, node.Node.Status.Applied);
-        (await node.Put("/v1/books/_indexes/old", """{"path":"title"}""")).Is(201);
+        Assert.Equal("""{"pages":10}""", (await node.Get("/v1/books/egil")).Text);
+        Assert.Equal((ClusterLevel.OldestServed, 1), (node.Node.Status.View.Level, node.Node.Status.View.Configuration!.Voters.Count));
     }
 
     [Fact]
@@ -257,31 +192,6 @@ public sealed class FormatTests : FolderTest
         Assert.Contains("term and vote", refused.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Compares two responses. A later release may add fields.</summary>
-    private static void AssertIncludes(JsonElement expected, JsonElement actual, string path)
-    {
-        var difference = $"{path}: expected {expected}, but found {actual}";
-        Assert.True(expected.ValueKind == actual.ValueKind, difference);
-        switch (expected.ValueKind)
-        {
-            case JsonValueKind.Object:
-                foreach (var field in expected.EnumerateObject())
-                {
-                    Assert.True(actual.TryGetProperty(field.Name, out var value), difference);
-                    AssertIncludes(field.Value, value, $"{path} {field.Name}");
-                }
-
-                break;
-            case JsonValueKind.Array:
-                Assert.True(expected.GetArrayLength() == actual.GetArrayLength(), difference);
-                Assert.All(expected.EnumerateArray(), (element, i) => AssertIncludes(element, actual[i], $"{path}[{i}]"));
-                break;
-            default:
-                Assert.True(JsonElement.DeepEquals(expected, actual), difference);
-                break;
-        }
-    }
-
     private static (string, string)[] SettingsOfKey(string name, string key) =>
         [($"Access:Keys:{name}:Hash", HashOf(key)), ($"Access:Keys:{name}:Scopes", "read,monitor")];
 
@@ -306,7 +216,7 @@ public sealed class FormatTests : FolderTest
         }
     }
 
-    private async Task Check(JsonElement expected, int level)
+    private async Task Check(JsonElement expected)
     {
         await using var node = await Start();
         foreach (var document in expected.GetProperty("documents").EnumerateObject())
@@ -324,24 +234,13 @@ public sealed class FormatTests : FolderTest
         var again = await node.Post("/v1/orders", """{"item":"hat"}""", ("Idempotency-Key", replay.GetProperty("key").GetString()!));
         Assert.Equal(("true", replay.GetProperty("position").GetString()), (again["Idempotency-Replayed"], again.Field("version")));
 
-        if (level < ClusterLevel.History)
-        {
-            (await node.Get("/v1/books?.at=2026-01-01")).IsProblem(409, "refused"); // until the upgrade is ended
-        }
-
         var status = node.Node.Status;
         Assert.Equal(["n1"], status.View.Configuration!.Voters.Select(voter => voter.Name.Value));
-        Assert.Equal((level, null), (status.View.Level, status.View.Damaged));
+        Assert.Equal((ClusterLevel.OldestServed, null), (status.View.Level, status.View.Damaged));
         Assert.True(status.View.Base > 0, "the log was trimmed");
     }
 
-    private async Task Extract(string version)
-    {
-        Directory.CreateDirectory(Node);
-        await using var packed = typeof(FormatTests).Assembly.GetManifestResourceStream($"{version}.tar.gz")!;
-        await using var files = new GZipStream(packed, CompressionMode.Decompress);
-        await TarFile.ExtractToDirectoryAsync(files, Node, overwriteFiles: false, TestContext.Current.CancellationToken);
-    }
+    private Task Extract(string version) => Fixtures.Extract(version, Node);
 
     private int Format() => ReadNumber("PRAGMA user_version");
 
@@ -350,17 +249,6 @@ public sealed class FormatTests : FolderTest
         using var connection = Open();
         return connection.QuerySingle<int>(sql);
     }
-
-    /// <summary>Changes the file as applying that level does.</summary>
-    private void RaiseFormat(int level) => Write(connection =>
-    {
-        var hadKeyTables = FileFormat.Of(connection).HasKeysInMemory;
-        DatabaseFormat.Raise(connection, level);
-        if (!hadKeyTables)
-        {
-            SavedKeys.BeginAfter(connection, connection.QuerySingle<long>("SELECT idx FROM applied"));
-        }
-    });
 
     private void Write(Action<SqliteConnection> change)
     {
