@@ -41,7 +41,7 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
     /// <summary>How long a write waits for this leader's machine; the maximum value if its disk is low on space.</summary>
     private TimeSpan OwnDelay => Machine.IsStorageLow ? TimeSpan.MaxValue : Machine.Report.Delay;
 
-    /// <summary>Whether a follower can succeed, and is quick. Earlier releases do not report their speed, and count as quick.</summary>
+    /// <summary>Whether a follower can succeed, and is quick.</summary>
     public bool IsQuick(Progress follower) => CanSucceed(follower) && !(follower.Machine?.Delay >= Machine.TolerableDelay);
 
     /// <summary>Whether a follower is a good successor.</summary>

@@ -51,9 +51,6 @@ public static class ClusterLevel
     /// <summary>The steps of a bulk change name their request, so that it can be undone alone.</summary>
     public const int RequestNames = 8;
 
-    /// <summary>All nodes can search their former versions for the leader, and one entry can erase those of several documents.</summary>
-    public const int ErasureByFilter = 8;
-
     /// <summary>
     /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.
     /// </summary>

@@ -7,7 +7,7 @@ namespace RestReplicas.Protocol;
 /// <param name="Cluster">Null while the sender belongs to no cluster yet.</param>
 public sealed record Header(NodeName From, DiskId Disk, ClusterId? Cluster, Term Term)
 {
-    /// <summary>The newest level that the sender can read. Sent in an HTTP header, because messages of the first release contain no level.</summary>
+    /// <summary>The newest level that the sender can read. Sent in an HTTP header.</summary>
     public int MaxLevel { get; init; } = ClusterLevel.First;
 
     /// <summary>The level of the sender's log. Sent like <see cref="MaxLevel"/>.</summary>
@@ -52,8 +52,8 @@ public sealed record AppendRequest(
     bool Quiet = false) : Request(Header)
 {
     /// <summary>
-    /// In a heartbeat to a voter: other nodes need the entries after this index, so a successor must have them. Null from releases up to
-    /// 1.0.1931. Sent in an HTTP header.
+    /// In a heartbeat to a voter: other nodes need the entries after this index, so a successor must have them.
+    /// Sent in an HTTP header.
     /// </summary>
     public long? KeepAfter { get; init; }
 
@@ -114,7 +114,7 @@ public sealed record AppendResponse(
     Header Header, long Wall, bool Matched, Position Acknowledged, Stamp Stamp, NodeAddress Address, StateReport State)
     : Response(Header, Wall)
 {
-    /// <summary>In the reply to a heartbeat. Null from releases up to 1.0.1931. Sent in an HTTP header.</summary>
+    /// <summary>In the reply to a heartbeat. Sent in an HTTP header.</summary>
     public SnapshotReceipt? Receiving { get; init; }
 }
 
@@ -158,7 +158,7 @@ public enum VoteRefusal : byte
 /// <param name="Leader">The current leader; null if the sender knows none.</param>
 public sealed record AnnounceResponse(Header Header, long Wall, NodeName? Leader, NodeAddress? Address) : Response(Header, Wall)
 {
-    /// <summary>The peer URLs that the sender knows. Empty from releases up to 1.0.2089. Sent in an HTTP header.</summary>
+    /// <summary>The peer URLs that the sender knows. Sent in an HTTP header.</summary>
     public IReadOnlyList<PeerAddress> KnownPeers { get; init; } = [];
 }
 

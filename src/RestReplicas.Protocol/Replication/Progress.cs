@@ -121,7 +121,7 @@ internal sealed class Progress(NodeName name, LogTerms log, long next, TimeSpan 
     /// </summary>
     public MachineReport? Machine { get; private set; }
 
-    /// <summary>The load of the follower's disk. It has the default value for earlier releases, which report no load.</summary>
+    /// <summary>The load of the follower's disk.</summary>
     public IoLoad Load => Machine?.Load ?? default;
 
     /// <summary>The follower's report on its state and its disk, from its last reply.</summary>

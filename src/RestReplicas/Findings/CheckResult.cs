@@ -10,7 +10,7 @@ namespace RestReplicas.Findings;
 /// <param name="Nodes">The nodes that the result is about; empty if it is about the cluster.</param>
 public sealed record CheckResult(string Name, string State, string Detail, IReadOnlyList<string> Nodes)
 {
-    /// <summary>The finding's subject; left out if nothing was found, or if an earlier release has not named it.</summary>
+    /// <summary>The finding's subject; left out if nothing was found.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Topic { get; init; }
 
@@ -18,7 +18,7 @@ public sealed record CheckResult(string Name, string State, string Detail, IRead
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Critical { get; init; }
 
-    /// <summary>The first part of <c>detail</c>: what is wrong. Left out by earlier releases, and if nothing was found.</summary>
+    /// <summary>The first part of <c>detail</c>: what is wrong. Left out if nothing was found.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 

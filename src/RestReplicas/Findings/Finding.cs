@@ -6,7 +6,7 @@ namespace RestReplicas.Findings;
 /// <param name="Detail">The problem and its remedy.</param>
 public sealed record Finding(string Topic, string State, string Detail)
 {
-    /// <summary>The name of the check that the topic belongs to; left out by earlier releases.</summary>
+    /// <summary>The name of the check that the topic belongs to.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Check { get; init; }
 
@@ -14,7 +14,7 @@ public sealed record Finding(string Topic, string State, string Detail)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Critical { get; init; }
 
-    /// <summary>The first part of <c>detail</c>: what is wrong. Left out by earlier releases, and if nothing was found.</summary>
+    /// <summary>The first part of <c>detail</c>: what is wrong. Left out if nothing was found.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 

@@ -75,7 +75,7 @@ public sealed record ClusterNode : NodeReport
     /// <summary>Whether the node answered the status request of the node that serves this response.</summary>
     public bool Reachable { get; init; }
 
-    /// <summary>The id of the node's cluster; left out if it has none, if it did not answer, and by earlier releases.</summary>
+    /// <summary>The id of the node's cluster; left out if it has none, or did not answer.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cluster { get; init; }
 

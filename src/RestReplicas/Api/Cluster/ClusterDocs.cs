@@ -108,8 +108,8 @@ public static class ClusterDocs
         new(
             "raiseLevel",
             "End an upgrade",
-            "Turns on a new release's features once all nodes run it. They then write data that earlier releases cannot read, "
-            + "so a downgrade is impossible. Refused, with the reason, while a node has an earlier release or does not respond."),
+            "Turns on a new release's features once all nodes run it. They then write data that the previous release cannot read, "
+            + "so a downgrade is impossible. Refused, with the reason, while a node has that release or does not respond."),
         new(200, "The upgrade is finished.", """{"position":"7.48214","level":8}""", typeof(LevelBody)),
         "/cluster/level",
         "n3 runs a release that reads levels up to 1. Upgrade it first.",

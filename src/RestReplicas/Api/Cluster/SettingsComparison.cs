@@ -6,7 +6,7 @@ namespace RestReplicas.Api.Cluster;
 /// Compares a node's settings with those of the voters. A node has a finding unless most nodes agree with it, so the finding names the node
 /// that is the odd one out.
 /// </summary>
-/// <param name="others">The other nodes' settings, by their names. Nodes of earlier releases have none.</param>
+/// <param name="others">The other nodes' settings, by their names.</param>
 internal sealed class SettingsComparison(SharedSettings own, IReadOnlyDictionary<string, SharedSettings> others)
 {
     /// <summary>The time without a change after which different keys are no longer taken for a delivery that is under way.</summary>

@@ -17,7 +17,7 @@ public sealed record DocumentHttpResult(StoredDocument Document, ContentEncoding
         response.Headers.ETag = EntityTags.Of(Document.Version, Coding);
         response.Headers.LastModified = HttpDate(Document.UpdatedAt);
 
-        // Always sent, so that a missing header means an earlier release, or a proxy.
+        // Always sent, so that a missing header means a proxy.
         response.Headers[ReplicaHeaders.Expires] = Document.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : "never";
         response.Headers.Expires = Document.ExpiresAt is { } time ? HttpDate(time) : null;
         if (Document.UpdatedBy is { } author)

@@ -2,7 +2,7 @@ using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 
-/// <summary>Tells the leader of revoked API keys, from <see cref="ClusterLevel.Revocations"/> on.</summary>
+/// <summary>Tells the leader of revoked API keys.</summary>
 public sealed partial class PeerClient
 {
     /// <summary>Reports no failure, because the caller repeats this until it has applied the entry with the hashes.</summary>

@@ -74,7 +74,7 @@ public sealed partial class PeerClient
         }
     }
 
-    /// <summary>False also if the peer does not respond within the timeout, or has an earlier release.</summary>
+    /// <summary>False also if the peer does not respond within the timeout.</summary>
     public async Task<bool> HasRestorePoint(
         NodeName name, RestorePointQuestion question, TimeSpan limit, CancellationToken cancellationToken)
     {

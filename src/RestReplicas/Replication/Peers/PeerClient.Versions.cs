@@ -3,7 +3,7 @@ using RestReplicas.Replication.Peers.Wire;
 
 namespace RestReplicas.Replication.Peers;
 
-/// <summary>Has peers search their versions, from <see cref="ClusterLevel.ErasureByFilter"/> on.</summary>
+/// <summary>Has peers search their versions.</summary>
 public sealed partial class PeerClient
 {
     /// <summary>Uses no connection that the protocol needs. Returns null if the peer cannot search, or does not respond in time.</summary>

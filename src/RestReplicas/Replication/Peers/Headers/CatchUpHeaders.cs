@@ -1,7 +1,7 @@
 namespace RestReplicas.Replication.Peers.Headers;
 
 /// <summary>
-/// The headers of heartbeats that let a node go on catching up after a change of leader. Earlier releases ignore them, and send none.
+/// The headers of heartbeats that let a node go on catching up after a change of leader.
 /// </summary>
 internal static class CatchUpHeaders
 {

@@ -1,7 +1,7 @@
 namespace RestReplicas.Replication.Peers.Headers;
 
 /// <summary>
-/// The header that tells how fast the sender's machine is. Earlier releases ignore the header, and send none.
+/// The header that tells how fast the sender's machine is.
 /// </summary>
 /// <remarks>
 /// Example: <c>disk=3.1, processor=0.4, overdrawn=6, pace=2400, behind, stands-back</c>. Times are in milliseconds.

@@ -69,14 +69,14 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     public IReadOnlyList<string>? ConfiguredVoters { get; init; }
 
     /// <summary>
-    /// The newest backup in the node's <c>Backups:To</c>; null if that is not set, or if the node has an earlier release.
+    /// The newest backup in the node's <c>Backups:To</c>; null if that is not set.
     /// </summary>
     public BackupStatus? Backup { get; init; }
 
     /// <summary>When an operator last transferred leadership away from the node; null if that has not happened since its start.</summary>
     public DateTime? HandedOver { get; init; }
 
-    /// <summary>The node's folder from <c>cluster init</c>; left out if it has none, or an earlier release.</summary>
+    /// <summary>The node's folder from <c>cluster init</c>; left out if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FolderStatus? Folder { get; init; }
 
@@ -84,15 +84,15 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CopyProgress>? Copies { get; init; }
 
-    /// <summary>The node's warnings with their topics, and its notes; left out if it has an earlier release.</summary>
+    /// <summary>The node's warnings with their topics, and its notes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Finding>? Findings { get; init; }
 
-    /// <summary>The space on the disk of the node's data directory; left out if it is unknown, or by an earlier release.</summary>
+    /// <summary>The space on the disk of the node's data directory; left out if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiskSpace? Space { get; init; }
 
-    /// <summary>The voters that the node can connect to; left out if it has an earlier release.</summary>
+    /// <summary>The voters that the node can connect to.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PeerReach? Reach { get; init; }
 
@@ -104,7 +104,7 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LostFile { get; init; }
 
-    /// <summary>The retries of the node's pushes to each follower; left out unless it leads, or if it has an earlier release.</summary>
+    /// <summary>The retries of the node's pushes to each follower; left out unless it leads.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PushStatus>? Pushes { get; init; }
 
@@ -123,7 +123,7 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
 
         /// <summary>
         /// The time up to which all writes can be restored from the backups and the archived log, as far as this node knows. Null if it
-        /// does not know yet, or runs an earlier release.
+        /// does not know yet.
         /// </summary>
         public DateTime? RestorableUntil { get; init; }
 

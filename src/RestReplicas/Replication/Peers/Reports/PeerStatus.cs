@@ -20,7 +20,7 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     public IReadOnlyList<VoterStatus>? Voters { get; init; }
 
     /// <summary>
-    /// The nodes to which a leader would give a vote without an operator, if they came with a new disk; null for an earlier release.
+    /// The nodes to which a leader would give a vote without an operator, if they came with a new disk.
     /// </summary>
     public IReadOnlyList<string>? AutomaticVoters { get; init; }
 
@@ -79,7 +79,7 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     /// <param name="Counts">Whether its copy counts towards a majority.</param>
     public sealed record FollowerStatus(string Name, string? Disk, string? PublicUrl, long Match, double? LastAnswerMs, bool Counts)
     {
-        /// <summary>The URL that the follower has reported; null if it has not, or if the leader has an earlier release.</summary>
+        /// <summary>The URL that the follower has reported; null if it has not.</summary>
         public string? PeerUrl { get; init; }
     }
 }
