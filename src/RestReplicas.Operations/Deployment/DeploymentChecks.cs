@@ -48,7 +48,8 @@ internal static partial class DeploymentChecks
             if (running < previous)
             {
                 throw new UserErrorException(
-                    $"{name} runs release {reply.Difference.ReplacedVersion}, and this program works only beside {ProductVersion.Previous}. "
+                    $"{name} runs release {reply.Difference.ReplacedVersion}, "
+                    + $"and this program works only beside {ProductVersion.Previous}. "
                     + $"Nothing was changed. Upgrade to {ProductVersion.Previous} first, and finish that upgrade. {StopAll}");
             }
 

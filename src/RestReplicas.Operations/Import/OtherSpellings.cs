@@ -1,3 +1,4 @@
+using System.Buffers;
 using RestReplicas.Client;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;
@@ -12,6 +13,8 @@ namespace RestReplicas.Operations.Import;
 internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, InputIds inputIds, CancellationToken stop)
 {
     private const int CheckedTogether = 1000;
+
+    private static readonly SearchValues<char> ExtendedCharacters = SearchValues.Create("@:|+='");
 
     private readonly NoteCounter _changed = new();
     private readonly NoteCounter _doubles = new();
@@ -45,7 +48,7 @@ internal sealed class OtherSpellings(ReplicaStore store, InputOptions options, I
         return batch.ConvertAll(document => found.Contains(document) ? Resolve(document) : document);
     }
 
-    private static bool IsExtended(string id) => id.AsSpan().ContainsAny("@:|+='");
+    private static bool IsExtended(string id) => id.AsSpan().ContainsAny(ExtendedCharacters);
 
     private async Task<HashSet<Outgoing>> FindUnderOtherId(IEnumerable<Outgoing> batch)
     {

@@ -12,7 +12,8 @@ internal sealed partial class HaproxyProcess : Balancer
     /// <param name="names">Knows the nodes' names, and is asked again and again, as Docker's is; null: names of /etc/hosts, or addresses.</param>
     /// <param name="others">More variables of its file, such as those of other clusters. Null unsets a variable.</param>
     public static async Task<HaproxyProcess> Start(
-        TestCluster cluster, string configuration = "haproxy/haproxy.cfg", NameServer? names = null, IReadOnlyDictionary<string, string?>? others = null)
+        TestCluster cluster, string configuration = "haproxy/haproxy.cfg", NameServer? names = null,
+        IReadOnlyDictionary<string, string?>? others = null)
     {
         var proxy = new HaproxyProcess();
         await File.WriteAllTextAsync(proxy._resolvers, names is null ? "" : $"resolvers test\n    nameserver test {names.Address}\n    hold valid 2s\n");

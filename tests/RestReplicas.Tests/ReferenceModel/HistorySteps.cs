@@ -30,7 +30,7 @@ internal sealed class HistorySteps(World world, Reading reading, ChangeFeedSteps
 
         var sort = Model.IdsOf(collection) > WorldNodes.MaxScan || step.Sort.Length == 0 ? "-.id" : step.Sort; // the past has no indexes
         Assert.Equal(
-            world.Matching(collection, filter, before).Order(world.OrderOf(sort)).Select(item => $"{item.Id} {Say(item.Stored)}"),
+            world.Matching(collection, filter, before).Order(World.OrderOf(sort)).Select(item => $"{item.Id} {Say(item.Stored)}"),
             (await world.Nodes.Items($"/v1/{collection}?limit=30&sort={sort}&{filter}".TrimEnd('&'), moment)).Select(item => $"{item.GetProperty("id")} {Say(item)}"));
         await reading.Do(step.Question, moment);
         foreach (var at in StepGenerator.Documents.Where(at => at.Collection == collection))

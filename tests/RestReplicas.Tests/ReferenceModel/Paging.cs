@@ -98,7 +98,7 @@ internal sealed class Paging(World world, Reading reading)
             Assert.Equal(stored.Document.Only(step.Fields).Text, item.GetProperty("document").GetRawText());
             world.Nodes.AssertTime(version, item.GetProperty("updatedAt").GetString());
             world.Nodes.AssertTime(stored.Expiry, item.TryGetProperty("expiresAt", out var expires) ? expires.GetString() : null);
-            Assert.True(walk.Seen is [] || world.OrderOf(step.Sort).Compare(walk.Seen[^1], (id, stored)) < 0, $"{id} comes after {walk.Seen.LastOrDefault()}");
+            Assert.True(walk.Seen is [] || World.OrderOf(step.Sort).Compare(walk.Seen[^1], (id, stored)) < 0, $"{id} comes after {walk.Seen.LastOrDefault()}");
             walk.Seen.Add((id, stored));
         }
 

@@ -13,7 +13,7 @@ internal sealed class UpdateSteps(World world)
 
     public async Task Do(FirstMatchStep step)
     {
-        var first = world.Matching(step.Collection, JsonQuery.Where + step.Where).Order(world.OrderOf(step.Sort)).FirstOrDefault();
+        var first = world.Matching(step.Collection, JsonQuery.Where + step.Where).Order(World.OrderOf(step.Sort)).FirstOrDefault();
         var answer = await Send(step, ("where", step.Where), ("sort", step.Sort.Length == 0 ? null : Dice.Quote(step.Sort)));
         if (answer.Field("type") == "needs-index")
         {

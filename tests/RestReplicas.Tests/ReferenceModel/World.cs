@@ -76,7 +76,7 @@ internal sealed class World : IAsyncDisposable
             filter == Invalid ? !Model.Fits(collection, document) : Holds(document.Text, filter);
     }
 
-    public Comparer<(string Id, Stored Stored)> OrderOf(string sort)
+    public static Comparer<(string Id, Stored Stored)> OrderOf(string sort)
     {
         var order = NaiveOrder.Of(sort);
         return Comparer<(string Id, Stored Stored)>.Create((a, b) => order.Compare(SampleOf(a), SampleOf(b)));
@@ -84,7 +84,7 @@ internal sealed class World : IAsyncDisposable
         static SampleDocument SampleOf((string Id, Stored Stored) item) => SampleDocument.Parse(item.Id, item.Stored.Document.Text);
     }
 
-    private bool Holds(string json, string filter)
+    private static bool Holds(string json, string filter)
     {
         var document = SampleDocument.Parse("", json);
         if (JsonQuery.IsIn(filter))

@@ -1,7 +1,7 @@
 // What the client says about late repetitions and converted validators.
 import { refused, same } from '../support/checks.mjs';
 import { json } from '../support/responses.mjs';
-import { inTurn, stubbed } from '../support/stubs.mjs';
+import { stubbed } from '../support/stubs.mjs';
 import { test } from '../support/test.mjs';
 
 test('A late repetition of modify succeeds, and only reading its value fails', async () => {

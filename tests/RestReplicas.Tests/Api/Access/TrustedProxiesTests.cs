@@ -52,7 +52,9 @@ public sealed class TrustedProxiesTests : FolderTest
     public async Task Host_and_origin_checks_use_X_Forwarded_Host_from_a_trusted_proxy()
     {
         await using var node = await WebNode.StartAlone(Folder, ("Access:Proxies:0", "127.0.0.1"), ("Access:Hosts:0", "db.example"));
-        (string, string) inner = ("Host", "restreplicas.internal"), asked = ("X-Forwarded-Host", "db.example"), page = ("Origin", "https://db.example");
+        var inner = ("Host", "restreplicas.internal");
+        var asked = ("X-Forwarded-Host", "db.example");
+        var page = ("Origin", "https://db.example");
 
         (await node.Get("/v1/books", inner)).IsProblem(403, "foreign-host");
         (await node.Get("/v1/books", inner, asked)).Is(200);
