@@ -294,7 +294,7 @@ export interface Undo extends NamedRequest {
 export interface RestoreResult extends NamedRequest {
   restored: number;
   /** The number of documents that were left as they are, although they may differ from their earlier content. */
-  skipped?: number;
+  skipped: number;
   /** The first 100 skipped documents; a preview lists all. Missing if there are none. */
   skippedDocuments?: SkippedDocument[];
   /** True if the time lies between two restore points, so that documents that existed only there may be missing. */
@@ -576,9 +576,8 @@ export interface ReplicaCollection<T> {
   ): ReplicaSubscription;
   /**
    * Creates an index, which speeds up filters on its paths and a sort by them. For a unique one, it waits until the stored documents are checked.
-   * @returns hint names a likely mistake, such as the path 'room,from'. The type includes void for programs that use the call as a Promise<void>.
    */
-  putIndex(name: string, definition: string | readonly string[] | IndexDefinition, options?: ChangeOptions): Promise<void & { hint?: string }>;
+  putIndex(name: string, definition: string | readonly string[] | IndexDefinition, options?: ChangeOptions): Promise<{ hint?: string }>;
   getIndexes(options?: Omit<ReadOptions, '.at'>): Promise<Index[]>;
   /** Deletes an index. Returns whether there was one. */
   deleteIndex(name: string, options?: ChangeOptions): Promise<boolean>;
@@ -639,11 +638,6 @@ export interface TypedBatch {
   execute(options: ChangeOptions & { undoable: true }): Promise<{ position: string } & Undo>;
   /** Sends the batch. Returns its position, which is the version of every document that it stored. */
   execute(options?: ChangeOptions): Promise<string>;
-}
-
-// Every result has skipped. It is optional in RestoreResult only because programs build that type in their tests.
-interface RestoreCounts extends RestoreResult {
-  skipped: number;
 }
 
 interface Expiry {
@@ -734,7 +728,7 @@ export interface ReplicaQuery<T> {
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(at: string | Date | NamedRequest, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
   /** Restores the documents that matched at a time, as ReplicaCollection.restore does. */
-  restore(at: string | Date | NamedRequest, options?: RestoreOptions & { preview?: false }): Promise<RestoreCounts>;
+  restore(at: string | Date | NamedRequest, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
 }
 
 export interface ListShape<T, F> {
@@ -956,7 +950,7 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Restores documents that existed at a time and were deleted since; with until, it also undoes changes. */
   restore(
     at: string | Date | NamedRequest, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
-  ): Promise<RestoreCounts>;
+  ): Promise<RestoreResult>;
   /** Creates an index. For a unique index, the call waits until the stored documents are checked. */
   putIndex(
     name: string, definition: IndexPath<T> | readonly IndexPath<T>[] | IndexOf<T>, options?: ChangeOptions

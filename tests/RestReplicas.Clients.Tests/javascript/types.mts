@@ -69,12 +69,11 @@ export async function theUndoOfThePageCompiles() {
   }
 }
 
-export async function earlierTypesStillFit(noted: NotedChange) {
+export async function plainTypesFit(noted: NotedChange) {
   const feed: AsyncGenerator<Change<Booking>, void> = bookings.changes();
-  const indexing: Promise<void> = bookings.putIndex('room', 'room');
   const page: Page<Booking> = await bookings.page({}, { count: true });
   const hint: string | undefined = (await bookings.putIndex('room', 'room')).hint;
-  return [noted, feed, indexing, page, hint];
+  return [noted, feed, page, hint];
 }
 
 interface DatedBooking extends Booking { from: Date; guests: { name: string }[] }
@@ -118,4 +117,4 @@ export function fakeBatch(real: ReplicaBatch): Pick<ReplicaStore, 'batch'> {
   return { batch: () => fake };
 }
 
-export const fakeRestoreResult: RestoreResult = { restored: 1 };
+export const fakeRestoreResult: RestoreResult = { restored: 1, skipped: 0 };
