@@ -26,6 +26,8 @@ public sealed class StoredFolderTests : ClusterFolderTest
         });
 
         await Run("cluster renew");
+        Directory.CreateDirectory(PathOf("n1/data"));
+        await File.WriteAllTextAsync(PathOf("n1/data/start-empty"), "", Cancelled); // the node of an old folder expects backups
         Serve("n1");
 
         Assert.Equal("n1", (string?)(await WaitUntilWell())["leader"]);
