@@ -19,7 +19,7 @@ public sealed record Document<T>(string Id, T Value, string Version)
 
     /// <summary>
     /// The author of this version: the name of the API key, then a slash and the actor, as in <c>shop/ann</c>. Null if the write had
-    /// neither, or the cluster is below level 5. Set for documents that were read, not for those that a write returns.
+    /// neither. Set for documents that were read, not for those that a write returns.
     /// </summary>
     public string? UpdatedBy { get; init; }
 

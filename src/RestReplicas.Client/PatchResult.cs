@@ -8,7 +8,7 @@ namespace RestReplicas.Client;
 public sealed record PatchResult(long Patched, long Unfit)
 {
     /// <summary>
-    /// The name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null if nothing was changed, or below cluster level 8.
+    /// The name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null if nothing was changed.
     /// </summary>
     public string? Request { get; init; }
 

@@ -35,7 +35,7 @@ public sealed partial class ReplicaBatch
     }
 
     /// <summary>
-    /// After <see cref="ExecuteAsync"/>, the name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null below cluster level 8.
+    /// After <see cref="ExecuteAsync"/>, the name for <see cref="ReplicaCollection{T}.UndoAsync"/>.
     /// </summary>
     public string? Request { get; private set; }
 

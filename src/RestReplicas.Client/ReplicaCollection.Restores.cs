@@ -10,7 +10,7 @@ public sealed partial class ReplicaCollection<T>
 {
     /// <summary>
     /// Undoes one bulk change, batch or restore in this collection. Documents that were written or deleted since stay as they are, and so
-    /// do documents that the request created. Needs cluster level 8.
+    /// do documents that the request created.
     /// </summary>
     /// <param name="request">The request's name, such as <see cref="PatchResult.Request"/>.</param>
     /// <param name="query">Filters that select documents by their content before the request. By default all.</param>
@@ -70,7 +70,7 @@ public sealed partial class ReplicaCollection<T>
         ListSkipped(PreviewRequest(query, Period(time, until)), cancellationToken);
 
     private static QueryParameter?[] Named(string request) => string.IsNullOrEmpty(request)
-        ? throw new ArgumentException("The request has no name: it has changed nothing, or the cluster is below level 8.", nameof(request))
+        ? throw new ArgumentException("The request has no name, because it has changed nothing.", nameof(request))
         : [QueryParameter.Of(".request", request)];
 
     private static QueryParameter?[] Period(DateTimeOffset time, DateTimeOffset? until) =>

@@ -55,7 +55,7 @@ export interface FeedOptions {
 
 /** The options of every call that writes. */
 export interface ChangeOptions extends CallOptions {
-  /** The user for whom the program writes. From level 5 on, the actor is stored in updatedBy, after the key's name and a slash. */
+  /** The user for whom the program writes. The actor is stored in updatedBy, after the key's name and a slash. */
   actor?: string;
   /** With the same key, the same call is applied only once within 24 hours, even after a restart of this program. */
   idempotencyKey?: string;
@@ -238,7 +238,7 @@ export interface Document<T> {
   /** Set by versions(): when this version was replaced or deleted; null for the current one. */
   until?: string | null;
   expiresAt?: string;
-  /** The author of this version, from level 5 on: the key's name, then a slash and the actor. */
+  /** The author of this version: the key's name, then a slash and the actor. */
   updatedBy?: string;
   /** Set by versions(): who deleted this version. */
   deletedBy?: string;

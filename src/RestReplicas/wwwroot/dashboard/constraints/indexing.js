@@ -46,7 +46,7 @@ export async function readIndexes({ collection, signal }) {
 export async function createIndex(page, definition) {
   const name = freeName(definition, await readIndexes(page));
   const { paths, ...rule } = definition;
-  const body = JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : definition); // level 4 has no paths
+  const body = JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : definition);
   await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
   return { name };
 }

@@ -53,7 +53,7 @@ export class Timeline {
     try {
       await this.#readMore(reader, [], version);
     } catch (error) {
-      const isTemporary = asRefusal(error).status >= 429; // clusters below level 4 have no history
+      const isTemporary = asRefusal(error).status >= 429;
       this.#shownFor = isTemporary ? null : version;
     }
   }
