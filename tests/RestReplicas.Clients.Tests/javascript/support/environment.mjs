@@ -5,9 +5,6 @@ const variables = globalThis.process?.env ?? Object(globalThis).environment;
 
 const PACKAGE = new URL('../../../../src/RestReplicas.JavaScript/', import.meta.url);
 
-// The client needs this global, which Node.js 18 lacks.
-globalThis.crypto ??= Object(await import('node:crypto')).webcrypto;
-
 /**
  * @param {string} module a file of the client's package, or a URL
  * @returns {Promise<typeof import('restreplicas')>}

@@ -43,7 +43,7 @@ async function withinLimit(body) {
   }
 }
 
-/** A failed test may leave a lease that is renewed for ever, and Node.js 18 has no --test-force-exit. */
+/** A failed test may leave a lease that is renewed for ever. */
 function scheduleExit() {
   if (!globalThis.process) {
     return;
