@@ -153,6 +153,8 @@ export interface SubscriptionOptions extends Pick<LeaseOptions, 'ttl' | 'holder'
   stopTimeout?: number;
   /** After how many milliseconds a running handler is reported as an error. The handler is not aborted. Default 60,000. */
   slowHandlerTime?: number;
+  /** Whether the handler gets all documents again if the log has lost the position. By default, the subscription stops with an error. */
+  allowReplay?: boolean;
   /** Gets each failure, and is awaited for up to 30 s. The subscription then tries again, unless error.skip() was called. Default console.error. */
   onError?: (error: SubscriptionFailure) => void;
 }

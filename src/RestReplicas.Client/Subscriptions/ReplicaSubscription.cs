@@ -144,16 +144,12 @@ public sealed class ReplicaSubscription : IAsyncDisposable
             try
             {
                 var stored = await writer.Load().ConfigureAwait(false);
-                var start = loss.IsConfirmedFor(writer.Version) ? Progress.Replay : stored;
+                var start = loss.IsConfirmedFor(writer.Version) ? ProgressAfterLoss(stored) : stored;
                 await new SubscriptionReader(source, writer, start, leading).Run().ConfigureAwait(false);
             }
-            catch (PositionLostException lost)
+            catch (PositionLostException)
             {
                 loss.Record(writer.Version);
-                if (loss.IsConfirmedFor(writer.Version))
-                {
-                    _store.Logger.SubscriptionReplays(_settings.Name, _settings.Source, lost.InnerException);
-                }
             }
             catch (Exception error) when (!leading.IsCancellationRequested && !lease.MayBeOver)
             {
@@ -167,5 +163,17 @@ public sealed class ReplicaSubscription : IAsyncDisposable
 
         await interrupted.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // for work that a handler left running
         _failures.Recover();
+    }
+
+    /// <exception cref="ReplicaStoreException">No replay is allowed, and none has begun.</exception>
+    private Progress ProgressAfterLoss(Progress lost)
+    {
+        if (!_settings.Options.AllowReplay && lost.Listing is not { Replay: true })
+        {
+            throw _settings.LostPosition(lost);
+        }
+
+        _store.Logger.SubscriptionReplays(_settings.Name, _settings.Source);
+        return Progress.Replay;
     }
 }

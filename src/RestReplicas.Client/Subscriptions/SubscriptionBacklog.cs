@@ -21,7 +21,8 @@ internal sealed class SubscriptionBacklog(ReplicaStore store, SubscriptionSettin
     {
         var stored = await _document.Read(cancelled).ConfigureAwait(false);
         var newest = await _source.ReadPosition().ConfigureAwait(false);
-        return await Measure(stored?.Value, Progress.IndexOf(newest), MaxChanges).ConfigureAwait(false);
+        var lag = await Measure(stored?.Value, Progress.IndexOf(newest), MaxChanges).ConfigureAwait(false);
+        return lag ?? (settings.Options.AllowReplay ? Listing : throw settings.LostPosition(stored!.Value));
     }
 
     /// <param name="end">An index in the log.</param>
@@ -32,7 +33,7 @@ internal sealed class SubscriptionBacklog(ReplicaStore store, SubscriptionSettin
         {
             var stored = await _document.Read(cancelled).ConfigureAwait(false);
             var lag = await Measure(stored?.Value, end, limit: 1).ConfigureAwait(false);
-            if (lag.IsCaughtUp)
+            if (lag is { IsCaughtUp: true })
             {
                 return lag;
             }
@@ -42,7 +43,8 @@ internal sealed class SubscriptionBacklog(ReplicaStore store, SubscriptionSettin
         }
     }
 
-    private async Task<SubscriptionLag> Measure(Progress? progress, long end, int limit)
+    /// <summary>Returns null if the position is lost.</summary>
+    private async Task<SubscriptionLag?> Measure(Progress? progress, long end, int limit)
     {
         if (progress is not { Listing: null })
         {
@@ -57,7 +59,7 @@ internal sealed class SubscriptionBacklog(ReplicaStore store, SubscriptionSettin
         }
         catch (PositionLostException)
         {
-            return Listing; // a replay is due
+            return null;
         }
     }
 

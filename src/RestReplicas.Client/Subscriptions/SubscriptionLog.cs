@@ -10,7 +10,7 @@ internal static partial class SubscriptionLog
 
     [LoggerMessage(
         61, LogLevel.Warning, "The log has lost the position of the subscription '{Subscription}', which replays all of '{Collection}'.")]
-    public static partial void SubscriptionReplays(this ILogger log, string subscription, string collection, Exception? error);
+    public static partial void SubscriptionReplays(this ILogger log, string subscription, string collection);
 
     [LoggerMessage(62, LogLevel.Warning, "The subscription '{Subscription}' to '{Collection}' skips version {Version} of '{Id}'.")]
     public static partial void SubscriptionSkips(

@@ -21,6 +21,11 @@ public sealed class SubscriptionOptions
     /// </summary>
     public Func<SubscriptionException, Task>? OnError { get; init; }
 
+    /// <summary>
+    /// Whether the handler gets all documents again if the log has lost the position. By default, the subscription stops with an error.
+    /// </summary>
+    public bool AllowReplay { get; init; }
+
     /// <summary>How long a stop lets a running handler finish, before it cancels the handler's token: up to a day. Default 5 s.</summary>
     public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -15,6 +15,17 @@ internal sealed record SubscriptionSettings(string Source, string Name, Subscrip
 
     public string ProgressId => $"{LeaseName}.position";
 
+    /// <summary>Returns the error for a lost position, if no replay is allowed.</summary>
+    public ReplicaStoreException LostPosition(Progress lost) => new(
+        $"The log no longer has the changes after {lost.Position}, so nothing more is handled. To get all documents again, make the "
+        + "handler safe for that, and set SubscriptionOptions.AllowReplay. "
+        + $"To skip the changes, store a current position in '{ProgressId}' of '{Options.Collection}'.",
+        WriteOutcome.NotApplied)
+    {
+        StatusCode = HttpStatusCode.Gone,
+        Problem = "history-gone",
+    };
+
     /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
     public static SubscriptionSettings Of(string source, string name, SubscriptionOptions options)
     {

@@ -14,6 +14,7 @@ export type Parameter = [name: string, value: string];
 export interface Options {
   stopTimeout?: number;
   slowHandlerTime?: number;
+  allowReplay?: boolean;
   onStatus?: (status: import('../restreplicas.js').WatchStatus) => void;
   /** Tells a watch whether its call reaches a node that is up to date. Programs cannot pass it. */
   onContact?: (hasContact: boolean) => void;

@@ -70,6 +70,7 @@ const OPTION_CHECKS = {
   onError: checkFunction,
   stopTimeout: milliseconds(0),
   slowHandlerTime: milliseconds(1),
+  allowReplay: among(true, false),
   onStatus: checkFunction,
   onContact: checkFunction,
   apiKey: checkApiKey,

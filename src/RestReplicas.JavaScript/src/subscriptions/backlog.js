@@ -1,4 +1,5 @@
 import { pause } from '../shared/waiting.js';
+import { lostPosition } from './loss.js';
 import { readProgress } from './progress-document.js';
 import { logIndexOf } from './progress.js';
 import { PositionLostError, SubscriptionSource } from './source.js';
@@ -18,6 +19,7 @@ const LONGEST_BACKLOG_PAUSE = 250;
  * position alone stays behind the writes to other collections.
  */
 export class SubscriptionBacklog {
+  #settings;
   #readProgress;
   #source;
   #signal;
@@ -28,6 +30,7 @@ export class SubscriptionBacklog {
    * @param {AbortSignal} signal
    */
   constructor(connection, settings, signal) {
+    this.#settings = settings;
     this.#readProgress = () => readProgress(connection, settings, signal);
     this.#source = new SubscriptionSource(connection, settings.source, signal);
     this.#signal = signal;
@@ -36,15 +39,20 @@ export class SubscriptionBacklog {
   async readLag() {
     const stored = await this.#readProgress();
     const newest = await this.#source.readPosition();
-    return this.#measure(stored?.value, logIndexOf(newest), MAX_BACKLOG_CHANGES);
+    const lag = await this.#measure(stored?.value, logIndexOf(newest), MAX_BACKLOG_CHANGES);
+    if (stored && !lag && !this.#settings.allowReplay) {
+      throw lostPosition(stored.value, this.#settings);
+    }
+
+    return lag ?? listingLag();
   }
 
   /** @param {string} position */
   async waitFor(position) {
     for (let time = FIRST_BACKLOG_PAUSE; ; time = Math.min(2 * time, LONGEST_BACKLOG_PAUSE)) {
       const stored = await this.#readProgress();
-      const { isCaughtUp } = await this.#measure(stored?.value, logIndexOf(position), 1);
-      if (isCaughtUp) {
+      const lag = await this.#measure(stored?.value, logIndexOf(position), 1);
+      if (lag?.isCaughtUp) {
         return;
       }
 
@@ -53,14 +61,14 @@ export class SubscriptionBacklog {
   }
 
   /**
+   * Returns undefined if the position is lost.
    * @param {Progress | undefined} progress
    * @param {number} end an index in the log
    * @param {number} limit
    */
   async #measure(progress, end, limit) {
-    const listing = { changes: 0, age: 0, isListing: true, isCaughtUp: false };
     if (!progress || progress.listing) {
-      return listing;
+      return listingLag();
     }
 
     try {
@@ -70,7 +78,7 @@ export class SubscriptionBacklog {
       return { changes: Math.min(waiting.length, limit), age, isListing: false, isCaughtUp };
     } catch (error) {
       if (error instanceof PositionLostError) {
-        return listing; // a replay is due
+        return undefined;
       }
 
       throw error;
@@ -103,4 +111,8 @@ export class SubscriptionBacklog {
       since = next;
     }
   }
+}
+
+function listingLag() {
+  return { changes: 0, age: 0, isListing: true, isCaughtUp: false };
 }

@@ -20,7 +20,8 @@ const SUBSCRIPTION_TIMES = { stopTimeout: 5_000, slowHandlerTime: 60_000 };
 export function subscriptionSettings(source, givenName, handler, givenOptions) {
   const name = nameText(givenName, "The subscription's name");
   checkFunction(handler, 'The handler');
-  const options = checkLeaseOptions(givenOptions, ['signal', 'onError', 'stopTimeout', 'slowHandlerTime']);
+  const options = checkLeaseOptions(
+    givenOptions, ['signal', 'onError', 'stopTimeout', 'slowHandlerTime', 'allowReplay']);
   const { collection = 'subscription-state', onError = console.error } = options;
   if (collection === source) {
     throw new TypeError(`A subscription to '${source}' would get its own writes. Pass another 'collection'.`);

@@ -6,9 +6,8 @@ import { ReplicaStoreError } from '../shared/errors.js';
 import { pause, startTimer } from '../shared/waiting.js';
 import { SubscriptionBacklog } from './backlog.js';
 import { SubscriptionFailures } from './failures.js';
-import { PositionLoss } from './loss.js';
+import { PositionLoss, progressAfterLoss } from './loss.js';
 import { isLogPosition } from './progress-document.js';
-import { progressBeforeListing } from './progress.js';
 import { SubscriptionReader } from './reader.js';
 import { subscriptionSettings } from './settings.js';
 import { PositionLostError, SubscriptionSource } from './source.js';
@@ -144,7 +143,7 @@ export class Subscription {
     while (!signal.aborted) {
       try {
         const stored = await writer.load();
-        const start = loss.isConfirmedFor(writer.version) ? progressBeforeListing({ replay: true }) : stored;
+        const start = loss.isConfirmedFor(writer.version) ? progressAfterLoss(stored, this.#settings) : stored;
         await new SubscriptionReader(source, writer, start).run();
       } catch (error) {
         if (error instanceof PositionLostError) {

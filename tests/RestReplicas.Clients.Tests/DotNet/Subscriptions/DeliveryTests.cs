@@ -187,11 +187,30 @@ public sealed class DeliveryTests(KeyedNode node) : SubscriptionTest(node.Create
     }
 
     [Fact, Tier(Tier.Full)]
-    public async Task A_position_from_another_log_starts_a_marked_replay_that_the_next_instance_completes()
+    public async Task A_subscription_that_has_lost_its_position_handles_nothing_and_keeps_the_position()
+    {
+        await Put(1, "a");
+        var lost = await State.PutAsync(ProgressId, JsonElement.Parse("""{"position":"999.1"}"""), cancellationToken: Cancelled);
+        var subscription = Subscribe();
+        await Eventually.Holds(() => subscription.Error is not null);
+
+        Assert.Contains("AllowReplay", subscription.Error!.Message);
+        Assert.Equal("history-gone", (await Assert.ThrowsAsync<ReplicaStoreException>(() => subscription.GetLagAsync(Cancelled))).Problem);
+        Assert.Empty(await ReadJournal());
+        Assert.Equal(lost.Version, (await ReadProgress()).Version);
+
+        var current = JsonElement.Parse($$"""{"position":"{{await Store.GetPositionAsync(Cancelled)}}"}""");
+        await State.PutAsync(ProgressId, current, cancellationToken: Cancelled);
+        await Put(1, "b");
+        await AssertJournal("Created b 1");
+    }
+
+    [Fact, Tier(Tier.Full)]
+    public async Task With_AllowReplay_a_lost_position_starts_a_marked_replay_that_an_instance_without_the_option_completes()
     {
         await Put(1, "a", "b");
         await State.PutAsync(ProgressId, JsonElement.Parse("""{"position":"999.1"}"""), cancellationToken: Cancelled);
-        var first = Subscribe((change, _) => change.Id == "b" ? throw new FormatException() : Task.CompletedTask);
+        var first = Subscribe((change, _) => change.Id == "b" ? throw new FormatException() : Task.CompletedTask, options: Replaying);
         await Eventually.Holds(() => first.Error is not null);
         await first.DisposeAsync();
         Assert.Equal("""{"lastId":"a","replay":true}""", $"{(await ReadProgress()).Value.GetProperty("listing")}");

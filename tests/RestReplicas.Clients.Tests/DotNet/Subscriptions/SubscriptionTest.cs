@@ -11,6 +11,8 @@ public abstract class SubscriptionTest(ReplicaStore store) : IAsyncDisposable
     /// <summary>The lease is long, so that none is lost because the machine is slow.</summary>
     protected static readonly SubscriptionOptions Options = new() { LeaseLifetime = TimeSpan.FromHours(1) };
 
+    protected static readonly SubscriptionOptions Replaying = new() { LeaseLifetime = Options.LeaseLifetime, AllowReplay = true };
+
     private readonly string _name = $"c{Guid.NewGuid():N}";
     private readonly List<ReplicaSubscription> _subscriptions = [];
 

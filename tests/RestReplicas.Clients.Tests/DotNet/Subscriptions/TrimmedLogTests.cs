@@ -25,7 +25,7 @@ public sealed class TrimmedLogTests(TrimmedLogTests.Node node)
         await Put(2, "a");
         await FillLogUntilGone(await StoredPosition());
 
-        Subscribe();
+        Subscribe(options: Replaying);
         await AssertJournal("Created a 1", "Created b 1", "Replayed a 2", "Replayed b 1");
     }
 

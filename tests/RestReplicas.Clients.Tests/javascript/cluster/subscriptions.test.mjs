@@ -122,13 +122,29 @@ test('A position that one node refuses once is not lost', withJournal(async jour
   await journal.has('created a 1', 'created b 1');
 }));
 
-test('A position that has left the log starts a marked replay, which the next instance completes',
+test('A subscription that has lost its position handles nothing, and keeps the position', withJournal(async journal => {
+  await journal.put(1, 'a');
+  const lost = await journal.state.put(`${journal.leaseName}.position`, { position: '999.1' });
+  const subscription = journal.subscribe();
+  await until(() => subscription.error);
+
+  const { message, cause } = Object(subscription.error);
+  same([message.includes('allowReplay'), cause.problem], [true, 'history-gone'], message);
+  same((await refused(subscription.getLag())).problem, 'history-gone');
+  same([await journal.read(), (await journal.progress()).version], [[], lost.version]);
+
+  await journal.state.put(lost.id, { position: await journal.store.getPosition() });
+  await journal.put(1, 'b');
+  await journal.has('created b 1');
+}));
+
+test('With allowReplay, a lost position starts a marked replay, which an instance without the option completes',
   withJournal(async journal => {
     await journal.put(1, 'a', 'b');
     await journal.state.put(`${journal.leaseName}.position`, { position: '0.1' });
     const store = intercepted((request, send) => (
       request.includes('since=0.1&') ? json(410, { type: 'history-gone' }) : send()));
-    const first = journal.subscribe(failAt('b'), { store });
+    const first = journal.subscribe(failAt('b'), { store, allowReplay: true });
     await until(() => first.error);
     await first.stop();
     const { lastId, replay } = (await journal.progress()).value.listing;
