@@ -25,7 +25,8 @@ public readonly struct ReadConsistency : IEquatable<ReadConsistency>
 
     internal bool IsUnset => _parameter is null;
 
-    internal bool IsSession => this == Session;
+    /// <summary>True also if no consistency is chosen, because a store with another default chooses one.</summary>
+    internal bool IsSession => IsUnset || this == Session;
 
     internal bool IsLinearizable => this == Linearizable;
 
@@ -54,14 +55,14 @@ public readonly struct ReadConsistency : IEquatable<ReadConsistency>
     /// <summary>Whether the two ask for different data.</summary>
     public static bool operator !=(ReadConsistency left, ReadConsistency right) => !left.Equals(right);
 
-    /// <summary>Whether both ask for the same data. <c>default</c> equals <see cref="Session"/>, which is a store's default.</summary>
-    public bool Equals(ReadConsistency other) => Or(Session)._parameter!.Text == other.Or(Session)._parameter!.Text;
+    /// <summary>Whether both ask for the same data.</summary>
+    public bool Equals(ReadConsistency other) => _parameter?.Text == other._parameter?.Text;
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is ReadConsistency other && Equals(other);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Or(Session)._parameter!.Text);
+    public override int GetHashCode() => HashCode.Combine(_parameter?.Text);
 
     /// <param name="at">A time or a position, in the format of the nodes.</param>
     internal static ReadConsistency AsOf(string at) => new(QueryParameter.Of(".at", at));

@@ -42,11 +42,11 @@ public sealed class ReplicaStoreOptions
     /// </summary>
     public TimeSpan NodeTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How fresh the data of a read must be, unless its call names a consistency. By default, session consistency.</summary>
+    /// <summary>How fresh the data of a read must be, unless its call names a consistency. By default, linearizable.</summary>
     /// <exception cref="ArgumentException">The consistency reads the history.</exception>
     public ReadConsistency Consistency
     {
-        get => field.Or(ReadConsistency.Session);
+        get => field.Or(ReadConsistency.Linearizable);
         set => field = value.IsHistorical
             ? throw new ArgumentException("A store cannot read the history by default. Pass AsOf to each read.", nameof(value))
             : value;

@@ -12,7 +12,7 @@ export interface ReplicaStoreOptions {
   fetch?: typeof globalThis.fetch;
   /** The user for whom this store writes, unless a call names another one. */
   actor?: string;
-  /** How fresh reads are, unless a call names its own freshness. Default 'session'. watch, fetch and read do not use it. */
+  /** How fresh reads are, unless a call names its own freshness. Default 'linearizable'. Feeds and watch do not use it. */
   consistency?: ReadOptions['consistency'];
   /**
    * Gets the hints of nodes, such as "no document has a field 'auther'". Hints are for people, and may change. The callback's errors are

@@ -6,6 +6,7 @@ import { readQuery, withParameters, withQuery } from './arguments/query.js';
 import { invalid, wellFormed } from './arguments/values.js';
 import { ReplicaBatch } from './batch.js';
 import { Connection } from './cluster/connection.js';
+import { lacksFreshness } from './cluster/parameters.js';
 import { ReplicaCollection } from './collection.js';
 import { followChanges, readPosition } from './documents/feed.js';
 import { Updater } from './documents/update.js';
@@ -93,13 +94,26 @@ export class ReplicaStore {
 
   /** @type {api.ReplicaStore['fetch']} */
   async fetch(path, options) {
-    const request = await routeRequest(path, options);
+    const request = await this.#routeRequest(path, options);
     return (await this.#connection.send({ ...request, wantsBytes: true, accepts: () => true })).toResponse();
   }
 
   /** @type {api.ReplicaStore['read']} */
   async read(path, options) {
-    return (await this.#connection.send(await routeRequest(path, options))).json();
+    return (await this.#connection.send(await this.#routeRequest(path, options))).json();
+  }
+
+  /**
+   * @param {unknown} path
+   * @param {unknown} options
+   */
+  async #routeRequest(path, options) {
+    const request = await routeRequest(path, options);
+    if (!lacksFreshness(request)) {
+      return request;
+    }
+
+    return { ...request, options: this.#connection.withConsistency(request.options) };
   }
 }
 

@@ -110,6 +110,7 @@ internal sealed record ClusterCredentials(string? Key, X509Certificate2Collectio
     {
         await Identify(node, ConnectTimeout, stop);
         var options = new ReplicaStoreOptions { Nodes = node.AbsoluteUri.TrimEnd('/'), Timeout = CallTimeout, NodeTimeout = NodeTimeout };
+        options.Consistency = ReadConsistency.Session;
         return new ReplicaStore(options, CreateClient(Timeout.InfiniteTimeSpan));
     }
 

@@ -31,6 +31,7 @@ internal static class NodeContent
         IReadOnlyList<Target> nodes, string collection)
     {
         var options = new ReplicaStoreOptions { Nodes = string.Join(',', nodes.Select(n => n.Http.BaseAddress)), Timeout = CatchUpTimeout };
+        options.Consistency = Client.ReadConsistency.Session;
         using var store = new ReplicaStore(options, nodes[0].Http);
         var written = await store.Collection<byte[]>(collection).PutAsync(Last, Encoding.UTF8.GetBytes(ResponseParser.Document(Last)));
         var position = written.Version;

@@ -38,7 +38,7 @@ const SERVER_ERRORS = /^http_server_request_duration_seconds_count\{(?!.*health)
  * @returns {Store}
  */
 export function ourStore(nodes) {
-  const store = new ReplicaStore(nodes, PATIENT);
+  const store = new ReplicaStore(nodes, { ...PATIENT, consistency: 'session' });
   const orders = store.collection('orders');
 
   /** @type {(node: string, name: string) => Promise<boolean>} */

@@ -24,12 +24,15 @@ import { workerRounds } from './workers.mjs';
 const BATCH_SIZE = 1_000;
 const CALLS_WITH_LINES = ['product', 'sales'];
 
+/** MongoDB's default reads are not linearizable either. */
+const SESSION_READS = /** @type {const} */ ({ consistency: 'session' });
+
 /** @type {Plan} */
 const plan = JSON.parse(process.argv[2]);
 const mongo = await mongoShop(await initiateReplicaSet(plan.mongoHosts));
-const ours = ourShop(new NodeStore(plan.nodes));
-const fetching = ourShop(new FetchingStore(plan.nodes));
-const otherBuilds = plan.otherNodes ? [ourShop(new NodeStore(plan.otherNodes))] : [];
+const ours = ourShop(new NodeStore(plan.nodes, SESSION_READS));
+const fetching = ourShop(new FetchingStore(plan.nodes, SESSION_READS));
+const otherBuilds = plan.otherNodes ? [ourShop(new NodeStore(plan.otherNodes, SESSION_READS))] : [];
 
 /** In the order of MongoSide. */
 const sides = [mongo, ours, fetching, ...otherBuilds];

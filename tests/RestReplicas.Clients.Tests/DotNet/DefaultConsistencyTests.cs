@@ -12,9 +12,9 @@ public sealed class DefaultConsistencyTests
     private readonly Func<RecordedRequest, HttpResponseMessage> _empty = _ => Answer(HttpStatusCode.OK, """{"items":[]}""");
 
     [Fact]
-    public async Task Every_read_has_the_stores_consistency()
+    public async Task Every_read_is_linearizable_by_default()
     {
-        using var nodes = new ScriptedNodes(_empty) { Options = { Consistency = ReadConsistency.Linearizable } };
+        using var nodes = new ScriptedNodes(_empty) { Options = { Consistency = default } };
         var counters = nodes.Store().WithActor("ann").Collection<Counter>("counters");
 
         await counters.GetAsync("a", cancellationToken: Cancelled);
@@ -62,8 +62,8 @@ public sealed class DefaultConsistencyTests
     [InlineData("ConnectionStrings:RestReplicas", "Endpoint=http://n1;Consistency=")]
     public void The_default_is_a_setting(string setting, string prefix)
     {
-        Assert.Equal(ReadConsistency.Linearizable, Read("linearizable").Consistency);
-        Assert.Equal(ReadConsistency.Session, Read("").Consistency);
+        Assert.Equal(ReadConsistency.Session, Read("session").Consistency);
+        Assert.Equal(ReadConsistency.Linearizable, Read("").Consistency);
         Assert.Empty(Read("Local").IgnoredSettings);
         Assert.StartsWith(setting, Assert.Throws<FormatException>(() => Read("strong")).Message, StringComparison.Ordinal);
 

@@ -26,8 +26,9 @@ internal sealed class ScriptedNodes(Func<RecordedRequest, Task<HttpResponseMessa
     /// <summary>The cluster to which a balancer sends requests for that list.</summary>
     public string? Cluster { get; init; }
 
-    /// <summary>Of the next store.</summary>
-    public ReplicaStoreOptions Options { get; } = new() { ApiKey = "rr_key", NodeTimeout = TimeSpan.FromSeconds(10) };
+    /// <summary>Of the next store. With the default consistency, each read would have one more parameter.</summary>
+    public ReplicaStoreOptions Options { get; } =
+        new() { ApiKey = "rr_key", NodeTimeout = TimeSpan.FromSeconds(10), Consistency = ReadConsistency.Session };
 
     /// <summary>In the order in which it came.</summary>
     public IReadOnlyList<RecordedRequest> Received => [.. _got];

@@ -40,7 +40,7 @@ export class Connection {
    */
   withConsistency(options) {
     const own = options.consistency ?? options.maxStaleness ?? options.minPosition ?? options['.at'];
-    return own === undefined ? { ...options, consistency: this.#options.consistency } : options;
+    return own === undefined ? { ...options, consistency: this.#options.consistency ?? 'linearizable' } : options;
   }
 
   /**

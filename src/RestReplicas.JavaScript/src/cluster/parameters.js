@@ -36,6 +36,15 @@ export function isSessionRead(request) {
 }
 
 /**
+ * Whether a request reads documents, and neither its options nor its path name a freshness or a time.
+ * @param {StoreRequest} request
+ */
+export function lacksFreshness(request) {
+  const isNamedInPath = ['consistency', 'maxStaleness', '.at'].some(name => hasParameter(request.path, name));
+  return isSessionRead(request) && !isNamedInPath;
+}
+
+/**
  * Nodes do not know 'session': the client keeps that promise.
  * @param {StoreRequest} request
  */

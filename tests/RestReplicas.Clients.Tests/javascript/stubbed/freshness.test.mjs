@@ -19,14 +19,24 @@ function sell(book) {
   book.stock--;
 }
 
-test("Reads have the store's consistency", async () => {
-  const { books, sent } = stubbed(agree, { consistency: 'linearizable' });
+test('Reads are linearizable by default', async () => {
+  const { store, books, sent } = stubbed(agree, { consistency: undefined });
   const query = books.where({});
   await Promise.all([
     books.get('a'), books.getMany(['a']), books.page(), toArray(books.list()), books.summarize(), books.getSchema(),
     query.page({ offset: 1 }), query.all(), query.first(), query.count(), query.summarize(), toArray(query.list()),
+    store.read('/v1/books'), store.fetch('/v1/books/a'),
   ]);
-  same(consistenciesOf(sent), Array(12).fill('linearizable'));
+  same(consistenciesOf(sent), Array(14).fill('linearizable'));
+});
+
+test('store.read adds no consistency to a path that has its own freshness, or reads no documents', async () => {
+  const { store, sent } = stubbed(agree, { consistency: undefined });
+  for (const path of ['/v1/books?maxStaleness=5', '/v1/books?.at=1.1', '/v1/books/_changes', '/cluster']) {
+    await store.read(path);
+  }
+
+  same(consistenciesOf(sent), [null, null, null, null]);
 });
 
 test("A call's own freshness replaces the store's, and writes do not use it", async () => {

@@ -69,7 +69,8 @@ export function stubbed(respond = agree, { nodes = 'http://n1', servers = [], ..
     return respond(sent[sent.length - 1]);
   };
 
-  const store = new client.ReplicaStore(nodes, { ...PATIENCE, fetch: stub, ...options });
+  // With the default consistency, each read would have one more parameter.
+  const store = new client.ReplicaStore(nodes, { ...PATIENCE, consistency: 'session', fetch: stub, ...options });
   return { store, sent, discoveries, books: store.collection('books') };
 }
 

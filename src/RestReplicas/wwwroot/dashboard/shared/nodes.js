@@ -12,7 +12,7 @@ const RETRY_AFTER = 30_000; // for this long after a failure, a node is asked fo
 /** The base URL of this page: that of a node, or of a proxy in front of the nodes, perhaps with a path. */
 export const here = new URL('.', location).href.slice(0, -1);
 
-const store = new ReplicaStore(here); // the store learns the addresses of the other nodes
+const store = new ReplicaStore(here, { consistency: 'session' }); // it learns the other nodes, and reads without a majority
 const failures = new Map(); // origin → time of its last failure
 let origins = [here]; // in the order in which they are asked for the cluster's status
 let isTunnelled; // whether the nodes' addresses mean other servers on this machine; undefined if unknown
