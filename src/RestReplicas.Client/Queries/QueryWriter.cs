@@ -6,16 +6,21 @@ namespace RestReplicas.Client.Queries;
 /// <summary>Writes the text of an interpolated query.</summary>
 internal sealed class QueryWriter(ValueFormat values)
 {
+    private const string Null = "null";
+
     /// <summary>The parameters so far, of which the last may be incomplete.</summary>
     private readonly List<string> _parameters = [""];
 
     /// <summary>The indexes of the parameters that were given an empty collection.</summary>
     private readonly HashSet<int> _withoutElements = [];
 
+    /// <summary>The places at which a value begins with an interpolated string <c>null</c>: the parameter's index, and an offset.</summary>
+    private readonly List<(int Parameter, int Offset)> _nullStrings = [];
+
     /// <summary>The name of the filter whose value comes next; null within a name, or in a parameter that takes names of members.</summary>
     private string? Filter => _parameters[^1].TrimStart('?').Split('=', 2) is [not ("sort" or "fields") and var name, _] ? name : null;
 
-    /// <summary>Why the cluster may take an interpolated value for another one; null if it cannot.</summary>
+    /// <summary>Why an interpolated value may select more than a change is meant for; null if it cannot.</summary>
     public string? Ambiguity { get; private set; }
 
     public void Append(string? text)
@@ -31,9 +36,9 @@ internal sealed class QueryWriter(ValueFormat values)
         if (values.ElementsOf(value, type, Filter) is not { } elements)
         {
             var text = Formatted(value, format) ?? values.Write(value, type, Filter);
-            if (Filter is { } filter && FindAmbiguity(filter, value, text) is { } reason)
+            if (Filter is { } filter)
             {
-                Ambiguity ??= $"The value of '{filter}' is ambiguous: {reason}.";
+                CheckSingleValue(filter, value, text);
             }
 
             Append(Uri.EscapeDataString(text));
@@ -52,13 +57,17 @@ internal sealed class QueryWriter(ValueFormat values)
 
     public override string ToString()
     {
-        var parameters = _parameters.Select((text, index) => _withoutElements.Contains(index) ? WithoutElements(text) : text);
+        var parameters = _parameters.Select((text, index) =>
+            _withoutElements.Contains(index) ? WithoutElements(text) : QuoteNulls(text, index));
         return string.Join('&', parameters.OfType<string>());
     }
 
     private static FilterOperator? OperatorOf(string filter) => QueryParameter.SplitName(filter).Operator;
 
     private static bool TakesList(string filter) => OperatorOf(filter) is FilterOperator.In or FilterOperator.Nin;
+
+    private static bool TakesLiterals(string filter) =>
+        !filter.StartsWith('.') && OperatorOf(filter) is not (FilterOperator.Prefix or FilterOperator.Like or FilterOperator.Exists);
 
     private static string? Formatted(object? value, string? format) =>
         format is not null && value is IFormattable formattable ? formattable.ToString(format, CultureInfo.InvariantCulture) : null;
@@ -73,38 +82,64 @@ internal sealed class QueryWriter(ValueFormat values)
         _ => parameter,
     };
 
-    /// <summary>A single value is not quoted, because programs join and quote strings themselves. So the cluster parses it.</summary>
-    private string? FindAmbiguity(string filter, object? value, string text)
+    /// <summary>A single value is not quoted, because it may be a part of one, and "10" is meant to match the number.</summary>
+    /// <exception cref="ArgumentException">The cluster would take the text for another value.</exception>
+    private void CheckSingleValue(string filter, object? value, string text)
     {
+        var before = QueryParameter.Parse(_parameters[^1]).Value;
+        var isInQuotes = before.Count(letter => letter == '"') % 2 == 1;
+        var beginsValue = before == "" || (!isInQuotes && TakesList(filter) && before.TrimEnd().EndsWith(','));
+        var misreading = text switch
+        {
+            _ when isInQuotes => text.AsSpan().ContainsAny('"', '\\') ? "stands in quotes, and has a quote or a backslash" : null,
+            _ when TakesList(filter) && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')) =>
+                "has a comma or outer spaces, so it would be read as a list",
+            ['"', ..] when beginsValue => "begins with a quote, so it would be read as JSON",
+            _ => null,
+        };
+        if (misreading is not null)
+        {
+            throw new ArgumentException(
+                $"The value of '{filter}' {misreading}. Interpolate a list of values, whose strings are taken as they are, "
+                + "or use a lambda, such as Where(p => p.Note == text).");
+        }
+
         if (value is null)
         {
-            return "it is null";
+            Ambiguity ??= $"The value of '{filter}' is ambiguous: it is null.";
         }
-
-        var before = QueryParameter.Parse(_parameters[^1]).Value;
-        if (before.Count(letter => letter == '"') % 2 == 1)
+        else if (beginsValue && TakesLiterals(filter) && JsonText.IsLiteral(text) && values.WriteQuoted(value, filter).StartsWith('"'))
         {
-            return text.AsSpan().ContainsAny('"', '\\') ? "it stands in quotes, and has a quote or a backslash" : null;
+            NoteLiteral(filter, text);
         }
+    }
 
-        var @operator = OperatorOf(filter);
-        if (TakesList(filter) && (text.Contains(',', StringComparison.Ordinal) || text != text.Trim(' ')))
+    /// <param name="text">A string that reads like a number, <c>true</c>, <c>false</c> or <c>null</c>.</param>
+    private void NoteLiteral(string filter, string text)
+    {
+        if (text == Null)
         {
-            return "its commas and outer spaces would separate values";
+            _nullStrings.Add((_parameters.Count - 1, _parameters[^1].Length));
         }
-
-        var beginsValue = before == "" || (TakesList(filter) && before.TrimEnd().EndsWith(','));
-        if (beginsValue && text.StartsWith('"'))
+        else
         {
-            return "its quotes would be removed";
+            Ambiguity ??= $"The value of '{filter}' is ambiguous: the string \"{text}\" would also be read as the JSON value {text}.";
+        }
+    }
+
+    /// <summary>Quotes each interpolated string <c>null</c> that has turned out to be a whole value.</summary>
+    private string QuoteNulls(string parameter, int index)
+    {
+        foreach (var (_, start) in _nullStrings.Where(place => place.Parameter == index).Reverse())
+        {
+            var rest = parameter[(start + Null.Length)..];
+            if (rest == "" || (TakesList(parameter.Split('=')[0]) && WebUtility.UrlDecode(rest).TrimStart(' ') is "" or [',', ..]))
+            {
+                parameter = $"{parameter[..start]}%22{Null}%22{rest}";
+            }
         }
 
-        var takesLiterals = beginsValue
-            && !filter.StartsWith('.')
-            && @operator is not (FilterOperator.Prefix or FilterOperator.Like or FilterOperator.Exists);
-        return takesLiterals && JsonText.IsLiteral(text) && values.WriteQuoted(value, filter).StartsWith('"')
-            ? $"the string \"{text}\" would also be read as the JSON value {text}"
-            : null;
+        return parameter;
     }
 
     /// <summary>Separates the values of <c>in</c> by commas. Other operators take one value, so their filter is repeated.</summary>

@@ -29,8 +29,7 @@ public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(
         var accounts = await Given<Account>("""{"plan":"sale","logins":10000}""", """{"plan":"10000"}""", """{"plan":"x"}""");
         ListQuery[] ambiguous =
         [
-            $"plan={Text(null)}", $"plan={Text("\"sale\"")}", $"logins={Text("10000")}", $"plan[ne]={(string[]?)null}",
-            $"plan[prefix]={Text("\"\"")}", $"plan[prefix]=\"{Text("")}\"", $"plan[in]={Text("sale,x")}",
+            $"plan={Text(null)}", $"logins={Text("10000")}", $"plan[ne]={(string[]?)null}", $"plan[prefix]=\"{Text("")}\"",
         ];
 
         foreach (var filter in ambiguous)
@@ -38,11 +37,38 @@ public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(
             await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(accounts.Where(filter)));
         }
 
-        Assert.Equal("0 2", await Ids(accounts.Where(ambiguous[^1])));
         Assert.Equal(1, await Delete(accounts.Where($"plan={Text("sale")}&logins={10000}&.id={Text("0")}")));
         Assert.Equal(1, await Delete(accounts.Where($"plan=\"{Text("10000")}\"")));
 
         static string? Text(string? text) => text;
+    }
+
+    [Fact]
+    public async Task An_interpolated_string_that_would_be_read_as_JSON_or_as_a_list_is_refused()
+    {
+        var accounts = await Given<Account>("""{"email":"ann"}""");
+        var (quoted, two, spaced) = ("\"ann\"", "bo,ann", " ann");
+        ListQuery[] misread = [$"email={quoted}", $"email[in]={two}", $"email[nin]=bo,{spaced}", $"email=\"{quoted}\""];
+
+        foreach (var filter in misread)
+        {
+            Assert.Contains("list of values", Assert.Throws<ArgumentException>(() => accounts.Where(filter)).Message);
+            await Assert.ThrowsAsync<ArgumentException>(() => Ids(accounts.ListAsync(filter, default, Cancelled)));
+        }
+
+        Assert.Equal("", await Ids(accounts.Where($"email[in]={new[] { quoted, two, spaced }}")));
+    }
+
+    [Fact]
+    public async Task The_interpolated_string_null_matches_only_itself_and_digits_match_the_number()
+    {
+        var accounts = await Given<Account>("""{"email":null}""", """{"email":"null"}""", """{"email":"null-1","logins":10}""");
+        var (text, digits) = ("null", "10");
+
+        Assert.Equal("1", await Ids(accounts.Where($"email={text}")));
+        Assert.Equal("1", await Ids(accounts.Where($"email[in]={text},x,{text}")));
+        Assert.Equal("2", await Ids(accounts.Where($"email={text}-1")));
+        Assert.Equal("2", await Ids(accounts.Where($"logins={digits}")));
     }
 
     [Fact]
