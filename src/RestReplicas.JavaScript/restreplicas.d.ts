@@ -409,7 +409,7 @@ export type Query = string | URLSearchParams | Record<string, FilterValue | read
 export type QueryOf<Q> = Query | (Q & { [Name in keyof Q]: FilterValue | readonly FilterValue[] | undefined });
 
 /** What to add to the fields of a document, by their paths: { views: 1, 'stock.lamps': -2 }. A missing field counts as 0. */
-export type Amounts = Record<string, number>;
+export type Amounts = Record<string, number | bigint>;
 
 /** The cluster refused a request, or did not respond in time. */
 export class ReplicaStoreError extends Error {
@@ -872,7 +872,7 @@ export function setOnInsert<V = any>(value: Fixed<V>): Insertion<V>;
 /** Moves the value at an earlier path here, if there is one. */
 export function renameFrom(path: string): Renaming;
 /** Adds to a number. A missing field counts as 0. */
-export function inc(amount: number): Increment;
+export function inc(amount: number | bigint): Increment;
 /** Keeps the smaller of the stored value and this one. */
 export function min<V extends number | string | Date>(value: V): Extreme<V>;
 /** Keeps the larger of the stored value and this one. */

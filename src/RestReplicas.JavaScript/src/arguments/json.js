@@ -1,5 +1,9 @@
-import { checkMergePatch, dottedKeyHint } from './patches.js';
+import { isRaw, rawNumber } from '../shared/numbers.js';
+import { checkMergePatch } from './patches.js';
 import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
+
+/** @typedef {(number: number | bigint, holder: object | undefined, path: Path) => unknown} NumberCopier */
+/** @typedef {(string | number)[]} Path */
 
 /** Deeper than any document that a node accepts. A value that contains itself gets this deep. */
 const MAX_DEPTH = 1_024;
@@ -13,7 +17,7 @@ const FIELD_ADVICE = 'JSON cannot store that: use a finite number, a string, nul
  */
 export function documentText(document, subject = 'The document') {
   const content = contentOf(document, subject);
-  if (!isRecord(content)) {
+  if (!isRecord(content) || isRaw(content)) {
     throw invalid(subject, document, 'Pass a plain object, or its JSON text.');
   }
 
@@ -23,11 +27,10 @@ export function documentText(document, subject = 'The document') {
 /**
  * Returns a merge patch or a JSON Patch as JSON text.
  * @param {unknown} patch
- * @param {{ reportHint(body: { hint?: string }): unknown }} connection
  */
-export function patchText(patch, connection) {
+export function patchText(patch) {
   const content = contentOf(patch, 'The patch');
-  if (typeof content !== 'object' || content === null) {
+  if (typeof content !== 'object' || content === null || isRaw(content)) {
     throw invalid('The patch', patch, 'Pass an object to merge, an array of JSON Patch operations, or its JSON text.');
   }
 
@@ -42,23 +45,27 @@ export function patchText(patch, connection) {
  * @param {unknown} value
  * @param {string} subject
  * @param {object} [options]
- * @param {boolean} [options.keepsInfinity] for stored documents, in which 1e999 is parsed as Infinity
+ * @param {NumberCopier} [options.copyNumber]
  * @param {boolean} [options.isField] whether the value is that of a field, and so need not be an object
  * @returns {any}
  */
-export function jsonCopy(value, subject, { keepsInfinity = false, isField = false } = {}) {
+export function jsonCopy(value, subject, { copyNumber = storableNumber, isField = false } = {}) {
   /** @type {(string | number)[]} */
   const path = [];
   return copy(afterToJson(value));
 
-  /** @param {unknown} part */
-  function copy(part) {
-    if (part === null || typeof part === 'string' || typeof part === 'boolean' || Number.isFinite(part)) {
+  /**
+   * @param {unknown} part
+   * @param {object} [holder] the object or array that has the part
+   */
+  function copy(part, holder) {
+    if (part === null || typeof part === 'string' || typeof part === 'boolean' || isRaw(part)) {
       return part;
     }
 
-    if (keepsInfinity && (part === Infinity || part === -Infinity)) {
-      return part;
+    const number = typeof part === 'number' || typeof part === 'bigint' ? copyNumber(part, holder, path) : undefined;
+    if (number !== undefined) {
+      return number;
     }
 
     if (path.length > MAX_DEPTH) {
@@ -66,7 +73,7 @@ export function jsonCopy(value, subject, { keepsInfinity = false, isField = fals
     }
 
     if (Array.isArray(part)) {
-      return Array.from(part, (element, index) => copyAt(index, afterToJson(element, String(index))));
+      return Array.from(part, (element, index) => copyAt(part, index, afterToJson(element, String(index))));
     }
 
     if (isRecord(part)) {
@@ -87,16 +94,12 @@ export function jsonCopy(value, subject, { keepsInfinity = false, isField = fals
 
   /** @param {Record<string, unknown>} record */
   function copyMembers(record) {
-    if (/** @type {any} */ (JSON).isRawJSON?.(record)) {
-      return record;
-    }
-
     /** @type {Record<string, unknown>} */
     const members = {};
     for (const name of Object.keys(record)) {
       const member = afterToJson(record[name], name);
       if (member !== undefined) {
-        setMember(members, name, copyAt(name, member));
+        setMember(members, name, copyAt(record, name, member));
       }
     }
 
@@ -104,16 +107,29 @@ export function jsonCopy(value, subject, { keepsInfinity = false, isField = fals
   }
 
   /**
+   * @param {object} holder
    * @param {string | number} name
    * @param {unknown} part
    * @returns {unknown}
    */
-  function copyAt(name, part) {
+  function copyAt(holder, name, part) {
     path.push(name);
-    const result = copy(part);
+    const result = copy(part, holder);
     path.pop();
     return result;
   }
+}
+
+/**
+ * Returns what JSON.stringify writes as a number; undefined if JSON has no such number.
+ * @param {number | bigint} number
+ */
+export function storableNumber(number) {
+  if (typeof number === 'bigint') {
+    return rawNumber(String(number));
+  }
+
+  return Number.isFinite(number) ? number : undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isRaw } from '../shared/numbers.js';
 import { isRecord } from './values.js';
 
 /** Other names that begin with $, such as $type, are ordinary fields. */
@@ -58,7 +59,7 @@ function isPatchOperation(patch) {
     case 'test':
       return value !== undefined;
     case 'increment':
-      return typeof value === 'number';
+      return typeof value === 'number' || isRaw(value);
     case 'move':
     case 'copy':
       return isPointer(from);

@@ -1,4 +1,5 @@
 import { ReplicaStoreError } from '../shared/errors.js';
+import { parseJson } from '../shared/numbers.js';
 
 /** @import { HttpResponse, Problem } from '../types.js' */
 
@@ -94,9 +95,13 @@ export class Reply {
 
   #parse() {
     try {
-      return JSON.parse(this.text);
-    } catch {
-      return undefined;
+      return parseJson(this.text);
+    } catch (error) {
+      if (error instanceof SyntaxError) {
+        return undefined;
+      }
+
+      throw error;
     }
   }
 }

@@ -1,11 +1,15 @@
 import { replaceParameter, valueOf } from '../arguments/query.js';
-import { Decimal, parseKeepingDigits } from './decimals.js';
+import { Decimal, parseKeepingDigits } from '../shared/decimals.js';
+import { parseNumber, stringifyJson } from '../shared/numbers.js';
 import { readPages } from './pages.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
 /** @import { Options, Parameter, QueryRoute } from '../types.js' */
 /** @typedef {Omit<api.Group, 'sum' | 'avg'> & { sum: Record<string, Decimal> }} ExactGroup */
+
+/** @type {Record<string, number>} */
+const RANKS_OF_TYPES = { object: 0, boolean: 1, number: 2, bigint: 2, string: 3 };
 
 /**
  * Returns the options of summarize by the names of their parameters.
@@ -40,7 +44,7 @@ export async function readSummary(connection, route, parameters, options) {
     const exactItems = parseKeepingDigits(text).items;
     for (const [index, item] of page.items.entries()) {
       const sums = Object.entries(exactItems[index].sum ?? {}).map(([path, digits]) => [path, Decimal.parse(digits)]);
-      const key = JSON.stringify(Object.values(item.by));
+      const key = stringifyJson(Object.values(item.by));
       groups.set(key, addGroups(groups.get(key), { ...item, sum: Object.fromEntries(sums) }));
     }
   }
@@ -76,8 +80,8 @@ function addGroups(earlier, item) {
     by: item.by,
     count: (earlier?.count ?? 0) + item.count,
     sum: combine(earlier?.sum, item.sum, (one, other) => one.plus(other)),
-    min: combine(earlier?.min, item.min, Math.min),
-    max: combine(earlier?.max, item.max, Math.max),
+    min: combine(earlier?.min, item.min, (one, other) => other < one ? other : one),
+    max: combine(earlier?.max, item.max, (one, other) => other > one ? other : one),
     skipped: combine(earlier?.skipped, item.skipped, (one, other) => one + other),
   };
 }
@@ -99,7 +103,7 @@ function combine(totals, others, operation) {
 }
 
 /**
- * Computes the averages of a group, and rounds its totals to the numbers of JavaScript.
+ * Computes the averages of a group, and converts its totals to the numbers of JavaScript.
  * @param {ExactGroup} group
  * @param {string[]} summed
  * @param {string[]} averaged
@@ -110,10 +114,10 @@ function finishGroup({ by, count, sum, min, max, skipped }, summed, averaged) {
   const countAt = (/** @type {string} */ path) => count - (skippedAt.get(path) ?? 0);
   const averages = Object.entries(sum)
     .filter(([path]) => includesPath(averaged, path) && countAt(path) > 0)
-    .map(([path, total]) => [path, total.dividedBy(countAt(path)).toNumber()]);
+    .map(([path, total]) => [path, Number(total.dividedBy(countAt(path)).toString())]);
   const sums = Object.entries(sum)
     .filter(([path]) => averaged.length === 0 || includesPath(summed, path))
-    .map(([path, total]) => [path, total.toNumber()]);
+    .map(([path, total]) => [path, parseNumber(total.toString())]);
   return { by, count, sum: Object.fromEntries(sums), min, max, avg: Object.fromEntries(averages), skipped };
 }
 
@@ -133,7 +137,7 @@ function includesPath(paths, path) {
  * @param {ExactGroup} other
  */
 function compareGroups(one, other) {
-  const rank = (/** @type {unknown} */ value) => ['object', 'boolean', 'number', 'string'].indexOf(typeof value);
+  const rank = (/** @type {unknown} */ value) => RANKS_OF_TYPES[typeof value];
   for (const [path, value] of Object.entries(one.by)) {
     const otherValue = other.by[path];
     if (value !== otherValue) {

@@ -1,3 +1,5 @@
+import { isRaw } from '../shared/numbers.js';
+
 /** @typedef {{ op: string, path: string, value?: unknown }} PatchOperation */
 
 /** Nodes refuse longer patches. */
@@ -12,7 +14,7 @@ const MAX_PATCH_OPERATIONS = 1_000;
  */
 export function differences(old, value, path = '') {
   if (!areSameKind(old, value)) {
-    return old === value ? [] : [{ op: 'replace', path, value }];
+    return areEqual(old, value) ? [] : [{ op: 'replace', path, value }];
   }
 
   const patch = Array.isArray(old) ? arrayDifferences(old, value, path) : memberDifferences(old, value, path);
@@ -51,7 +53,7 @@ function memberDifferences(old, value, path) {
 
 /**
  * Adds or removes elements at the first differences, until the lengths are equal. So the elements behind them are not
- * written, and their numbers keep all digits.
+ * written.
  * @param {unknown[]} old
  * @param {unknown[]} value
  * @param {string} path
@@ -83,7 +85,7 @@ function arrayDifferences(old, value, path) {
  */
 export function areEqual(one, other) {
   if (!areSameKind(one, other)) {
-    return one === other;
+    return isRaw(one) && isRaw(other) ? one.rawJSON === other.rawJSON : one === other;
   }
 
   const names = Object.keys(one);
@@ -102,5 +104,5 @@ function areSameKind(one, other) {
 
 /** @param {unknown} value */
 function isContainer(value) {
-  return typeof value === 'object' && value !== null && !(/** @type {any} */ (JSON).isRawJSON?.(value));
+  return typeof value === 'object' && value !== null && !isRaw(value);
 }

@@ -1,18 +1,19 @@
 import { jsonCopy } from '../arguments/json.js';
 import { invalid, isReadResult, isRecord } from '../arguments/values.js';
+import { isRaw } from '../shared/numbers.js';
 import { areEqual, differences } from './differences.js';
+
+/** @import { StoredDigits } from './digits.js' */
 
 const EDIT_ADVICE = 'Return the whole document, or nothing: book => { book.pages = 300; }. Nothing was written.';
 
 /**
- * Runs the function of an update on a copy of a document. Returns the new content, and a JSON Patch of what differs:
- * JavaScript rounds long numbers, so the rest must not be written.
- * @param {Record<string, unknown>} stored
- * @param {string} storedText the JSON that contains the stored document
+ * Runs the function of an update on a document. Returns the new content, and a JSON Patch of what differs.
+ * @param {StoredDigits} document
  * @param {(value: any) => unknown} change
  */
-export async function edit(stored, storedText, change) {
-  const draft = jsonCopy(stored, 'The document', { keepsInfinity: true });
+export async function edit(document, change) {
+  const { stored, draft } = document;
   const formerParts = partsOf(draft);
   const result = await change(draft) ?? draft;
 
@@ -21,17 +22,17 @@ export async function edit(stored, storedText, change) {
     throw new TypeError(`The function of update has returned a part of the document. ${EDIT_ADVICE}`);
   }
 
-  const value = jsonCopy(result, 'The updated document', { keepsInfinity: true });
-  if (!isRecord(value)) {
+  const exact = document.exactCopy(result);
+  if (!isRecord(exact) || isRaw(exact)) {
     throw invalid("The result of update's function", result, EDIT_ADVICE);
   }
 
   if (result !== draft) {
-    checkReplacement(stored, jsonCopy(draft, "The argument of update's function", { keepsInfinity: true }), value);
+    checkReplacement(stored, document.exactCopy(draft), exact);
   }
 
-  const patch = JSON.stringify(differences(stored, value), (_, part) => checkNotRounded(part, stored, storedText));
-  return { value, patch };
+  const value = jsonCopy(result, 'The updated document', { copyNumber: number => number });
+  return { value, patch: JSON.stringify(differences(stored, exact)) };
 }
 
 /**
@@ -92,29 +93,4 @@ function partsOf(value) {
   }
 
   return parts;
-}
-
-/**
- * Returns a part of a patch. Throws if it is a number that was rounded when the document was parsed.
- * @param {unknown} part
- * @param {unknown} stored
- * @param {string} storedText
- */
-function checkNotRounded(part, stored, storedText) {
-  if (typeof part !== 'number') {
-    return part;
-  }
-
-  if (!Number.isFinite(part)) {
-    throw invalid('A number of the updated document', part, 'JSON cannot store that. Nothing was written.');
-  }
-
-  const digits = String(part);
-  if (/^-?\d{16,}$/.test(digits) && !storedText.includes(digits) && JSON.stringify(stored).includes(digits)) {
-    throw new TypeError(
-      `JavaScript has rounded a number of the document to ${digits}, which this change would write. `
-      + 'Use patch() for it, with JSON text.');
-  }
-
-  return part;
 }

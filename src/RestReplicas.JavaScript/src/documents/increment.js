@@ -1,4 +1,5 @@
 import { invalid, isRecord } from '../arguments/values.js';
+import { stringifyJson } from '../shared/numbers.js';
 import { pointerTo } from './differences.js';
 import { writeRequest } from './writing.js';
 
@@ -18,13 +19,13 @@ export function incrementPatch(amounts) {
   }
 
   const operations = Object.entries(amounts).map(([path, value]) => {
-    if (!Number.isFinite(value)) {
+    if (!Number.isFinite(value) && typeof value !== 'bigint') {
       throw invalid(`The amount for '${path}'`, value, 'Pass a finite number.');
     }
 
     return { op: 'increment', path: pointerOfPath(path), value };
   });
-  return JSON.stringify(operations);
+  return stringifyJson(operations);
 }
 
 /**

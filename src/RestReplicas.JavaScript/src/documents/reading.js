@@ -8,12 +8,12 @@ import { saysUnknownRoute } from '../shared/errors.js';
 /** @import { Problem, StoreRequest } from '../types.js' */
 
 /**
- * Returns a document or null, and the JSON text that contains the document.
+ * Returns a document or null, the JSON text that contains it, and a function that finds its content in that JSON.
  * @param {Connection} connection
  * @param {string} collectionPath
  * @param {api.Id} id
  * @param {Pick<StoreRequest, 'options' | 'readsFromLeader'>} how
- * @returns {Promise<{ document: api.Document<any> | null, text: string }>}
+ * @returns {Promise<{ document: api.Document<any> | null, text: string, contentOf: (parsed: any) => any }>}
  */
 export async function readDocument(connection, collectionPath, id, { options, readsFromLeader }) {
   const path = documentPath(collectionPath, id);
@@ -24,7 +24,7 @@ export async function readDocument(connection, collectionPath, id, { options, re
   const document = documentOfReply(idOfResult(id), reply);
   const isComplete = document ? reply.header('replica-expires') !== undefined : reply.problem.type === 'not-found';
   if (isComplete || reply.status === 400) {
-    return { document, text: reply.text };
+    return { document, text: reply.text, contentOf: parsed => parsed };
   }
 
   // A proxy has removed headers, or has answered itself. A list has all facts in its body.
@@ -35,7 +35,8 @@ export async function readDocument(connection, collectionPath, id, { options, re
     readsFromLeader,
   });
   const [item] = list.json().items;
-  return { document: item ? documentOfItem(item) : null, text: list.text };
+  const listed = item ? documentOfItem(item) : null;
+  return { document: listed, text: list.text, contentOf: parsed => parsed.items[0].document };
 }
 
 /**

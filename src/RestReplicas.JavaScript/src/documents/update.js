@@ -1,6 +1,7 @@
 import { documentPath, idOfResult } from '../arguments/names.js';
 import { checkNotAborted, hasStatus, missingDocument, ReplicaStoreError } from '../shared/errors.js';
 import { Deadline, pause } from '../shared/waiting.js';
+import { StoredDigits } from './digits.js';
 import { edit } from './edit.js';
 import { readDocument } from './reading.js';
 import { writeRequest, writtenVersion } from './writing.js';
@@ -64,12 +65,12 @@ export class Updater {
     };
 
     /** @param {Awaited<ReturnType<DocumentReader>>} stored */
-    const prepare = async ({ document, text }) => {
+    const prepare = async ({ document, text, contentOf }) => {
       if (!document) {
         throw missingDocument(collection.name, id);
       }
 
-      return { document, ...await edit(document.value, text, change) };
+      return { document, ...await edit(new StoredDigits(text, contentOf), change) };
     };
 
     /** @type {string | undefined} */

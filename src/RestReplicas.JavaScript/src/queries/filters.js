@@ -107,7 +107,7 @@ function jsonFilterText(filter) {
       throw invalid(`'${name}' in jsonFilter`, value, 'Without it, the filter would select more: give it a value.');
     }
 
-    return value;
+    return typeof value === 'bigint' ? null : value; // which JSON.stringify would refuse
   });
   return text;
 }

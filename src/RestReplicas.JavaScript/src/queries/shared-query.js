@@ -1,3 +1,4 @@
+import { stringifyJson } from '../shared/numbers.js';
 import { pause } from '../shared/waiting.js';
 
 /** @import * as api from '../../restreplicas.js' */
@@ -123,7 +124,7 @@ export class SharedQuery {
     const page = await this.#read({ ...options, signal: this.#ending.signal });
     const readAt = performance.now();
     this.#restsUntil = readAt + Math.min(Math.max(readAt - startedAt, MIN_WATCH_REST), MAX_WATCH_REST);
-    this.#latest = { page, revision, content: JSON.stringify({ ...page, hint: undefined }) };
+    this.#latest = { page, revision, content: stringifyJson({ ...page, hint: undefined }) };
     return this.#latest;
   }
 

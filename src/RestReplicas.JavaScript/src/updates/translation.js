@@ -90,11 +90,11 @@ function literalText(value, subject) {
  * @param {string} subject
  */
 function amountText(amount, subject) {
-  if (!Number.isFinite(amount)) {
+  if (!Number.isFinite(amount) && typeof amount !== 'bigint') {
     throw invalid(subject, amount, 'Pass a finite number.');
   }
 
-  return JSON.stringify(amount);
+  return String(amount);
 }
 
 /**

@@ -46,7 +46,7 @@ const SLOTS = {
   },
   'an amount of increment': {
     call: (books, _, value) => books.increment('a', { n: value }),
-    arrives: (value, sent) => value === bodyOf(sent)[0].value,
+    arrives: (value, sent) => Number(value) === bodyOf(sent)[0].value,
   },
   "an index's path": {
     call: (books, _, value) => books.putIndex('i', { paths: ['a', value] }),

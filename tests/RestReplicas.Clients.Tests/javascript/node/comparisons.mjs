@@ -21,7 +21,7 @@ export function isSameJson(given, parsed) {
   }
 
   if (!isPlain(value)) {
-    return value === parsed;
+    return typeof value === 'bigint' ? Number(value) === parsed : value === parsed;
   }
 
   const names = Object.keys(value).filter(name => value[name] !== undefined);
@@ -73,13 +73,13 @@ export function isSegment(index) {
 }
 
 /**
- * Whether a node reads a filter's text as the value. A value that the program has quoted stays as it is.
+ * Whether a node reads a filter's text as the value.
  * @param {unknown} value
  * @param {string} text
  */
 export function isFilterText(value, text) {
   const unquoted = text.startsWith('"') ? JSON.parse(text) : text;
-  return value === '"a"' ? text === value : isText(value, unquoted);
+  return isText(value, unquoted);
 }
 
 /** @param {Sent} sent */

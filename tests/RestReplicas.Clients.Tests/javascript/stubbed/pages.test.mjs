@@ -57,11 +57,11 @@ test('summarize keeps all digits of the pages, and rounds sums and averages once
   same([by, sum, avg], [{ k: '1" 2' }, { r: 0.5 }, { p: 0.2, q: -0.2 }]);
 });
 
-test('summarize returns Infinity for a sum that is too large for JavaScript', async () => {
+test('summarize returns a BigInt for a sum that a number would change', async () => {
   /** @type {(sum: string, next: string) => ReturnType<typeof raw>} */
   const page = (sum, next) => raw(200, `{"items":[{"by":{},"count":1,"sum":{"p":${sum}}}],"next":${next}}`);
   const { books } = stubbed(inTurn(page('1e399', '"c1"'), page('1', 'null')));
-  same((await books.summarize({}, { sum: 'p' })).items[0].sum.p === Infinity, true);
+  same((await books.summarize({}, { sum: 'p' })).items[0].sum.p === Object(10n ** 399n + 1n).valueOf(), true);
 });
 
 /** The first of two steps of deleteWhere. */

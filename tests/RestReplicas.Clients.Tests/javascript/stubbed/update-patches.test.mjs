@@ -1,5 +1,5 @@
 // The JSON Patch that update computes from what its function has changed.
-import { refused, same } from '../support/checks.mjs';
+import { same } from '../support/checks.mjs';
 import { DOCUMENT_HEADERS, raw, written } from '../support/responses.mjs';
 import { stubbedCluster } from '../support/stubs.mjs';
 import { test } from '../support/test.mjs';
@@ -47,12 +47,6 @@ test('update does not rewrite long integers when elements beside them change', a
 test('update replaces an array with an object, and removes a field that is undefined', async () => {
   const patch = await patchOf('{"a":[1],"b":{}}', () => ({ a: {}, b: undefined }));
   same(patch, [{ op: 'replace', path: '/a', value: {} }, { op: 'remove', path: '/b' }]);
-});
-
-test('update refuses to copy an integer that JavaScript has rounded', async () => {
-  const { books } = clusterWith('{"a":1234567890123456789}');
-  const { message } = await refused(books.update('a', document => ({ ...document, b: document.a })));
-  same(message.includes('rounded'), true, message);
 });
 
 test('update copies large numbers that JavaScript has not rounded', async () => {
