@@ -89,6 +89,11 @@ export interface ModifyFirstOptions<T> extends ChangeOptions, Expiry, Upsert {
   sort?: SortKey<T> | readonly SortKey<T>[];
 }
 
+export interface ListOptions extends ReadOptions {
+  /** How many documents are fetched at a time: at most 1,000. */
+  pageSize?: number;
+}
+
 export interface PageOptions extends ReadOptions {
   /** For a numbered page, in place of cursor: the number of matches to skip. The page is full and its count exact, or the call fails. */
   offset?: number;
@@ -398,10 +403,10 @@ export type FilterValue = string | number | bigint | boolean | null | Date;
 
 /**
  * Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'.
- * An array means any of its values with [in], and all of them with [ne], [like] and [contains]. A string in double quotes is read as JSON.
+ * An array means any of its values with [in], and all of them with [ne], [like] and [contains].
  *
- * In list, page and summarize, a filter that is undefined is left out: { owner: undefined } selects the documents of
- * all owners. So is an empty array or string for [like]. Calls that change documents throw a TypeError for these.
+ * These values throw a TypeError: undefined, a string in double quotes, and a string with a comma for [in] or [nin].
+ * Reads leave out an empty array or string for [like].
  */
 export type Query = string | URLSearchParams | Record<string, FilterValue | readonly FilterValue[] | undefined>;
 
@@ -538,10 +543,9 @@ export interface ReplicaCollection<T> {
    */
   readonly where: Where<T>;
   /**
-   * Returns all documents that match the query; `limit` only says how many are fetched at a time. Each document that does not change meanwhile is
-   * returned exactly once, also when nodes fail.
+   * Returns all documents that match the query. Each document that does not change meanwhile is returned exactly once, also when nodes fail.
    */
-  list<Q extends object>(query?: QueryOf<Q>, options?: ReadOptions & Omission<string>): AsyncGenerator<Document<T>, void>;
+  list<Q extends object>(query?: QueryOf<Q>, options?: ListOptions & Omission<string>): AsyncGenerator<Document<T>, void>;
   /** Returns up to `limit` documents that match the query, the cursor for the next ones, and the number of all. */
   page<Q extends object>(query: QueryOf<Q> | undefined, options: PageOptions & Omission<string> & { count: true }): Promise<CountedPage<T>>;
   /** Returns up to `limit` documents that match the query, and the cursor for the next ones. */
@@ -553,7 +557,7 @@ export interface ReplicaCollection<T> {
   /** Patches all documents that match the filters, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
   patchWhere<Q extends object>(query: QueryOf<Q>, patch: Patch, options?: SelectionOptions): Promise<{ patched: number; unfit: number } & Undo>;
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
-  versions(id: Id, options?: CallOptions): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
+  versions(id: Id, options?: CallOptions & Pick<ListOptions, 'pageSize'>): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore<Q extends object>(at: string | Date | NamedRequest, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
@@ -685,9 +689,9 @@ export interface ReplicaQuery<T> {
   page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     options?: PageOptions & PageShape<T, F> & Omission<O>
   ): Promise<Page<Selected<T, F, O>>>;
-  /** Returns all documents; `limit` only says how many are fetched at a time. */
+  /** Returns all documents. */
   list<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
-    options?: ReadOptions & PageShape<T, F> & Omission<O>
+    options?: ListOptions & ListShape<T, F> & Omission<O>
   ): AsyncGenerator<Document<Selected<T, F, O>>, void>;
   /** Returns all documents in an array. */
   all<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
@@ -929,7 +933,7 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Deletes the document. Returns whether there was one. */
   delete(id: Id, options?: WriteOptions): Promise<boolean>;
   list<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
-    query?: UrlQuery<T, F>, options?: ReadOptions & Omission<O>
+    query?: UrlQuery<T, F> & { limit?: never }, options?: ListOptions & Omission<O>
   ): AsyncGenerator<Document<Selected<T, F, O>>, void>;
   page<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     query: UrlQuery<T, F> | undefined, options: PageOptions & Omission<O> & { count: true }

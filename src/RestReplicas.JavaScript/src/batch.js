@@ -81,7 +81,7 @@ export class ReplicaBatch {
   /** @param {OperationArguments} given */
   patch(...[collection, id, patch, options]) {
     const checked = checkOptions(options, [...OPERATION_OPTIONS, 'expires']);
-    const content = `"patch":${patchText(patch, this.#connection)}`;
+    const content = `"patch":${patchText(patch)}`;
     return this.#append(operationText('patch', collection, id, checked, content));
   }
 

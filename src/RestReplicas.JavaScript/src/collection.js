@@ -4,7 +4,7 @@ import { createName, documentPath, idOfResult, nameText } from './arguments/name
 import {
   checkFeedOptions, checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS,
 } from './arguments/options.js';
-import { readQuery, withParameters } from './arguments/query.js';
+import { readQuery, summaryQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
 import { deleteDefinition } from './definitions/missing.js';
 import { prepareSchema, readSchema, writeSchema } from './definitions/schema.js';
@@ -40,11 +40,11 @@ const OPTIONS_OF = {
   modify: [...WRITE_OPTIONS, 'ifVersion', 'expires', 'upsert'],
   delete: [...WRITE_OPTIONS, 'ifVersion', 'undoable'],
   update: [...FRESHNESS_OPTIONS, 'acks', 'actor', 'expires'],
-  list: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'omit', 'cursor'],
+  list: [...READ_OPTIONS, 'pageSize', 'sort', 'fields', 'omit', 'cursor'],
   page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'omit', 'cursor', 'offset', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
   where: [...WRITE_OPTIONS, 'all'],
-  versions: [...FRESHNESS_OPTIONS, 'limit'],
+  versions: [...FRESHNESS_OPTIONS, 'pageSize'],
   restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
   schema: [...WRITE_OPTIONS, 'ifVersion'],
 };
@@ -118,7 +118,7 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['patch']} */
   async patch(id, patch, options) {
     const checked = checkOptions(options, OPTIONS_OF.put);
-    const request = writeRequest('PATCH', documentPath(this.path, id), patchText(patch, this.#connection), checked);
+    const request = writeRequest('PATCH', documentPath(this.path, id), patchText(patch), checked);
     return writtenVersion(await this.#connection.send(request));
   }
 
@@ -168,7 +168,7 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['summarize']} */
   async summarize(query, options) {
     const checked = this.#readOptions(options, OPTIONS_OF.summarize);
-    const parameters = withParameters(readQuery(query), summaryParameters(checked));
+    const parameters = withParameters(summaryQuery(query), summaryParameters(checked));
     return readSummary(this.#connection, urlRoute('GET', `${this.path}/_summary`), parameters, checked);
   }
 
@@ -179,7 +179,7 @@ export class ReplicaCollection {
 
   /** @type {api.ReplicaCollection<any>['patchWhere']} */
   async patchWhere(query, patch, options) {
-    return (await this.#changeWhere('PATCH', query, patchText(patch, this.#connection), options)).ofPatch();
+    return (await this.#changeWhere('PATCH', query, patchText(patch), options)).ofPatch();
   }
 
   /** @type {api.ReplicaCollection<any>['versions']} */

@@ -44,8 +44,14 @@ export class ReplicaStore {
     const addresses = checkAddresses(nodes);
     const checked = checkStoreOptions(options);
     const chosen = transport && !checked.fetch ? transport : new FetchTransport(checked.fetch);
-    this.apiKey = checked.apiKey;
-    this.#connection = new Connection(addresses, chosen, checked, () => this.apiKey);
+    let { apiKey } = checked;
+    Object.defineProperty(this, 'apiKey', { // an accessor, so that neither a log nor JSON shows the key
+      get: () => apiKey,
+      set(key) {
+        apiKey = key;
+      },
+    });
+    this.#connection = new Connection(addresses, chosen, checked, () => apiKey);
     this.#updater = new Updater(this.#connection);
     bindMethods(this, ReplicaStore);
   }

@@ -30,6 +30,7 @@ export interface Options {
   actor?: string;
   expires?: string;
   limit?: string;
+  pageSize?: string;
   sort?: string;
   fields?: string;
   omit?: string;

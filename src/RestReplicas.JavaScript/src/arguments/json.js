@@ -35,7 +35,6 @@ export function patchText(patch) {
   }
 
   checkMergePatch(content);
-  connection.reportHint({ hint: dottedKeyHint(content) });
   return typeof patch === 'string' ? patch : JSON.stringify(content);
 }
 

@@ -38,6 +38,7 @@ const OPTION_CHECKS = {
   actor: orNull(checkActor),
   expires: checkExpiry,
   limit: checkCount,
+  pageSize: checkCount,
   sort: checkPaths,
   fields: checkPaths,
   omit: checkPaths,
@@ -96,6 +97,10 @@ export function checkOptions(given, names) {
       continue;
     }
 
+    if (name === 'limit' && names.includes('pageSize')) {
+      throw limitOfList();
+    }
+
     if (!known) {
       throw new TypeError(`'${name}' is not an option of this call. It takes: ${names.join(', ')}.`);
     }
@@ -104,6 +109,13 @@ export function checkOptions(given, names) {
   }
 
   return options;
+}
+
+/** Returns the error for a limit in a call that reads all pages. */
+export function limitOfList() {
+  return new TypeError(
+    "This call yields all results, so it takes no 'limit'. For the first few, use page(), or leave the loop. "
+    + "To say how many are fetched at a time, pass the option 'pageSize'.");
 }
 
 /**

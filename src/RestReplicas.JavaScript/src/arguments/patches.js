@@ -10,7 +10,7 @@ export const UPDATE_OPERATORS = [
 const OPERATION_FIELDS = ['op', 'path', 'from', 'value'];
 
 /**
- * Throws if a merge patch is meant as instructions. A node would store them as fields of the document.
+ * Throws if a merge patch is meant as instructions or paths. A node would store them as fields of the document.
  * @param {unknown} patch parsed JSON
  */
 export function checkMergePatch(patch) {
@@ -33,16 +33,13 @@ export function checkMergePatch(patch) {
       + "To add to a number or an array, use modify(id, { total: inc(1) }), "
       + "or a JSON Patch: [{ op: 'increment', path: '/total', value: 1 }].");
   }
-}
 
-/**
- * Returns a hint if a key of a merge patch looks like a path. Keys further down are often addresses or file names.
- * @param {object} patch parsed JSON
- */
-export function dottedKeyHint(patch) {
-  const key = Object.keys(patch).find(name => name.includes('.'));
-  return key && `A patch takes '${key}' for the name of one field, with the dot. `
-    + `To change a nested field, use modify(id, { '${key}': … }).`;
+  const dotted = names.find(name => name.includes('.')); // keys further down are often addresses or file names
+  if (dotted) {
+    throw new TypeError(
+      `A patch would take '${dotted}' for the name of one field, with the dot. `
+      + `To change a nested field, use modify(id, { '${dotted}': … }). If the name has a dot, use a JSON Patch.`);
+  }
 }
 
 /** @param {Record<string, unknown>} patch */

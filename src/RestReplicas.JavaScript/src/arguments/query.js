@@ -1,4 +1,4 @@
-import { checkPaths, checkText } from './checks.js';
+import { checkPaths } from './checks.js';
 import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
 
 /** @import { Parameter } from '../types.js' */
@@ -9,21 +9,42 @@ const PATH_PARAMETERS = ['sort', 'fields', 'group', 'sum', 'min', 'max', '.avg']
 /** Parameters that select no documents, so that leaving one out is harmless. */
 const PAGE_PARAMETERS = ['limit', 'cursor', 'sort', 'fields'];
 
+const SUMMARY_PARAMETERS = [...PAGE_PARAMETERS, ...PATH_PARAMETERS];
+
+const LIST_ADVICE = 'Pass an array for several values, or use where(), which takes any string as it is.';
+const QUOTES_ADVICE = 'A node would remove its quotes. Use where(), which takes any string as it is.';
+
 /**
- * Returns the parameters of a query that reads. A filter is left out if it is undefined, or asks for nothing, as that
- * of an empty search box does.
+ * Returns the parameters of a list. A search for nothing, as with an empty search box, is left out.
  * @param {unknown} query
  */
 export function readQuery(query) {
-  return queryParameters(query, withoutEmptySearch);
+  return queryParameters(query, PAGE_PARAMETERS, withoutEmptySearch);
+}
+
+/**
+ * Like readQuery, for totals.
+ * @param {unknown} query
+ */
+export function summaryQuery(query) {
+  return queryParameters(query, SUMMARY_PARAMETERS, withoutEmptySearch);
+}
+
+/**
+ * Returns the parameters of a query that selects documents to change.
+ * @param {unknown} query
+ */
+export function changeQuery(query) {
+  return queryParameters(query, PAGE_PARAMETERS, (_, value) => value);
 }
 
 /**
  * @param {unknown} query
+ * @param {string[]} optional the names that are no filters, and so may be undefined
  * @param {(name: string, value: unknown) => unknown} prepare returns a filter's value, or undefined to leave it out
  * @returns {Parameter[]}
  */
-function queryParameters(query, prepare) {
+function queryParameters(query, optional, prepare) {
   if (query === undefined) {
     return [];
   }
@@ -41,6 +62,10 @@ function queryParameters(query, prepare) {
   }
 
   return Object.entries(query).flatMap(([name, given]) => {
+    if (given === undefined && !optional.includes(name)) {
+      throw invalid(`The filter '${name}'`, given, 'Without it, more documents would match: give it a value.');
+    }
+
     const value = prepare(name, given);
     return value === undefined ? [] : parametersOf(wellFormed(name, "A filter's name"), value);
   });
@@ -51,7 +76,7 @@ function queryParameters(query, prepare) {
  * @param {unknown} value
  */
 function withoutEmptySearch(name, value) {
-  if (operatorOf(name) !== 'like' || value === undefined) {
+  if (operatorOf(name) !== 'like') {
     return value;
   }
 
@@ -62,21 +87,6 @@ function withoutEmptySearch(name, value) {
 /** @param {string} name a filter's */
 function operatorOf(name) {
   return /\[([a-z]+)\]$/.exec(name)?.[1] ?? 'eq';
-}
-
-/**
- * Returns the parameters of a query that selects documents to change. A filter that is undefined is an error here:
- * without it, more documents would change.
- * @param {unknown} query
- */
-export function changeQuery(query) {
-  return queryParameters(query, (name, value) => {
-    if (value === undefined && !PAGE_PARAMETERS.includes(name)) {
-      throw invalid(`The filter '${name}'`, value, 'Without it, more documents would change: give it a value.');
-    }
-
-    return value;
-  });
 }
 
 /**
@@ -152,8 +162,11 @@ function parametersOf(name, value) {
 
   const operator = operatorOf(name);
   if (!Array.isArray(value)) {
-    const isList = takesList(operator) && typeof value === 'string'; // 'open,paid', as in a URL
-    return [[name, isList ? checkText(value, `The filter '${name}'`) : filterValue(name, operator, value)]];
+    if (takesList(operator) && typeof value === 'string' && /^$|,/.test(value)) {
+      throw invalid(`The filter '${name}'`, value, `A node would read it as a list. ${LIST_ADVICE}`);
+    }
+
+    return [[name, filterValue(name, operator, value)]];
   }
 
   if (value.length === 0) {
@@ -197,8 +210,11 @@ function filterValue(name, operator, given) {
     throw invalid(subject, value, `An empty string is no bound for '${operator}': leave the filter out.`);
   }
 
-  wellFormed(value, subject);
-  return needsQuotes(value, operator) && !isJsonString(value) ? JSON.stringify(value) : value;
+  if (isJsonString(wellFormed(value, subject))) {
+    throw invalid(subject, value, QUOTES_ADVICE);
+  }
+
+  return needsQuotes(value, operator) ? JSON.stringify(value) : value;
 }
 
 /** @param {string} operator */
@@ -212,12 +228,11 @@ function takesList(operator) {
  * @param {string} operator
  */
 function needsQuotes(text, operator) {
-  return text === '' || text.startsWith('"') || (takesList(operator) && /,|^ | $/.test(text));
+  return text === '' || text === 'null' || text.startsWith('"') || (takesList(operator) && /,|^ | $/.test(text));
 }
 
 /**
- * Whether a text is quoted as in a URL, where '"10"' matches the text 10, and not the number. The result of
- * JSON.stringify is, so it matches exactly the text that it was made from.
+ * Whether a text is quoted as in a URL. It may be a user's input, or the program may have quoted it.
  * @param {string} text
  */
 function isJsonString(text) {

@@ -46,12 +46,12 @@ export function selectionParameters(method, query, options) {
 
   if (!options.all) {
     const advice = method === 'DELETE'
-      ? 'To delete a whole collection, call deleteWhere({}, { all: true }).'
+      ? 'To delete all documents, call deleteWhere({}, { all: true }).'
       : 'To patch all documents, call patchWhere({}, patch, { all: true }).';
     throw new TypeError(`The query has no filter. ${advice}`);
   }
 
-  return method === 'DELETE' ? [['all', 'true']] : [EVERY_DOCUMENT];
+  return method === 'DELETE' ? [['all', 'true'], ['keep', 'indexes']] : [EVERY_DOCUMENT];
 }
 
 /**

@@ -1,5 +1,4 @@
 import { possibleId } from '../arguments/names.js';
-import { withParameters } from '../arguments/query.js';
 import { invalid } from '../arguments/values.js';
 import { MAX_PAGE_SIZE, readAll } from './pages.js';
 import { bodyRoute } from './routes.js';
@@ -26,8 +25,9 @@ export async function readMany(connection, collectionPath, given, options) {
   const found = new Map();
   for (let first = 0; first < ids.length; first += MAX_PAGE_SIZE) {
     const where = JSON.stringify({ '.id': { $in: ids.slice(first, first + MAX_PAGE_SIZE) } });
-    const parameters = withParameters([], { where, limit: String(MAX_PAGE_SIZE) });
-    for await (const document of readAll(connection, bodyRoute(`${collectionPath}/_find`), parameters, options)) {
+    const paged = { ...options, pageSize: String(MAX_PAGE_SIZE) };
+    const route = bodyRoute(`${collectionPath}/_find`);
+    for await (const document of readAll(connection, route, [['where', where]], paged)) {
       found.set(document.id, document);
     }
   }

@@ -1,3 +1,4 @@
+import { limitOfList } from '../arguments/options.js';
 import { replaceParameter, valueOf } from '../arguments/query.js';
 import { checkNotAborted, ReplicaStoreError } from '../shared/errors.js';
 import { Deadline } from '../shared/waiting.js';
@@ -90,9 +91,23 @@ export async function* readPages(connection, route, parameters, options, { conti
  * @param {QueryRoute} route
  * @param {Parameter[]} parameters
  * @param {Options} options
+ */
+export function readAll(connection, route, parameters, options) {
+  if (valueOf(parameters, 'limit') !== undefined) {
+    throw limitOfList();
+  }
+
+  return readItems(connection, route, replaceParameter(parameters, 'limit', options.pageSize), options);
+}
+
+/**
+ * @param {Connection} connection
+ * @param {QueryRoute} route
+ * @param {Parameter[]} parameters
+ * @param {Options} options
  * @returns {AsyncGenerator<api.Document<any>, void>}
  */
-export async function* readAll(connection, route, parameters, options) {
+async function* readItems(connection, route, parameters, options) {
   for await (const { page } of readPages(connection, route, parameters, options)) {
     for (const item of page.items) {
       checkNotAborted(options.signal, `The list of ${route.path}`);

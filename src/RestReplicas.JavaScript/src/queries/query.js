@@ -21,7 +21,7 @@ import { watchPage } from './watch.js';
 /** @satisfies {Record<string, OptionNames>} */
 const QUERY_OPTIONS_OF = {
   page: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor', 'offset', 'count'],
-  list: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'limit', 'cursor'],
+  list: [...READ_OPTIONS, 'sort', 'fields', 'omit', 'pageSize', 'cursor'],
   all: [...READ_OPTIONS, 'sort', 'fields', 'omit'],
   watch: [...CALL_OPTIONS, 'onStatus', 'sort', 'fields', 'omit', 'limit', 'cursor', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
@@ -85,7 +85,7 @@ export class ReplicaQuery {
 
   /** @param {unknown} [options] */
   async first(options) {
-    for await (const document of this.#list({ ...this.#readOptions(options, QUERY_OPTIONS_OF.all), limit: '1' })) {
+    for await (const document of this.#list({ ...this.#readOptions(options, QUERY_OPTIONS_OF.all), pageSize: '1' })) {
       return document;
     }
 
@@ -142,7 +142,7 @@ export class ReplicaQuery {
    */
   async patch(patch, options) {
     const checked = checkOptions(options, QUERY_OPTIONS_OF.patch);
-    return (await this.#change('_patch', { patch: patchText(patch, this.#connection) }, checked)).ofPatch();
+    return (await this.#change('_patch', { patch: patchText(patch) }, checked)).ofPatch();
   }
 
   /** @param {unknown} [options] */

@@ -64,7 +64,7 @@ test('A long list returns each document once while other documents are added and
   }
 
   const seen = [];
-  for await (const { id, value } of documents.list({ sort: 'n', limit: 50 })) {
+  for await (const { id, value } of documents.list({ sort: 'n' }, { pageSize: 50 })) {
     if (ids.includes(id)) {
       seen.push(id);
     }

@@ -12,7 +12,7 @@ test('A query returns pages, lists, all documents, the first one and their numbe
   const second = await query.page({ sort: '-n', limit: 3, cursor: first.next });
   same([idsOf(first.items), first.count, first.items[0].value], ['b9 b7 b5', 4, { n: 9 }]);
   same([idsOf(second.items), second.next], ['b3', null]);
-  same([idsOf(await toArray(query.list({ limit: 1 }))), idsOf(await query.all())], ['b3 b5 b7 b9', 'b3 b5 b7 b9']);
+  same([idsOf(await toArray(query.list({ pageSize: 1 }))), idsOf(await query.all())], ['b3 b5 b7 b9', 'b3 b5 b7 b9']);
   same([(await query.first({ sort: '-n' }))?.id, await query.count()], ['b9', 4]);
 
   const nothing = query.where({ '.id': oneOf([]), '.valid': true, '.updatedAt': lt(new Date()) });

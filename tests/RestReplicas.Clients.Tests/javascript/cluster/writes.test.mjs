@@ -31,7 +31,9 @@ test('patchWhere and deleteWhere change the documents that match, and a misspell
   const { deleted } = await bookings.deleteWhere(new URLSearchParams('room=1&paid[exists]=false'));
   same([patched, unfit, deleted, await listedIds(bookings, { room: 1 })], [1, 4, 4, 'b1']);
   same((await refused(bookings.deleteWhere({ 'rooom[ne]': 1 }))).statusCode, 400);
+  await bookings.putIndex('room', 'room');
   same((await bookings.deleteWhere({}, { all: true })).deleted, 6);
+  same((await bookings.getIndexes()).map(({ name }) => name), ['room']);
 });
 
 test('With the option all, patchWhere and deleteWhere accept any filter, or none', async () => {

@@ -29,19 +29,24 @@ const CALLS = [
     'GET ?name[in]="Falk, Ida",Bo,7,""',
   ],
   [
-    'A string for [in] is sent unchanged, and an undefined filter is left out',
-    books => books.page({ 'name[in]': 'ann,bob', owner: undefined }),
-    'GET ?name[in]=ann,bob',
+    'A string for [in] is one value, and an undefined cursor is left out',
+    books => books.page({ 'name[in]': ' ann', cursor: undefined }),
+    'GET ?name[in]=" ann"',
   ],
   [
-    'A quoted filter value stays quoted, and an empty one is quoted',
-    books => books.page({ name: '"Falk"', zip: '"10"', note: '' }),
-    'GET ?name="Falk"&zip="10"&note=""',
+    'The strings null and "" are quoted in a filter, and digits are not',
+    books => books.page({ token: 'null', zip: '10', note: '', until: null }),
+    'GET ?token="null"&zip=10&note=""&until=null',
   ],
   [
-    'A quoted element of [in] stays quoted, and a single quotation mark is escaped',
-    books => books.page({ 'name[in]': ['"Falk, Ida"', '"Bo'] }),
-    'GET ?name[in]="Falk, Ida","\\"Bo"',
+    'A single quotation mark in an element of [in] is escaped',
+    books => books.page({ 'name[in]': ['null', '"Bo'] }),
+    'GET ?name[in]="null","\\"Bo"',
+  ],
+  [
+    'pageSize is the limit of each request of a list',
+    books => toArray(books.list({ n: 1 }, { pageSize: 2 })),
+    'GET ?n=1&limit=2',
   ],
   [
     'An instance of a class without fields counts as an empty query or as empty options',

@@ -18,7 +18,7 @@ test('page follows cursors until it has as many documents as its limit', async (
 const QUERIES = {
   'a query string': ['?a=1&a=b%26c', 'a=1&a=b&c'],
   'filters from an object':
-    [{ 'a[gte]': new Date(0), b: undefined, c: 'd&e' }, 'a[gte]=1970-01-01T00:00:00.000Z&c=d&e'],
+    [{ 'a[gte]': new Date(0), sort: undefined, c: 'd&e' }, 'a[gte]=1970-01-01T00:00:00.000Z&c=d&e'],
 };
 
 for (const [kind, [query, expected]] of Object.entries(QUERIES)) {

@@ -47,3 +47,11 @@ test('A store refuses an address with a password, and does not show the password
     same([error.name, error.message.includes('secret')], ['TypeError', false], error.message);
   }
 });
+
+test('A store shows its API key neither in JSON nor in a copy, and sends a new one', async () => {
+  const { store, books, sent } = stubbed(undefined, { apiKey: 'rr_first' });
+  same(JSON.stringify([store, { ...store }, books]).includes('rr_first'), false);
+  store.apiKey = 'rr_second';
+  await books.get('a');
+  same([store.apiKey, sent[0].headers['x-api-key']], ['rr_second', 'rr_second']);
+});
