@@ -41,8 +41,14 @@ git restore --source "$released" --worktree $project ":!$project/Program.cs" # w
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
 # The steps of the upgrade notes.
 sed -i -E 's/(Restored: [0-9], )Changed:/\1Skipped:/; s/result\.Changed/result.Skipped/' $project/DotNet/*.cs
-sed -i -E 's/(skipped: [0-9]), changed: [0-9]/\1/; s/, changed: 0 \};/ };/; s/(import \{ |type \{)SubscriptionError/\1SubscriptionFailure/' \
+sed -i -E 's/(skipped: [0-9]), changed: [0-9]/\1/; s/, changed: 0 \};/, skipped: 0 };/; s/(import \{ |type \{)SubscriptionError/\1SubscriptionFailure/' \
     $project/javascript/*/*.mjs $project/javascript/types.mts
+sed -i 's/const indexing: Promise<void> =/const indexing =/' $project/javascript/types.mts
+sed -i "s/fetch: stub, /&consistency: 'session', /" $project/javascript/support/stubs.mjs
+sed -i 's/new() { ApiKey = "rr_key", /&Consistency = ReadConsistency.Session, /' $project/DotNet/ScriptedNodes.cs
+sed -i "s/{ ttl: LONG_TTL, /&allowReplay: true, /" $project/javascript/support/journal.mjs
+sed -i 's/SubscriptionOptions Options = new() { /&AllowReplay = true, /' $project/DotNet/Subscriptions/SubscriptionTest.cs
+sed -i -E "s/list\(\{ limit:/list({ pageSize:/; s/(list\(\{ sort: 'n'), limit:/\1 }, { pageSize:/" $project/javascript/cluster/*.mjs
 rm $project/javascript/{released,fakes}.mts # code for releases before that one
 sed -i '/body\.Earlier/d' $project/DotNet/Queries/TranslationTests.cs # an internal member, in a test that is left out
 while IFS='|' read -r file test reason; do
