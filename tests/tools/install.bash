@@ -59,24 +59,6 @@ install_packages() {
     for line in "${missing[@]}"; do left_out+=("$line ($obstacle)"); done
 }
 
-# use_new_node: the client for JavaScript needs Node.js 22, and Debian 12 has an older one. So conda-forge's comes first on the PATH.
-use_new_node() {
-    local folder=$HOME/.cache/restreplicas/node
-    ! has_new_node || return 0
-    if [[ ! -x $folder/bin/node ]] && command -v micromamba >/dev/null; then
-        echo "The tests need Node.js 22. Installing it in $folder with micromamba"
-        micromamba create --yes --quiet --prefix "$folder" --channel conda-forge nodejs=22 || true
-    fi
-
-    # Only this program: the folder also has an openssl of its own.
-    mkdir -p "$folder-path"
-    [[ ! -x $folder/bin/node ]] || ln -sf "$folder/bin/node" "$folder-path/node"
-    export PATH=$folder-path:$PATH
-    has_new_node || left_out+=("Node.js 22: the client for JavaScript needs it. Install it, or micromamba")
-}
-
-has_new_node() { node --eval 'process.exit(JSON.rawJSON ? 0 : 1)' 2>/dev/null; }
-
 # npm writes the first file last: it is there, and newer, only if all of the second has been installed.
 has_node_tools() { [[ tests/node_modules/.package-lock.json -nt tests/package-lock.json ]]; }
 

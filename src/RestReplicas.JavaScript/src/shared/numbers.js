@@ -76,5 +76,5 @@ export function stringifyJson(value) {
 
 /** @returns {never} */
 function refuseOldRuntime() {
-  throw new RangeError('This runtime would round a long number. Use Node.js 22, or a browser that has JSON.rawJSON.');
+  throw new RangeError('This runtime would round a long number. Use Node.js 26, or a browser that has JSON.rawJSON.');
 }

@@ -1,6 +1,6 @@
 // A bookshop on RestReplicas. Its client knows every route, parameter, answer and problem from the service's own description:
 //
-//   npm install openapi-fetch && npm install --save-dev openapi-typescript typescript @types/node
+//   npm install openapi-fetch && npm install --save-dev openapi-typescript typescript@5 @types/node
 //   npx openapi-typescript http://127.0.0.1:8081/swagger/v1/swagger.json --output restreplicas.ts
 //   npx tsc && node bookshop.mjs http://127.0.0.1:8082
 //

@@ -51,7 +51,8 @@ export class FilterBar {
     },
   }, this.#path, this.#operator, this.#value, make('button', { class: 'main' }, 'Apply'), this.#members);
 
-  toggle = button('Filter', () => this.#setOpen(this.#form.hidden), { class: 'icon funnel', 'aria-expanded': 'false' });
+  toggle = button(
+    'Filter', () => this.#setOpen(Boolean(this.#form.hidden)), { class: 'icon funnel', 'aria-expanded': 'false' });
   element = make('div', { class: 'filters' }, this.#form, this.#question.element, this.#chips);
 
   /** @param {Page} page */
