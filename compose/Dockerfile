@@ -1,6 +1,6 @@
 # One image for every replica. Build it from the repository's root: docker build -f compose/Dockerfile .
 # The program is compiled for the target on the builder's own processor, and the last stage runs no command. So no emulation is needed.
-FROM --platform=${BUILDPLATFORM:-linux} mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM --platform=${BUILDPLATFORM:-linux} mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 # The files for dotnet restore come first, so that its layer stays cached when the code changes.
 COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
@@ -31,7 +31,7 @@ RUN cp /app/RestReplicas.Local.deps.json /app/RestReplicas.deps.json \
     && cp compose/check-health.sh /commands/restreplicas-health \
     && chmod 755 /commands/*
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 WORKDIR /app
 COPY --from=build /app .
 COPY --from=build /commands /usr/bin/

@@ -12,12 +12,11 @@ defaults:
 
 jobs:
   readme:
-    name: ${{ matrix.system }}, SDK ${{ matrix.sdk }}
+    name: ${{ matrix.system }}
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, windows-latest]
-        sdk: [10, 11]
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
@@ -25,21 +24,9 @@ jobs:
         with:
           fetch-depth: 0 # the version counts commits
 
-      # In a folder of its own, because the runners have the SDK 10, which global.json prefers.
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: ${{ matrix.sdk }}.0.x
-        env:
-          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-
-      # The action also installs the newest runtime with long-term support, which programs for the runtime 10 would prefer.
-      - name: Remove the other runtimes
-        run: find "$DOTNET_ROOT/shared" -mindepth 2 -maxdepth 2 ! -name '${{ matrix.sdk }}.*' -exec rm -r {} +
-
-      - name: Check that only this SDK and its runtime are found
-        run: |
-          dotnet --version | grep '^${{ matrix.sdk }}\.'
-          test -z "$(dotnet --list-runtimes | grep -v ' ${{ matrix.sdk }}\.')"
+          dotnet-version: 11.0.x
 
       # First, because Windows cannot build while the cluster runs.
       - name: Run the tests

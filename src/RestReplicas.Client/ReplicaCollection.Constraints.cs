@@ -69,7 +69,6 @@ public sealed partial class ReplicaCollection<T>
     public Task PutIndexAsync(string name, string path, CancellationToken cancellationToken = default) =>
         PutIndex(name, new IndexBody(JsonSerializer.Serialize(new(path), WireFormat.Default.IndexDefinition)), cancellationToken);
 
-#if NET9_0_OR_GREATER
     /// <summary>
     /// Makes the cluster refuse documents that do not fit the type, from any program. The schema is that of
     /// <see cref="System.Text.Json.Schema.JsonSchemaExporter"/>, and replaces an earlier one. Stored documents are not checked.
@@ -80,7 +79,6 @@ public sealed partial class ReplicaCollection<T>
         Format.Document is { HasOwnConverter: false, Contract: { } type }
             ? PutSchemaAsync(TypeSchema.Of(type), cancellationToken)
             : throw new NotSupportedException($"{typeof(T).Name} does not describe the fields of the documents. Pass a schema as JSON.");
-#endif
 
     /// <summary>
     /// Makes the cluster refuse documents that do not fit a JSON Schema, which replaces an earlier one. Stored documents are not checked.

@@ -1,5 +1,7 @@
+using Xunit.v3;
+
 // Two, because the tests of the command line run beside these.
-[assembly: CollectionBehavior(MaxParallelThreads = 2)]
+[assembly: Parallelization(MaxThreads = 2)]
 [assembly: AssemblyFixture(typeof(Browser.Closing))]
 [assembly: TestCollectionOrderer(typeof(SharedFixturesFirst))]
 

@@ -3,7 +3,7 @@ using RestReplicas.Cluster.Tests.Balancing;
 using Xunit.Sdk;
 using Xunit.v3;
 
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: Parallelization(MaxThreads = 4)]
 [assembly: AssemblyFixture(typeof(Browser.Closing))]
 [assembly: TestCollectionOrderer(typeof(LongestFirst))]
 

@@ -1,5 +1,7 @@
+using Xunit.v3;
+
 // Two, because the tests of the clients run beside these.
-[assembly: CollectionBehavior(MaxParallelThreads = 2)]
+[assembly: Parallelization(MaxThreads = 2)]
 [assembly: TestCollectionOrderer(typeof(SharedFixturesFirst))]
 
 namespace RestReplicas.CommandLine.Tests;

@@ -33,7 +33,7 @@ internal sealed partial class MutatedBuild(Results results, string mapFile, Dict
     public string MapFile => mapFile;
 
     /// <returns>The program of that test project.</returns>
-    public static string Program(string tests) => Path.Combine(Copy, "tests", tests, "bin", "Release", "net10.0", $"{tests}.dll");
+    public static string Program(string tests) => Path.Combine(Copy, "tests", tests, "bin", "Release", "net11.0", $"{tests}.dll");
 
     public static async Task<MutatedBuild> Make(IReadOnlyList<string> folders, Results results)
     {
@@ -58,7 +58,7 @@ internal sealed partial class MutatedBuild(Results results, string mapFile, Dict
         await Run("cp", "tests/RestReplicas.Mutations/Running/ActiveMutant.cs", Path.Combine(Copy, "mutants"));
         await Run("cp", "tests/RestReplicas.Mutations/Running/TestHost.cs", Path.Combine(Copy, "mutants", "tests"));
         Write("mutants/tests/Start.cs", "internal static class Start { private static Task Main(string[] args) => TestHost.Run(int.Parse(args[0])); }");
-        Write("mutants/ActiveMutant.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><TargetFramework>net8.0</TargetFramework><AllowUnsafeBlocks>true</AllowUnsafeBlocks></PropertyGroup><ItemGroup><Compile Remove=\"tests/**\" /></ItemGroup></Project>");
+        Write("mutants/ActiveMutant.csproj", "<Project Sdk=\"Microsoft.NET.Sdk\"><PropertyGroup><TargetFramework>net11.0</TargetFramework><AllowUnsafeBlocks>true</AllowUnsafeBlocks></PropertyGroup><ItemGroup><Compile Remove=\"tests/**\" /></ItemGroup></Project>");
         Write("Directory.Build.targets", (await File.ReadAllTextAsync("Directory.Build.targets")).Replace("</Project>", Targets, StringComparison.Ordinal));
         build.WriteMutants();
         foreach (var project in folders.SelectMany(TestMap.ProjectsOf).Distinct())

@@ -26,9 +26,10 @@ internal sealed class TestProcess(string project, int mutants) : IDisposable
         while (true)
         {
             var reading = _process.StandardOutput.ReadLineAsync();
-            while (beats > 0 && await Task.WhenAny(reading, Task.Delay(Beat)) != reading)
+            while (beats > 0 && !reading.IsCompleted)
             {
-                beats--;
+                await ((Task)reading).WaitAsync(Beat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                beats -= reading.IsCompleted ? 0 : 1;
             }
 
             var line = beats > 0 ? await reading : null;

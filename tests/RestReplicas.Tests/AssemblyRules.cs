@@ -5,7 +5,7 @@ using Xunit.Sdk;
 using Xunit.v3;
 
 // Most tests wait for half of the time or more. With more beside each other, machines with two cores are late for their time limits.
-[assembly: CollectionBehavior(MaxParallelThreads = 8)]
+[assembly: Parallelization(MaxThreads = 8)]
 [assembly: TestCollectionOrderer(typeof(LongestFirst))]
 
 namespace RestReplicas.Tests;

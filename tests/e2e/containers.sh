@@ -179,7 +179,7 @@ docker compose -f compose/compose.secure.yaml down
 step "The image builds without .git, for another processor"
 mkdir /tmp/archive && git archive HEAD | tar -x -C /tmp/archive
 other=arm64 && [[ $(uname -m) != aarch64 ]] || other=amd64
-runtime=mcr.microsoft.com/dotnet/aspnet:10.0
+runtime=mcr.microsoft.com/dotnet/aspnet:11.0
 empty_image $runtime $other # it can run no command
 # The command of docker.io has BuildKit built in; later ones need a plugin.
 DOCKER_BUILDKIT=1 /usr/bin/docker build --platform "linux/$other" --build-arg VERSION=1.0.7 -f /tmp/archive/compose/Dockerfile -t foreign /tmp/archive

@@ -73,8 +73,8 @@ engine() {
             -p:SelfContained=true
     done
     tar -c -C $root . -C / "${sdk#/}" -C /tmp/engine nuget | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \
-        --change 'ENV NUGET_PACKAGES=/nuget DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1' - mcr.microsoft.com/dotnet/sdk:10.0
+        --change 'ENV NUGET_PACKAGES=/nuget DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1' - mcr.microsoft.com/dotnet/sdk:11.0
     tar -c -C $root . -C / "${sdk#/}"/{dotnet,host,shared} | command docker import --change "ENV PATH=$sdk:/usr/bin:/usr/sbin" \
-        --change 'ENV APP_UID=1654 DOTNET_RUNNING_IN_CONTAINER=true' - mcr.microsoft.com/dotnet/aspnet:10.0
+        --change 'ENV APP_UID=1654 DOTNET_RUNNING_IN_CONTAINER=true' - mcr.microsoft.com/dotnet/aspnet:11.0
     rm -r $root /tmp/engine/nuget
 }

@@ -18,4 +18,4 @@ fi
 
 step "20,000 generated filters and 20,000 updates give the same documents in MongoDB, in the service, and in the naive models"
 dotnet build tests/RestReplicas.Tests --configuration Release --nologo --verbosity quiet
-tests_pass command dotnet tests/RestReplicas.Tests/bin/Release/net10.0/RestReplicas.Tests.dll -class '*.MongoDbTests'
+tests_pass command dotnet tests/RestReplicas.Tests/bin/Release/net11.0/RestReplicas.Tests.dll -class '*.MongoDbTests'

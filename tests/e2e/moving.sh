@@ -7,4 +7,4 @@ tests=tests/RestReplicas.Cluster.Tests
 dotnet build $tests --configuration Release --nologo --verbosity quiet
 
 step "30,000 documents move, interrupted once, and each write is there once"
-DOCUMENTS=30000 tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*MoveCollectionTests'
+DOCUMENTS=30000 tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*MoveCollectionTests'

@@ -36,7 +36,7 @@ grep -F 'docs/clients/client-behavior.md' $readme
 if grep -P '\]\((?!#|https://)' $readme; then exit 1; fi
 
 step "The tests of $released pass with today's clients and nodes"
-git restore --source "$released" --worktree $project ":!$project/Program.cs" # which only chooses the tiers
+git restore --source "$released" --worktree $project ":!$project/"{Program,AssemblyRules}.cs # which only choose the tiers and the order
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
 # The steps of the upgrade notes.
@@ -59,4 +59,4 @@ done < <(sed '/^#/d; s/ *| */|/g' tests/e2e/released-clients.exceptions)
 unset "${patience[@]%=*}" # the tests set their own timing
 [[ -d tests/node_modules ]] || (cd tests && nsenter --net=/proc/1/ns/net npm ci --no-progress --loglevel=error)
 dotnet build $project --configuration Release --nologo --verbosity quiet
-DOTNET_TC_CallCounting=0 tests_pass command dotnet $project/bin/Release/net10.0/RestReplicas.Clients.Tests.dll "${filters[@]}" -failSkips
+DOTNET_TC_CallCounting=0 tests_pass command dotnet $project/bin/Release/net11.0/RestReplicas.Clients.Tests.dll "${filters[@]}" -failSkips

@@ -6,6 +6,7 @@ source tests/e2e/upgrade.bash
 
 released=c4245fe1
 upgrade_from $released
+mix_runtimes_with $released
 grow_with $released
 replay_with $released
 send_snapshots_with $released

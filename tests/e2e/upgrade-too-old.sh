@@ -8,4 +8,4 @@ source tests/e2e/upgrade.bash
 step "A rolling upgrade from 1.0.1931 stops at its first node, and replacing all nodes together loses nothing"
 build_release 5edd1175
 RESTREPLICAS_EARLIER=$(program 5edd1175) \
-    tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.TooOldReleaseTests'
+    tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.TooOldReleaseTests'

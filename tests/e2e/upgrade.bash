@@ -12,12 +12,22 @@ fi
 program() {
     local tree=/tmp/$1
     [[ $1 != today ]] || tree=$clone
-    echo "$tree/src/RestReplicas/bin/Release/net10.0/RestReplicas.dll"
+    echo "$tree/src/RestReplicas/bin/Release/$(grep -oP '<TargetFramework>\K[^<]+' "$tree/Directory.Build.props")/RestReplicas.dll"
 }
 
+# build_release COMMIT: with today's SDK, and so that it runs on today's runtime.
 build_release() {
     git worktree add --quiet --detach "/tmp/$1" "$1"
-    (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet)
+    cp global.json "/tmp/$1"
+    (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet -p:RollForward=Major)
+}
+
+# mix_runtimes_with RELEASE: call upgrade_from first, which builds the release.
+mix_runtimes_with() {
+    step "$1 on its own runtime and today's build reach equal digests"
+    nsenter --net=/proc/1/ns/net tests/tools/released-runtime /tmp/runtime
+    RESTREPLICAS_EARLIER=$(program "$1") RESTREPLICAS_OTHER_DOTNET=/tmp/runtime/dotnet \
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.MixedRuntimeTests'
 }
 
 # upgrade_from RELEASE: builds that commit, and runs UpgradeTests with it.
@@ -26,35 +36,35 @@ upgrade_from() {
     build_release "$1"
     # As in tests/run, nodes that live for seconds compile nothing twice.
     RESTREPLICAS_EARLIER=$(program "$1") DOTNET_TC_CallCounting=0 \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests'
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.UpgradeTests'
 }
 
 # grow_with RELEASE: call upgrade_from first, which builds the release.
 grow_with() {
     step "A cluster that grew under $1 fails over after its upgrade, with unchanged settings"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.OutdatedSettingsTests' -trait Tier=Release
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.OutdatedSettingsTests' -trait Tier=Release
 }
 
 # replay_with RELEASE: call upgrade_from first, which builds the release.
 replay_with() {
     step "$1 and today's build replay one archived log to the same digest, schema and rows"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests'
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedReplayTests'
 }
 
 # send_snapshots_with RELEASE
 send_snapshots_with() {
     step "$1 and today's build install each other's snapshots"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests'
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedSnapshotTests'
 }
 
 # guard_with RELEASE
 guard_with() {
     step "$1 and today's build obey each other's bootstrap guard"
     RESTREPLICAS_EARLIER=$(program "$1") \
-        tests_pass command dotnet $tests/bin/Release/net10.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedGuardTests'
+        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.ReleasedGuardTests'
 }
 
 url=http://127.0.0.1:8081

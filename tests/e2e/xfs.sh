@@ -20,7 +20,7 @@ fi
 # passes PROJECT FILTER...: with the network outside, as in release-tier.sh.
 passes() {
     dotnet build "tests/$1" --configuration Release --nologo --verbosity quiet
-    tests_pass dotnet "tests/$1/bin/Release/net10.0/$1.dll" "${@:2}"
+    tests_pass dotnet "tests/$1/bin/Release/net11.0/$1.dll" "${@:2}"
 }
 
 export RESTREPLICAS_TEST_FILE_SYSTEM=xfs

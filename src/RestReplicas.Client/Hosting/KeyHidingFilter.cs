@@ -7,8 +7,7 @@ namespace RestReplicas.Client.Hosting;
 
 /// <summary>
 /// Takes the API key out of a request while the request passes a logging handler of <see cref="IHttpClientFactory"/>, which logs all
-/// headers at the level Trace. <c>RedactLoggedHeaders</c> is not enough: a later call replaces it, and in .NET 8 it redacts only the
-/// message, not the values that structured loggers write.
+/// headers at the level Trace. <c>RedactLoggedHeaders</c> is not enough, because a later call replaces it.
 /// </summary>
 internal sealed class KeyHidingFilter : IHttpMessageHandlerBuilderFilter
 {

@@ -14,7 +14,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
     public static DocumentFormat<T> Of(JsonSerializerOptions options)
     {
         var isRaw = default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]);
-        return new(options, isRaw ? null : (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return new(options, isRaw ? null : options.GetTypeInfo<T>());
     }
 
     /// <summary>Writes the values of filters on these documents.</summary>

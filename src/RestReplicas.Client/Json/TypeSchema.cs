@@ -1,4 +1,3 @@
-#if NET9_0_OR_GREATER
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Queries;
@@ -141,4 +140,3 @@ internal static class TypeSchema
         };
     }
 }
-#endif

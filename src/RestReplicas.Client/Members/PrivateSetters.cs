@@ -20,7 +20,7 @@ internal static class PrivateSetters
     {
         foreach (var property in contract.Properties.Where(property => property.Get is not null))
         {
-            if (PrivateState.DeclarationOf(contract, property) is not PropertyInfo declared)
+            if (PrivateState.DeclarationOf(property) is not PropertyInfo declared)
             {
                 continue;
             }

@@ -15,11 +15,9 @@ internal static class PrivateState
     private const string Trimmed = "Generated contracts keep their properties. MayHoldValue allows for trimmed fields.";
     private const BindingFlags OfInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    public static MemberInfo? DeclarationOf(JsonTypeInfo contract, JsonPropertyInfo property)
+    public static MemberInfo? DeclarationOf(JsonPropertyInfo property)
     {
-        var declared = property.AttributeProvider as MemberInfo ?? contract.Type.GetProperties(OfInstance)
-            .Select(candidate => Properties.DeclarationOf(property, contract.Type, candidate.Name))
-            .FirstOrDefault(candidate => candidate is not null);
+        var declared = property.AttributeProvider as MemberInfo;
 
         // Look the member up in its declaring type, because only that type shows a private setter.
         return declared?.DeclaringType!.GetMember(declared.Name, OfInstance | BindingFlags.DeclaredOnly).FirstOrDefault() ?? declared;

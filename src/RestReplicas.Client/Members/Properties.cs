@@ -28,27 +28,11 @@ internal static class Properties
     public static bool IsRead(JsonTypeInfo contract, JsonPropertyInfo property, ICustomAttributeProvider? member) =>
         property.Set is not null || IsPopulated(contract, property) || member is not MemberInfo known || IsParameter(contract, known);
 
-    public static MemberInfo? DeclarationOf(JsonPropertyInfo property, Type owner, string name)
-    {
-        if (property.AttributeProvider is MemberInfo declared)
-        {
-            return declared;
-        }
-
-        // The source generator of .NET 8 does not say which member a property is for. The most derived member comes first.
-        return owner.GetMember(name, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).FirstOrDefault(member =>
-            property.Name == (member.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name
-                ?? property.Options.PropertyNamingPolicy?.ConvertName(name)
-                ?? name));
-    }
-
     private static JsonPropertyInfo? FindOwn(JsonTypeInfo contract, MemberInfo member)
     {
         var identity = IdentityOf(ImplementationOf(member, contract.Type));
         return contract.Properties.FirstOrDefault(property =>
-            DeclarationOf(property, contract.Type, member.Name) is { } declared
-            && IdentityOf(declared) == identity
-            && IsWritten(property, declared));
+            property.AttributeProvider is MemberInfo declared && IdentityOf(declared) == identity && IsWritten(property, declared));
     }
 
     /// <summary>Identifies a member. An override has the identity of the overridden property; a <c>new</c> property has its own.</summary>
@@ -90,15 +74,5 @@ internal static class Properties
             && StoredMember.Of(property).Contract is { Kind: JsonTypeInfoKind.Object } or { CreateObject: not null };
     }
 
-#if NET9_0_OR_GREATER
     public static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
-#else
-    /// <summary>Whether a constructor takes the member. If native AOT has kept no constructors, the property counts as stored.</summary>
-    public static bool IsParameter(JsonTypeInfo contract, MemberInfo member)
-    {
-        var constructors = contract.Type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
-        var names = constructors.SelectMany(constructor => constructor.GetParameters()).Select(parameter => parameter.Name);
-        return contract.CreateObject is null && (constructors is [] || names.Contains(member.Name, StringComparer.OrdinalIgnoreCase));
-    }
-#endif
 }

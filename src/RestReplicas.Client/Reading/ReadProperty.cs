@@ -11,7 +11,7 @@ internal sealed class ReadProperty
     {
         var numbers = property.NumberHandling ?? owner.NumberHandling ?? owner.Options.NumberHandling;
         Member = StoredMember.Of(property) with { NumberHandling = numbers };
-        Declaration = PrivateState.DeclarationOf(owner, property);
+        Declaration = PrivateState.DeclarationOf(property);
         Name = Declaration?.Name ?? property.Name;
         FullName = $"{(Declaration?.DeclaringType ?? owner.Type).Name.Split('`')[0]}.{Name}";
         IsRead = Properties.IsRead(owner, property, Declaration);

@@ -63,12 +63,8 @@ internal sealed class Telemetry : IDisposable
     {
         const string Instrument = "db.client.operation.duration";
         const string Description = "The duration of a request, with its retries.";
-#if NET9_0_OR_GREATER
         var buckets = new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] };
         return Meter.CreateHistogram(Instrument, "s", Description, tags: null, buckets);
-#else
-        return Meter.CreateHistogram<double>(Instrument, "s", Description);
-#endif
     }
 
     /// <summary>Returns what is known so far.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RestReplicas.Common;
 using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Local.LocalCluster;
@@ -85,7 +86,7 @@ internal sealed class LocalReplica : IDisposable
             // The replica has ended already: it was killed, or Ctrl-C has reached it, like every process of the terminal.
         }
 
-        await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(StopTimeout));
+        await _process.WaitForExitAsync().EndsWithin(StopTimeout);
         if (!Ended)
         {
             Console.WriteLine($"{Member.Title} did not stop in time and is killed; nothing that it acknowledged is lost.");

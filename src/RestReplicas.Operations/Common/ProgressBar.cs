@@ -1,3 +1,4 @@
+using RestReplicas.Common;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -26,7 +27,7 @@ internal static class ProgressBar
             .StartAsync(async context =>
             {
                 var task = context.AddTask(Markup.Escape(what));
-                while (await Task.WhenAny(running, Task.Delay(100)) != running)
+                while (!await running.EndsWithin(TimeSpan.FromMilliseconds(100)))
                 {
                     task.MaxValue = Math.Max(1, total());
                     task.Value = done();

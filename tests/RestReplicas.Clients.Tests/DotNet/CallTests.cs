@@ -163,7 +163,7 @@ public sealed class CallTests
         const string Sent = "owner=a%26b%3Dc%20%23%2B&Monday[gte]=1.5&at=2026-12-22T12%3A00%3A00%2B00%3A00&is=true&none=null&day=5&sort=Friday";
         Assert.Equal($"?{Sent}", $"{query}");
 
-        var type = (JsonTypeInfo<Counter>)new ReplicaStoreOptions().SerializerOptions.GetTypeInfo(typeof(Counter));
+        var type = new ReplicaStoreOptions().SerializerOptions.GetTypeInfo<Counter>();
         var listed = await nodes.Store().Collection("counters", type).ListAsync(query, ReadConsistency.Local, Cancelled).ToListAsync(Cancelled);
         await nodes.Counters().ListAsync(cancellationToken: Cancelled).ToListAsync(Cancelled);
 

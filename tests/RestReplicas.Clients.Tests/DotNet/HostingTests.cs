@@ -189,7 +189,7 @@ public sealed class HostingTests
         builder.Services.AddHttpClient("earlier");
         builder.Services.AddRestReplicas(builder.Configuration)
             .ConfigurePrimaryHttpMessageHandler(() => nodes)
-            .RedactLoggedHeaders(_ => false); // the default of .NET 8
+            .RedactLoggedHeaders(_ => false);
 
         using var host = await Start(builder);
         await Write(host.Services.GetRequiredService<ReplicaStore>());

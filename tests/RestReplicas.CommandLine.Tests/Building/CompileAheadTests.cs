@@ -34,7 +34,7 @@ public sealed class CompileAheadTests : FolderTest
     private async Task ExpectNormalAssembly(string compiler)
     {
         Assert.Contains(Notice, await Build(compiler));
-        Assert.Equal(File.ReadAllBytes(Path.Combine(Project, "obj", "Debug", "net10.0", "Tiny.dll")), File.ReadAllBytes(Result));
+        Assert.Equal(File.ReadAllBytes(Path.Combine(Project, "obj", "Debug", "net11.0", "Tiny.dll")), File.ReadAllBytes(Result));
     }
 
     private void CreateProject()
@@ -44,7 +44,7 @@ public sealed class CompileAheadTests : FolderTest
         File.WriteAllText(Path.Combine(Project, "Tiny.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <NuGetAudit>false</NuGetAudit>
                 <RunAnalyzers>false</RunAnalyzers>
                 <AheadCommand>{Shell} "{SecurityElement.Escape(Script)}"</AheadCommand>

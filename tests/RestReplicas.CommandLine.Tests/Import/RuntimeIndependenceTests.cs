@@ -20,11 +20,6 @@ public sealed class RuntimeIndependenceTests
         var numbers = CreateNumbers().Where(SpreadsheetNumber.IsInRange).ToList();
         var rounded = numbers.ConvertAll(number => Print(SpreadsheetNumber.Round(number)));
 
-        if (Environment.Version.Major == 10)
-        {
-            Assert.Equal(numbers.Select(number => Print((decimal)number)), rounded);
-        }
-
         Assert.Equal("7e22bd13a22f6ada", Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(string.Join(' ', rounded))))[..16]);
         Assert.Contains(numbers, number => SpreadsheetNumber.Round(number) != RoundOnce(number));
     }

@@ -18,7 +18,8 @@ public static class TestHost
     public const string Done = "\u0001done";
 
     private static readonly TextWriter Output = TextWriter.Synchronized(new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true });
-    private static readonly TestAssemblyConfiguration Configuration = new() { PreEnumerateTheories = false, ParallelizeTestCollections = false, SynchronousMessageReporting = true };
+    private static readonly TestAssemblyConfiguration Configuration =
+        new() { PreEnumerateTheories = false, ParallelMode = ParallelMode.None, SynchronousMessageReporting = true };
 
     public static async Task Run(int mutants)
     {

@@ -95,10 +95,12 @@ public sealed class TimeLimitTests
             skipUnless: null,
             skipWhen: null,
             testDisplayName: name,
-            uniqueID: name,
+            testIndex: 0,
             traits,
             timeout: null,
-            arguments);
+            arguments,
+            testLabel: null,
+            disableParallelization: false);
     }
 
     private static async Task<ITestFailed> RunUntilFailed(XunitTest test, TimeSpan cleanupLimit)
@@ -106,7 +108,9 @@ public sealed class TimeLimitTests
         var runner = new TimeLimitRunner(_ => TimeSpan.FromSeconds(1), cleanupLimit);
         using var bus = new RecordingBus();
         using var run = new CancellationTokenSource();
-        await runner.Run(test, bus, [], ExplicitOption.Off, new ExceptionAggregator(), run, []);
+        await using var scheduler = ExecutionScheduler.CreateUnlimited();
+        await using var fixtures = new FixtureMappingManager("Case");
+        await runner.Run(test, bus, [], ExplicitOption.Off, new ExceptionAggregator(), run, ParallelMode.None, scheduler, [], fixtures);
 
         Assert.False(run.IsCancellationRequested, "The other tests are cancelled, too.");
         return Assert.Single(bus.Messages.OfType<ITestFailed>());

@@ -177,7 +177,7 @@ internal sealed class ChangeFeedSteps(World world, EventStreamClient open, strin
         var told = new List<string>();
         foreach (var lines in answer.Text.Split("\n\n").Select(one => one.Split('\n')).Where(lines => lines.Any(line => line.StartsWith("data: {\"position", StringComparison.Ordinal)) && !lines.Contains("event: bookmark")))
         {
-            var data = JsonDocument.Parse(lines.Single(line => line.StartsWith("data: ", StringComparison.Ordinal))["data: ".Length..]).RootElement;
+            var data = JsonElement.Parse(lines.Single(line => line.StartsWith("data: ", StringComparison.Ordinal))["data: ".Length..]);
             Assert.Contains($"id: {data.GetProperty("position")}", lines);
             told.Add(Say(new SseItem<string>(data.GetRawText(), lines.Contains("event: emptied") ? "emptied" : null)));
         }
@@ -196,7 +196,7 @@ internal sealed class ChangeFeedSteps(World world, EventStreamClient open, strin
     ];
 
     private string Say(SseItem<string> item) =>
-        JsonDocument.Parse(item.Data).RootElement is var data && item.EventType == "emptied" ? $"{data.GetProperty("position")}: emptied {data.GetProperty("collection")}" : Say(data);
+        JsonElement.Parse(item.Data) is var data && item.EventType == "emptied" ? $"{data.GetProperty("position")}: emptied {data.GetProperty("collection")}" : Say(data);
 
     private string Say(JsonElement told)
     {

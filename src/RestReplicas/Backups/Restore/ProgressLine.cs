@@ -1,3 +1,5 @@
+using RestReplicas.Common;
+
 namespace RestReplicas.Backups.Restore;
 
 /// <summary>Shows on a terminal that a step is still running, if it takes longer than <see cref="Silence"/>.</summary>
@@ -15,7 +17,7 @@ internal static class ProgressLine
     public static async Task<T> Show<T>(Func<string> what, Task<T> running, Func<long>? bytes = null)
     {
         var watch = Stopwatch.StartNew();
-        while (!Console.IsErrorRedirected && await Task.WhenAny(running, Task.Delay(Interval)) != running)
+        while (!Console.IsErrorRedirected && !await running.EndsWithin(Interval))
         {
             if (watch.Elapsed > Silence)
             {

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using RestReplicas.Common;
 
 namespace RestReplicas.Replication.Lease;
 
@@ -67,7 +68,7 @@ public sealed class LeaseClient : IAsyncDisposable
     private async Task<bool> WaitForNext()
     {
         var next = _calls.Reader.WaitToReadAsync().AsTask();
-        if (await Task.WhenAny(next, Task.Delay(_timeToLive)) != next)
+        if (!await next.EndsWithin(_timeToLive))
         {
             await _lease.ReleaseHeld();
         }

@@ -88,7 +88,7 @@ public sealed class KeyTests(KeyTests.KeyNode fixture) : IClassFixture<KeyTests.
         Assert.Equal([("orders", "a"), ("shop-is", "c")], Changes(page.Json.GetProperty("events").EnumerateArray()));
         var stream = (await Node.Get($"/v1/_changes?since={before}&limit=2", Shop, ("Accept", "text/event-stream"))).Is(200);
         var events = stream.Text.Split('\n').Where(line => line.StartsWith("data: {\"position\":", StringComparison.Ordinal) && line.Contains("changes", StringComparison.Ordinal));
-        Assert.Equal([("orders", "a"), ("shop-is", "c")], Changes(events.Select(line => JsonDocument.Parse(line["data: ".Length..]).RootElement)));
+        Assert.Equal([("orders", "a"), ("shop-is", "c")], Changes(events.Select(line => JsonElement.Parse(line["data: ".Length..]))));
 
         // A position tells what became of a write, but not what it wrote elsewhere.
         Assert.Contains("\"id\":\"a\"", (await Node.Get($"/v1/_positions/{at}", All)).Is(200).Text, StringComparison.Ordinal);

@@ -123,7 +123,7 @@ public class BatchHttpTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixtu
         Assert.All(batches, answer => answer.Is(200));
         var (a, b) = ((await Node.Get("/v1/crossed/a")).Text, (await Node.Get("/v1/crossed/b")).Text);
         Assert.Equal(a, b);
-        Assert.Equal(40, JsonDocument.Parse(a).RootElement.GetProperty("n").GetArrayLength());
+        Assert.Equal(40, JsonElement.Parse(a).GetProperty("n").GetArrayLength());
 
         static string Append(string id, int value) => $$"""{"op":"patch","collection":"crossed","id":"{{id}}","patch":[{"op":"add","path":"/n/-","value":{{value}}}]}""";
     }

@@ -94,7 +94,7 @@ public sealed class SlowReaderTests : FolderTest
 
         await slow.Ends();
         Assert.Equal(written.Take(seen.Count), seen); // no gap before it
-        var why = JsonDocument.Parse(next.Data).RootElement.GetProperty("reason").GetString();
+        var why = JsonElement.Parse(next.Data).GetProperty("reason").GetString();
         Assert.True(why.ContainsAll(last) && log.Text.ContainsAll(why!), why);
         await using var again = await Subscription.Open(node, "/v1/_changes", ("Last-Event-ID", last));
         Assert.Equal("reset", (await again.Next()).EventType);

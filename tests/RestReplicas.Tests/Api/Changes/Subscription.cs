@@ -42,7 +42,7 @@ internal sealed class Subscription : IAsyncDisposable
     {
         var next = await Next();
         Assert.True(next.EventType == kind, $"{next.EventType} {next.EventId}: {next.Data}");
-        return JsonDocument.Parse(next.Data).RootElement;
+        return JsonElement.Parse(next.Data);
     }
 
     /// <summary>The next event that is a change; bookmarks on the way are passed by.</summary>
@@ -54,7 +54,7 @@ internal sealed class Subscription : IAsyncDisposable
         }
 
         Assert.Equal("message", next.EventType);
-        var change = JsonDocument.Parse(next.Data).RootElement;
+        var change = JsonElement.Parse(next.Data);
         Assert.Equal(next.EventId, change.GetProperty("position").GetString());
         return change;
     }

@@ -33,7 +33,7 @@ public class ClusterEventsTests
         {
         }
 
-        Assert.Equal(("access", "ops"), (named.EventType, Text(JsonDocument.Parse(named.Data).RootElement, "key")));
+        Assert.Equal(("access", "ops"), (named.EventType, Text(JsonElement.Parse(named.Data), "key")));
         var old = leader.Name;
         await Task.WhenAll(cluster.Stop(old), there.Ends());
 

@@ -84,7 +84,7 @@ public class BrokenRequestTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
         Assert.Contains("Content-Type: application/problem+json", answer, StringComparison.Ordinal);
         Assert.Contains("Connection: close", answer, StringComparison.Ordinal);
         Assert.Contains("Replica-Node: n1", answer, StringComparison.Ordinal);
-        var problem = JsonDocument.Parse(answer[answer.IndexOf("\r\n\r\n", StringComparison.Ordinal)..]).RootElement;
+        var problem = JsonElement.Parse(answer[answer.IndexOf("\r\n\r\n", StringComparison.Ordinal)..]);
         Assert.Equal(
             ("invalid-request", status, "none"),
             (problem.GetProperty("type").GetString(), problem.GetProperty("status").GetInt32(), problem.GetProperty("outcome").GetString()));
