@@ -49,6 +49,10 @@ sed -i 's/new() { ApiKey = "rr_key", /&Consistency = ReadConsistency.Session, /'
 sed -i "s/{ ttl: LONG_TTL, /&allowReplay: true, /" $project/javascript/support/journal.mjs
 sed -i 's/SubscriptionOptions Options = new() { /&AllowReplay = true, /' $project/DotNet/Subscriptions/SubscriptionTest.cs
 sed -i -E "s/list\(\{ limit:/list({ pageSize:/; s/(list\(\{ sort: 'n'), limit:/\1 }, { pageSize:/" $project/javascript/cluster/*.mjs
+sed -i 's/third = sales.Subscribe("invoices", Invoicer.Handle/&, new() { AllowReplay = true }/' $project/DotNet/Recipes/InvoicerTests.cs
+sed -i 's/{string.Join(.,., "Smith", "Jones")}/{new[] { "Smith", "Jones" }}/' $project/DotNet/Queries/TypedListTests.cs
+sed -i 's/b: undefined, c:/c:/' $project/javascript/stubbed/pages.test.mjs
+sed -i "/'n' is a bigint/d; s/ 10n,//" $project/javascript/{stubbed/arguments.test,node/values}.mjs # a BigInt is no longer refused
 rm $project/javascript/{released,fakes}.mts # code for releases before that one
 sed -i '/body\.Earlier/d' $project/DotNet/Queries/TranslationTests.cs # an internal member, in a test that is left out
 while IFS='|' read -r file test reason; do

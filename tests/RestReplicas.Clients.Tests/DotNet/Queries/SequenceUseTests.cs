@@ -60,14 +60,13 @@ public sealed partial class SequenceUseTests(KeyedNode node)
     }
 
     [Fact]
-    public void The_default_consistency_equals_a_session_and_Bind_reads_another()
+    public void Bind_reads_the_consistency_of_a_store()
     {
         var options = new ReplicaStoreOptions();
 
-        new ConfigurationBuilder().AddInMemoryCollection([new("Consistency", "Linearizable")]).Build().Bind(options);
+        new ConfigurationBuilder().AddInMemoryCollection([new("Consistency", "Session")]).Build().Bind(options);
 
-        Assert.Equal(ReadConsistency.Linearizable, options.Consistency);
-        Assert.Single(new HashSet<ReadConsistency> { default, ReadConsistency.Session });
+        Assert.Equal(ReadConsistency.Session, options.Consistency);
     }
 
     [Fact]

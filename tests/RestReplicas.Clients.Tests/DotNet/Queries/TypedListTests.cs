@@ -36,7 +36,6 @@ public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluste
         Assert.Equal("2", await Ids($"limit[in]={Enumerable.Range(1, 250)}"));
         Assert.Equal("", await Ids($"name[in]={none}&sort=price"));
         Assert.Equal("2 1 0", await Ids($"name[ne]={none}&sort={order}"));
-        Assert.Equal("1", await Ids($"name[in]={string.Join(',', "Smith", "Jones")}"));
 
         async Task<string> Ids(ListQuery query) =>
             string.Join(' ', await articles.ListAsync(query, cancellationToken: Cancelled).Select(a => a.Id).ToListAsync(Cancelled));

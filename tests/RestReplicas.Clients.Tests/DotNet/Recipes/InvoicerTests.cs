@@ -38,7 +38,7 @@ public sealed class InvoicerTests(KeyedNode node) : IDisposable
         var lost = JsonElement.Parse("""{"position":"999.1"}""");
         await _store.Collection<JsonElement>("subscription-state").PutAsync("sales.invoices.position", lost, cancellationToken: Cancelled);
         await Sell();
-        await using var third = sales.Subscribe("invoices", Invoicer.Handle);
+        await using var third = sales.Subscribe("invoices", Invoicer.Handle, new() { AllowReplay = true });
         await AllAreInvoiced();
         await sales.PutAsync("1", new(999), cancellationToken: Cancelled);
         await Sell();

@@ -35,14 +35,12 @@ test('get passes the hint about a version in .at to onHint', async () => {
 
 test('A filter finds exactly its string, also with commas, quotation marks and reserved characters', async () => {
   const people = newCollection();
-  const names = ['Falk', 'Ida', 'Falk, Ida', '"Falk"', '"Falk', ' Falk', '', 'a&b=c+d%20#', 'a\\"b'];
+  const names = ['Falk', 'Ida', 'Falk, Ida', '"Falk', ' Falk', '', 'null', 'a&b=c+d%20#', 'a\\"b'];
   await Promise.all(names.map((text, i) => people.put(`p${i}`, { name: text })));
+  await people.put('none', { name: null });
   for (const [i, text] of names.entries()) {
-    const quoted = JSON.stringify(text);
-    for (const value of text === '"Falk"' ? [quoted] : [quoted, text]) {
-      same(await listedIds(people, { name: value }), `p${i}`, value);
-      same(await listedIds(people, { 'name[in]': ['nobody', value] }), `p${i}`, value);
-    }
+    same(await listedIds(people, { name: text }), `p${i}`, text);
+    same(await listedIds(people, { 'name[in]': ['nobody', text] }), `p${i}`, text);
   }
 });
 

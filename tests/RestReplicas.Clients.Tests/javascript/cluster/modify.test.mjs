@@ -6,18 +6,14 @@ import { test } from '../support/test.mjs';
 
 const { addToSet, gt, inc, lt, or, pull, pullWhere, push, setOnInsert, some } = client;
 
-test('modify stores null and follows a path; patch removes the field and stores the dot with a hint', async () => {
-  /** @type {string[]} */
-  const hints = [];
-  const users = newCollection(connect({ onHint: (/** @type {string} */ hint) => hints.push(hint) }));
+test('modify stores null and follows a path, and patch removes the field', async () => {
+  const users = newCollection();
   await users.put('a', { bio: 'Hi', name: 'Ann' });
   const { value } = await users.modify('a', { bio: null, 'votes.ann': 2, name: undefined });
-  same([value, hints], [{ bio: null, name: 'Ann', votes: { ann: 2 } }, []]);
+  same(value, { bio: null, name: 'Ann', votes: { ann: 2 } });
 
-  await users.put('b', { bio: 'Hi' });
-  await users.patch('b', { bio: null, 'votes.ann': 2 });
-  same((await users.get('b'))?.value, { 'votes.ann': 2 });
-  same(hints.map(hint => hint.includes("modify(id, { 'votes.ann': … })")), [true]);
+  await users.patch('a', { bio: null, votes: { 'bo@example.org': 1 } });
+  same((await users.get('a'))?.value, { name: 'Ann', votes: { ann: 2, 'bo@example.org': 1 } });
 });
 
 test("A stranger's object is a value in every place of an update", async () => {
