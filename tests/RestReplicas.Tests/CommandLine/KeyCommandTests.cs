@@ -69,7 +69,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("create", "argument missing .*create")]
+    [InlineData("create", "argument 'NAME' missing .*create")]
     [InlineData("create Shop --scopes read", "key create NAME")]
     [InlineData("create shop", "^--scopes .* read,write")]
     [InlineData("create shop --scopes", "^--scopes ")]

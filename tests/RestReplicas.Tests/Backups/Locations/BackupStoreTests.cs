@@ -178,7 +178,8 @@ public sealed class BackupStoreTests(CephServer ceph) : BackupTest
         var error = await Assert.ThrowsAsync<IOException>(() => store.Add(Name("shop", 1), file, Cancelled));
 
         Assert.True(error.Message.ContainsAll($"{server.Url} ", "403 AccessDenied"), error.Message);
-        var part = requests.Single(request => request.StartsWith("PUT /backups/shop-20260101T000000Z-1.1.db?partNumber=1&uploadId=u1 ", StringComparison.Ordinal));
+        var part = requests.Single(request => request.StartsWith("PUT /backups/shop-20260101T000000Z-1.1.db?", StringComparison.Ordinal));
+        Assert.Superset(new HashSet<string> { "partNumber=1", "uploadId=u1" }, part.Split(' ')[1].Split('?', '&').ToHashSet());
         Assert.Contains("Content-MD5: mgNkuembtIDdJeHwKEyFVQ==", part, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("X-Amz-Content-SHA256: ed7002b439e9ac845f22357d822bac1444730fbdb6016d3ec9432297b9ec9f73", part, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("/eu-north-9/s3/aws4_request", part, StringComparison.Ordinal);
