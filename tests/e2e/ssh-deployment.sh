@@ -31,7 +31,7 @@ step "While a machine is not reached, the others get a key, and no node restarts
 before=$(processes)
 on 3 systemctl stop sshd
 key=$(restreplicas key create urgent --scopes read)
-sed -i 's/"Documents": {/& "MaxBytes": 5000,/' cluster.json
+sed -i 's/^  "Settings": {/& "Documents": { "MaxBytes": 5000 },/' cluster.json
 fails_with 'n3: NOT reached' ~/restreplicas-linux cluster deploy # the single file deploys itself
 [[ $(grep -c '^n[12]: has the API keys' /tmp/refusal) == 2 ]]
 until_true 10 curl -sf --cacert authority.pem -H "X-Api-Key: $key" https://10.0.0.2:8081/v1/books/edda

@@ -66,7 +66,7 @@ cmp n1/tls.pem "$hosts/1/etc/restreplicas/tls.pem"
 
 step "A setting: the dry run changes no machine, and the leader is last"
 restreplicas cluster transfer n1
-sed -i "s/\"Documents\": {/& $(block docs/operate/deploy.md 'Change a setting' 1)/" cluster.json
+sed -i "s/^  \"Settings\": {/& $(block docs/operate/deploy.md 'Change a setting' 1)/" cluster.json
 [[ $(page docs/operate/deploy.md 'Deploy a change' 1) == "$(block docs/operate/deploy.md 'Deploy a change' 2)"* ]]
 [[ $(processes 1 2 3) == "$before" ]]
 prints 'n1: up to date.' page docs/operate/deploy.md 'Change a setting' 2
