@@ -16,10 +16,10 @@ public sealed class TooOldReleaseTests : ClusterTest
 
         await cluster.Start();
         await using var load = await Workload.Start(cluster, clients: 0);
-        load.AddClients(4, cluster.Nodes, repeats: true);
+        var first = (await cluster.Followers())[0];
+        load.AddClients(4, [.. cluster.Nodes.Except([first])], repeats: true); // as a balancer does while that node is not ready
         await load.WaitForProgress();
 
-        var first = (await cluster.Followers())[0];
         await Replace(Programs.Replica, first);
         await first.Process.WaitForLine("is refused: its release is too old to form a cluster with this one. Upgrade all nodes to");
         await load.WaitForProgress();
