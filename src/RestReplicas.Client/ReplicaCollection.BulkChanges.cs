@@ -108,15 +108,16 @@ public sealed partial class ReplicaCollection<T>
     /// </summary>
     private Request Confirmed(Request change, QueryParts query)
     {
-        var hasOnlyStrings = query is { Given.Count: > 0, Predicate.IsTrue: true } && Format.TypeFilter.IsTrue;
-        var plain = change with { Query = WithType(query.PlainFilters) };
-        if (hasOnlyStrings ? query.IsConfirmed : QueryBody.IsNeeded(plain) || plain.Query.HasFilterForMissing)
+        if (change.Query is { Parameters: [], NeedsBody: false })
         {
-            return change with { Query = change.Query.Append(QueryParameter.All) };
+            return change with { Query = new(QueryParameter.All, QueryParameter.Of("keep", "indexes")) };
         }
 
-        var everything = new RequestQuery(QueryParameter.All, QueryParameter.Of("keep", "indexes"));
-        return change.Query is { Parameters: [], NeedsBody: false } ? change with { Query = everything } : change;
+        var hasOnlyStrings = query is { Given.Count: > 0, Predicate.IsTrue: true } && Format.TypeFilter.IsTrue;
+        var plain = change with { Query = WithType(query.PlainFilters) };
+        var isSimple = !QueryBody.IsNeeded(plain) && !plain.Query.HasFilterForMissing && !ChangeGuard.HasEmptySearch(query);
+        var staysGuarded = !query.IsConfirmed && (hasOnlyStrings || isSimple);
+        return staysGuarded ? change : change with { Query = change.Query.Append(QueryParameter.All) };
     }
 
     private Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled) =>

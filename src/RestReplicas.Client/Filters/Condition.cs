@@ -104,7 +104,11 @@ internal sealed record AnyElement(string Path, Condition Element) : Condition;
 
 /// <summary>A test of a property, as the program wrote it.</summary>
 /// <param name="Meaning">The condition on the stored JSON, which includes documents that lack the field.</param>
-internal sealed record Comparison(StoredMember Member, ValueTest Test, Condition Meaning) : Condition;
+internal sealed record Comparison(StoredMember Member, ValueTest Test, Condition Meaning) : Condition
+{
+    /// <summary>Whether the stored value alone decides, without a test for a missing field or a derived type.</summary>
+    public bool IsPlain => Matches.Certain(this).Leaves().SequenceEqual(Matches.Certain(Test.Stored).Leaves());
+}
 
 /// <summary>The documents for which a comparison has no known result. Neither the comparison nor its negation selects them.</summary>
 /// <param name="Error">The message of the exception if such a document is stored; null to leave the document out.</param>

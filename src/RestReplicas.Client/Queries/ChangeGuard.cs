@@ -69,6 +69,9 @@ internal static class ChangeGuard
             written.Any(field => FieldPath.IsWithin(path, field, comparison) || FieldPath.IsWithin(field, path, comparison));
     }
 
+    /// <summary>Whether a lambda looks for an empty string, which the cluster refuses also beside other conditions.</summary>
+    public static bool HasEmptySearch(QueryParts query) => query.Filter.Leaves().Cast<FieldTest>().Any(IsEmptySearch);
+
     public static ReplicaStoreException Refusal(string reason) =>
         new($"{reason} {Confirm}", WriteOutcome.NotApplied) { StatusCode = HttpStatusCode.BadRequest, Problem = "invalid-request" };
 

@@ -35,10 +35,10 @@ internal sealed record QueryParts(StoredMember Document)
     public string? Ambiguity { get; private init; }
 
     /// <summary>All filters; empty if all documents match.</summary>
-    public RequestQuery Filters => new RequestQuery(Given).Where(Filter);
+    public RequestQuery Filters => new RequestQuery(Given).Where(Matches.Certain(SentPredicate.WithQuotedNumbers(Needed)));
 
     /// <summary>The same filters, with the simple conditions as URL filters.</summary>
-    public RequestQuery PlainFilters => QueryText.Write(Predicate, Given);
+    public RequestQuery PlainFilters => QueryText.Write(Needed, Given);
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;
@@ -48,6 +48,8 @@ internal sealed record QueryParts(StoredMember Document)
 
     /// <summary>Null if the query has no order.</summary>
     public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);
+
+    private Condition Needed => SentPredicate.WithoutNeedlessNullChecks(Predicate);
 
     private IReadOnlyList<SortKey> Order { get; init; } = [];
 

@@ -30,18 +30,14 @@ internal static class QueryText
     /// <summary>Returns null if the condition is a negation, or no URL filter has its meaning.</summary>
     private static UrlFilter? FilterOf(Condition condition) => condition switch
     {
-        Comparison comparison when IsPlain(comparison) => FilterOfPlain(comparison),
+        Comparison comparison when FitsUrl(comparison) => FilterOfPlain(comparison),
         AnyOf([_, ..] parts) => parts.Select(FilterOf).Aggregate(UrlFilter.Either),
         _ => null,
     };
 
-    /// <summary>
-    /// Whether the stored value alone decides, without a test for a missing field or a derived type. A URL's <c>7</c> also matches
-    /// <c>"7"</c>, which is the same value for a number property, but not for an <see cref="object"/>.
-    /// </summary>
-    private static bool IsPlain(Comparison comparison) =>
-        (comparison.Member.Type != typeof(object) || comparison.Test.Values is null)
-        && Matches.Certain(comparison).Leaves().SequenceEqual(Matches.Certain(comparison.Test.Stored).Leaves());
+    /// <summary>A URL's <c>7</c> also matches <c>"7"</c>: the same value for a number, but not for an <see cref="object"/>.</summary>
+    private static bool FitsUrl(Comparison comparison) =>
+        comparison.IsPlain && (comparison.Member.Type != typeof(object) || comparison.Test.Values is null);
 
     private static UrlFilter? FilterOfPlain(Comparison comparison) => comparison.Test.Stored switch
     {
