@@ -20,7 +20,7 @@ internal sealed class ClusterDescription
 
     public required Dictionary<string, NodeDescription> Nodes { get; init; }
 
-    /// <summary>The balancer, or null. The field is then left out, because release 1.0.1785 refuses unknown fields.</summary>
+    /// <summary>The balancer, or null. The field is then left out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public BalancerDescription? Balancer { get; set; }
 

@@ -160,7 +160,7 @@ internal sealed class SlowLeaderCheck(LocalState local, Followers followers)
 
     /// <summary>
     /// How long a write would wait for a follower's machine; the maximum value if the follower is not healthy or its disk is low on space.
-    /// A node of an earlier release does not report it, and counts as slow here.
+    /// A node that has not reported it counts as slow here.
     /// </summary>
     private TimeSpan DelayOf(Progress follower) =>
         !followers.IsHealthy(follower) || follower.Report.Low ? TimeSpan.MaxValue : follower.Machine?.Delay ?? TimeSpan.FromHours(1);

@@ -34,7 +34,7 @@ internal interface IBackupNode
 
     IBackupReader OpenReader(IBackupStore store, BackupKey key);
 
-    /// <summary>Whether another node says that it is making a scheduled backup. Nodes of earlier releases never do.</summary>
+    /// <summary>Whether another node says that it is making a scheduled backup.</summary>
     Task<bool> IsBackupRunningElsewhere(CancellationToken cancellation);
 
     /// <summary>The backup counts as running until the result is disposed.</summary>

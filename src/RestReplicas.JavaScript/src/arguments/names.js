@@ -31,16 +31,6 @@ export function possibleId(id) {
 }
 
 /**
- * Whether a node has refused an id that other clusters accept. Its own cluster then has no such document.
- * @param {unknown} id
- * @param {number} status
- * @param {{ parameter?: string }} problem
- */
-export function refusesPossibleId(id, status, problem) {
-  return status === 400 && problem.parameter === 'id' && possibleId(id) !== undefined;
-}
-
-/**
  * Returns the path of a document.
  * @param {string} collectionPath
  * @param {unknown} id

@@ -1,4 +1,4 @@
-import { documentPath, idOfResult, nameText, refusesPossibleId } from '../arguments/names.js';
+import { documentPath, idOfResult, nameText } from '../arguments/names.js';
 import { withQuery } from '../arguments/query.js';
 import { saysUnknownRoute } from '../shared/errors.js';
 
@@ -17,13 +17,11 @@ import { saysUnknownRoute } from '../shared/errors.js';
  */
 export async function readDocument(connection, collectionPath, id, { options, readsFromLeader }) {
   const path = documentPath(collectionPath, id);
-  /** @type {StoreRequest['accepts']} */
-  const accepts = (status, problem) => isNotFound(status, problem) || refusesPossibleId(id, status, problem);
-  const reply = await connection.send({ method: 'GET', path, options, readsFromLeader, accepts });
+  const reply = await connection.send({ method: 'GET', path, options, readsFromLeader, accepts: isNotFound });
   connection.reportHint({ hint: reply.header('replica-hint') });
   const document = documentOfReply(idOfResult(id), reply);
   const isComplete = document ? reply.header('replica-expires') !== undefined : reply.problem.type === 'not-found';
-  if (isComplete || reply.status === 400) {
+  if (isComplete) {
     return { document, text: reply.text, contentOf: parsed => parsed };
   }
 

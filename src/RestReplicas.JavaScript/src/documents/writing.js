@@ -1,4 +1,4 @@
-import { documentPath, refusesPossibleId } from '../arguments/names.js';
+import { documentPath } from '../arguments/names.js';
 import { hasStatus, saysUnknownRoute } from '../shared/errors.js';
 import { readDocument } from './reading.js';
 
@@ -50,11 +50,8 @@ export function writtenVersion(reply) {
  */
 export async function deleteDocument(connection, collectionPath, id, options) {
   try {
-    const reply = await connection.send({
-      ...writeRequest('DELETE', documentPath(collectionPath, id), undefined, options),
-      accepts: (status, problem) => options.ifVersion === undefined && refusesPossibleId(id, status, problem),
-    });
-    return reply.ok;
+    await connection.send(writeRequest('DELETE', documentPath(collectionPath, id), undefined, options));
+    return true;
   } catch (error) {
     if (!hasStatus(error, 404) || saysUnknownRoute(error.message)) {
       throw error;

@@ -77,7 +77,7 @@ internal sealed class IndexRequest
             ForeignPaths[path] = hint;
         }
 
-        // The log has the canonical text, and nodes of earlier releases stop if that is too long.
+        // The log has the canonical text, which must fit the limit, too.
         return path.Text.Length <= FieldPath.MaxLength
             ? path
             : Refuse<FieldPath>($"An index's path has at most {FieldPath.MaxLength} characters, of which - and , count as two.", pointer);

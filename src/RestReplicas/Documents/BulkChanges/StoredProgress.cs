@@ -4,7 +4,7 @@ namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>
 /// How far a request has come, for a repetition with the same key. All releases store the ids of a command with its key, so this record is
-/// stored as the id of a document that a check requires not to exist. Nodes of earlier releases read the id, too, so its form must not
+/// stored as the id of a document that a check requires not to exist. Stored keys have such ids, so their form must not
 /// change. What concerns constraints follows only if there is any, which needs <see cref="ClusterLevel.Constraints"/>.
 /// </summary>
 /// <param name="MaxDocuments">The limit of the request. Only release 1.0.2555 reads it.</param>
@@ -12,7 +12,7 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <param name="Next">The id after which the remaining documents follow; null if none remain.</param>
 public sealed record StoredProgress(int MaxDocuments, Tally Tally, string? Next)
 {
-    /// <summary>No client can use this character in an id. It sorts last, so that earlier releases find no documents after it.</summary>
+    /// <summary>No client can use this character in an id. It sorts last, so that no document follows it.</summary>
     public const string Prefix = "\u007f";
 
     /// <summary>

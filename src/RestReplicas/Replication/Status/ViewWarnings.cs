@@ -69,7 +69,7 @@ internal sealed class ViewWarnings(
         {
             return new(
                 $"This cluster is at level {lower}, and this release, {ProductVersion.Version}, serves no level below {cluster.MinLevel}.",
-                "So this node is not ready. Make a backup, and finish the earlier upgrade: POST /cluster/level.");
+                "So this node is not ready. Make a backup at the leader, and finish the earlier upgrade: POST /cluster/level.");
         }
 
         if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)

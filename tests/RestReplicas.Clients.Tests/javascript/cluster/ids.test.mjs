@@ -1,8 +1,6 @@
 // Ids with @ : | + = and ', and feeds that select by ids.
 import { refused, same } from '../support/checks.mjs';
 import { connect, newCollection } from '../support/cluster.mjs';
-import { json } from '../support/responses.mjs';
-import { stubbed } from '../support/stubs.mjs';
 import { test } from '../support/test.mjs';
 
 const IDS = ['+49', '49', '=1+1', 'acme:42', "o'hara@example.org", 'auth0|123'];
@@ -27,12 +25,4 @@ test('Each call keeps an extended id, and a feed selects by it', async () => {
 test("A feed refuses an undefined prefix, which would select everybody's changes", async () => {
   const follow = async () => connect().changes({ idPrefix: undefined });
   same((await refused(follow())).name, 'TypeError');
-});
-
-test('An id that only this cluster refuses is not found', async () => {
-  const { store } = stubbed(() => json(400, { type: 'invalid-request', outcome: 'none', parameter: 'id' }));
-  const items = store.collection('items');
-  same([await items.get('a@b'), await items.delete('a@b')], [null, false]);
-  same((await refused(items.put('a@b', {}))).statusCode, 400);
-  same((await refused(items.get('a b'))).statusCode, 400);
 });

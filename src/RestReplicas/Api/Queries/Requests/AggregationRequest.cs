@@ -139,8 +139,8 @@ public sealed partial record AggregationRequest(
     }
 
     /// <summary>
-    /// Returns the parameters that all pages share. Parameters that earlier releases lack count only if they are given, so that cursors
-    /// stay valid during an upgrade.
+    /// Returns the parameters that all pages share. Some count only if they are given, as in 1.0.2555, so that cursors stay valid
+    /// during an upgrade.
     /// </summary>
     private static IEnumerable<string> SharedByPages(QueryStringReader query) =>
     [

@@ -2,7 +2,7 @@ namespace RestReplicas.Replication.Peers.Headers;
 
 /// <summary>
 /// Asks a peer whether it can read a collection at a restore point. The question and the answer are headers of a request for the peer's
-/// status, so earlier releases ignore it.
+/// status.
 /// </summary>
 public sealed record RestorePointQuestion(string Collection, PointInTime At)
 {
