@@ -7,12 +7,9 @@ import { isRounded, rawNumber, reviveLongInteger, sourceOf } from '../shared/num
 /** Matches every JSON text with a number that JavaScript rounds. */
 const MAY_BE_ROUNDED = /[\s:,[-](?:[\d.]{16}|[\d.]+e[-+]?\d{3})/i;
 
-/** No program types a number of so many digits, so such a number is a copy of the stored one. */
-const COPIED_DIGITS = 15;
-
 /**
  * The content of a stored document for a program to change, and the digits that its numbers have lost. A number gets
- * its digits back, also if the program has moved or copied it.
+ * its digits back, also if the program has moved or copied it. Where that would be a guess, the update is refused.
  */
 export class StoredDigits {
   /**
@@ -27,6 +24,15 @@ export class StoredDigits {
    * @type {Map<string, Set<string | undefined>>}
    */
   #textsByValue = new Map();
+
+  /**
+   * The elements that each array had. An index identifies a number only while the array begins with these.
+   * @type {WeakMap<object, unknown[]>}
+   */
+  #storedElements = new WeakMap();
+
+  /** @type {WeakMap<object, boolean>} */
+  #keepsIndexes = new WeakMap();
 
   /**
    * @param {string} text JSON
@@ -51,6 +57,10 @@ export class StoredDigits {
   /** @type {NumberCopier} */
   #note(number, holder, path) {
     const text = this.#textAt(number, holder, path);
+    if (text !== undefined && Array.isArray(holder) && !this.#storedElements.has(holder)) {
+      this.#storedElements.set(holder, [...holder]);
+    }
+
     if (text !== undefined) {
       for (const key of [String(number), keyOf(number, path)]) {
         const texts = this.#textsByValue.get(key) ?? new Set();
@@ -63,7 +73,17 @@ export class StoredDigits {
 
   /** @type {NumberCopier} */
   #restore(number, holder, path) {
-    return withDigits(number, this.#textAt(number, holder, path) ?? this.#findCopied(number, path));
+    const mayHaveMoved = Array.isArray(holder) && !this.#hasStoredIndexes(holder);
+    const own = mayHaveMoved ? undefined : this.#textAt(number, holder, path);
+    return withDigits(number, own ?? this.#findCopied(number, path));
+  }
+
+  /** @param {unknown[]} array */
+  #hasStoredIndexes(array) {
+    const isUnmoved = (/** @type {unknown} */ element, /** @type {number} */ index) => array[index] === element;
+    const keeps = this.#keepsIndexes.get(array) ?? this.#storedElements.get(array)?.every(isUnmoved) ?? false;
+    this.#keepsIndexes.set(array, keeps);
+    return keeps;
   }
 
   /**
@@ -87,12 +107,16 @@ export class StoredDigits {
       return undefined;
     }
 
-    const ofAnyField = significantDigits(number) >= COPIED_DIGITS ? this.#textsByValue.get(String(number)) : undefined;
-    const texts = this.#textsByValue.get(keyOf(number, path)) ?? ofAnyField ?? new Set();
-    if (texts.size > 1) {
+    const ofField = this.#textsByValue.get(keyOf(number, path));
+    const texts = ofField ?? this.#textsByValue.get(String(number)) ?? new Set();
+
+    // Other digits do not change the program's own fraction, but its own integer would no longer be one.
+    const isInPlace = ofField !== undefined && path.every(step => typeof step === 'string');
+    const mayBeOwnInteger = Number.isInteger(number) && !isInPlace && [...texts].some(text => text !== undefined);
+    if (texts.size > 1 || mayBeOwnInteger) {
       throw new TypeError(
-        `The document has several numbers that JavaScript rounds to ${number}, and one is now at '${path.join('.')}'. `
-        + 'Nothing was written. Use patch() for this change, with a JSON Patch.');
+        `JavaScript has rounded a number of the document to ${number}, and cannot tell whether it is the one `
+        + `at '${path.join('.')}'. Nothing was written. Use patch() for this change, with a JSON Patch.`);
     }
 
     return [...texts][0];
@@ -123,15 +147,10 @@ function withDigits(number, text) {
 }
 
 /**
- * Returns a number together with the name of its innermost field.
+ * Returns a number together with the names on its path, without the indexes.
  * @param {number | bigint} number
  * @param {(string | number)[]} path
  */
 function keyOf(number, path) {
-  return `${number} ${path.filter(step => typeof step === 'string').at(-1)}`;
-}
-
-/** @param {number} number */
-function significantDigits(number) {
-  return number.toExponential().replace(/e.*|\D/g, '').length;
+  return `${number} ${JSON.stringify(path.filter(step => typeof step === 'string'))}`;
 }

@@ -11,7 +11,7 @@ const LONG_INTEGER = /[\s:,[-]\d{16}/;
 const sourceAccess = Object(JSON);
 
 /**
- * Parses JSON. An integer that a number would change becomes a BigInt.
+ * Parses JSON. An integer beyond those that numbers tell apart becomes a BigInt, whatever its last digits are.
  * @param {string} text
  */
 export function parseJson(text) {
@@ -26,7 +26,7 @@ export function reviveLongInteger(_, value, context) {
 
 /** @param {string} text a number of JSON */
 export function parseNumber(text) {
-  return /^-?\d+$/.test(text) && isRounded(text) ? BigInt(text) : Number(text);
+  return /^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text)) ? BigInt(text) : Number(text);
 }
 
 /**

@@ -14,12 +14,12 @@ function nodeWith(body) {
 
 const typed = (/** @type {unknown} */ value) => `${typeof value} ${value}`;
 
-test('An integer is a BigInt exactly if a number would change it', async () => {
-  const integers = '9007199254740992,9007199254740993,-9007199254740993,1152921504606847000,1000000000000000000000000';
+test('An integer is a BigInt from 2 ** 53 on', async () => {
+  const integers = '9007199254740991,9007199254740993,-9007199254740993,1234567890123456800';
   const { books } = nodeWith(`{"n":[${integers},1.5e300,"9007199254740993"]}`);
   same((await books.get('a'))?.value.n.map(typed), [
-    'number 9007199254740992', 'bigint 9007199254740993', 'bigint -9007199254740993', 'number 1152921504606847000',
-    'number 1e+24', 'number 1.5e+300', 'string 9007199254740993',
+    'number 9007199254740991', 'bigint 9007199254740993', 'bigint -9007199254740993', 'bigint 1234567890123456800',
+    'number 1.5e+300', 'string 9007199254740993',
   ]);
 });
 
@@ -55,7 +55,9 @@ const UPDATES = [
   ['copies a long decimal', `{"a":${THIRD}}`, document => ({ ...document, b: document.a }), [THIRD]],
   ['adds to a long integer', '{"a":9007199254740993}', document => void (document.a += 2n), ['9007199254740995']],
   ['clones the document', `{"a":{"b":${THIRD}},"c":1}`, document => ({ ...structuredClone(document), c: 2 }), ['2']],
-  ['sets a number to which another is rounded', '{"a":1e-400}', document => ({ ...document, b: 0 }), ['0']],
+  ['renames a field', '{"a":33.330000000000000001}', ({ a }) => ({ b: a }), ['33.330000000000000001']],
+  ['copies the document around a number that reads as 0', '{"a":1e-400}', document => ({ ...document, b: 2 }), ['2']],
+  ['appends to a list of nearly equal numbers', `{"a":[${THIRD},${OTHER_THIRD}]}`, ({ a }) => void a.push(5), ['5']],
 ];
 
 for (const [action, stored, change, expected] of UPDATES) {
@@ -66,9 +68,18 @@ for (const [action, stored, change, expected] of UPDATES) {
   });
 }
 
-test('An update is refused if it is unknown which digits a copied number has', async () => {
-  const { books, sent } = nodeWith(`{"a":[{"n":${THIRD}},{"n":${OTHER_THIRD}}]}`);
-  const { name, message } = await refused(books.update('a', ({ a }) => ({ a: [{ ...a[1] }] })));
-  same([name, message.includes('JSON Patch')], ['TypeError', true], message);
-  same(sent.map(({ method }) => method), ['GET', 'GET']);
-});
+/** @type {[string, string, (document: any) => unknown][]} */
+const UNCERTAIN = [
+  ['copies one of them', `{"a":[{"n":${THIRD}},{"n":${OTHER_THIRD}}]}`, ({ a }) => ({ a: [{ ...a[1] }] })],
+  ['removes one of them', `{"a":[${THIRD},${OTHER_THIRD},5]}`, ({ a }) => void a.shift()],
+  ['adds an integer that equals one', '{"a":[{"n":1.00000000000000000001}]}', ({ a }) => void a.push({ n: 1 })],
+];
+
+for (const [action, stored, change] of UNCERTAIN) {
+  test(`An update is refused if numbers read alike, and it ${action}`, async () => {
+    const { books, sent } = nodeWith(stored);
+    const { name, message } = await refused(books.update('a', change));
+    same([name, message.includes('JSON Patch')], ['TypeError', true], message);
+    same(sent.map(({ method }) => method), ['GET', 'GET']);
+  });
+}
