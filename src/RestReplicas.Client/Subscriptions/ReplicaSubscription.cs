@@ -153,6 +153,7 @@ public sealed class ReplicaSubscription : IAsyncDisposable
             }
             catch (Exception error) when (!leading.IsCancellationRequested && !lease.MayBeOver)
             {
+                loss = new(); // another node's log may have the position
                 await _failures.PauseAfter(error, leading).ConfigureAwait(false);
             }
             catch (Exception)

@@ -139,7 +139,7 @@ export class Subscription {
     const tenure = { lease, signal, interrupted: interruption.signal, failures: this.#failures };
     const writer = new SubscriptionWriter(this.#connection, this.#settings, tenure);
     this.#writer = writer;
-    const loss = new PositionLoss();
+    let loss = new PositionLoss();
     while (!signal.aborted) {
       try {
         const stored = await writer.load();
@@ -149,6 +149,7 @@ export class Subscription {
         if (error instanceof PositionLostError) {
           loss.record(writer.version);
         } else if (!lease.signal.aborted) {
+          loss = new PositionLoss(); // another node's log may have the position
           await this.#failures.pauseAfter(error, signal);
         }
       }

@@ -138,6 +138,19 @@ test('A subscription that has lost its position handles nothing, and keeps the p
   await journal.has('created b 1');
 }));
 
+test('A subscription continues when a node has its lost position after all', withJournal(async journal => {
+  await journal.state.put(`${journal.leaseName}.position`, { position: await journal.store.getPosition() });
+  await journal.put(1, 'a');
+  let isGone = true;
+  const store = intercepted((request, send) => (
+    isGone && request.includes('/_changes') ? json(410, { type: 'history-gone' }) : send()));
+  const subscription = journal.subscribe(undefined, { store });
+  await until(() => subscription.error);
+
+  isGone = false;
+  await journal.has('created a 1');
+}));
+
 test('With allowReplay, a lost position starts a marked replay, which an instance without the option completes',
   withJournal(async journal => {
     await journal.put(1, 'a', 'b');
