@@ -151,7 +151,14 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['list']} */
   list(query, options) {
     const checked = this.#readOptions(options, OPTIONS_OF.list);
-    return readAll(this.#connection, urlRoute('GET', this.path), listParameters(query, checked), checked);
+    const parameters = listParameters(query, checked);
+    if (parameters.some(([name]) => name === 'pageSize')) {
+      throw new TypeError(
+        "'pageSize' is an option, as in list(filter, { pageSize: 100 }). To filter by a field of that name, "
+        + "write 'pageSize[eq]'.");
+    }
+
+    return readAll(this.#connection, urlRoute('GET', this.path), parameters, checked);
   }
 
   /**

@@ -115,7 +115,7 @@ export function checkOptions(given, names) {
 export function limitOfList() {
   return new TypeError(
     "This call yields all results, so it takes no 'limit'. For the first few, use page(), or leave the loop. "
-    + "To say how many are fetched at a time, pass the option 'pageSize'.");
+    + "To say how many are fetched at a time, pass 'pageSize' in the call's options, after any filter.");
 }
 
 /**

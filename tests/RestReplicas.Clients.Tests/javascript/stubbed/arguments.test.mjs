@@ -36,6 +36,7 @@ const REFUSED = [
   ['Pass an array', books => books.page({ 'owner[in]': 'bo,ann' })],
   ["'pageSize'", books => books.list({ limit: 2 })],
   ["'pageSize'", books => books.list('n=1&limit=2')],
+  ['list(filter, { pageSize', books => books.list({ pageSize: 2 })],
   ["'pageSize'", books => books.list({}, { limit: 2 })],
   ["'pageSize'", books => books.where({}).list({ limit: 2 })],
   ["'pageSize'", books => books.versions('a', { limit: 2 })],
