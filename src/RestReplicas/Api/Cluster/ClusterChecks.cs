@@ -155,7 +155,8 @@ internal static class ClusterChecks
 
         if (node is { Reachable: true, Findings: null })
         {
-            yield return Result(Topics.Level, new("The node's release is too old for these checks.", PeerLevel.UpgradeStep), node.Name);
+            var cause = "The release of this node, or of the one that reports on it, is too old for these checks.";
+            yield return Result(Topics.Level, new(cause, PeerLevel.UpgradeStep), node.Name);
         }
 
         foreach (var finding in FindingsOf(node))

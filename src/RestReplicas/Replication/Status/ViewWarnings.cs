@@ -72,7 +72,8 @@ internal sealed class ViewWarnings(
                 "So this node is not ready. Make a backup at the leader, and finish the earlier upgrade: POST /cluster/level.");
         }
 
-        if (view.Followers.FirstOrDefault(follower => !follower.CanRead) is { } outdated)
+        // Only an answer says which levels a follower reads.
+        if (view.Followers.FirstOrDefault(follower => follower is { CanRead: false, LastAnswerAgo: not null }) is { } outdated)
         {
             return new($"{outdated.Name} has a release that does not read this cluster's level.", "It gets no data. Upgrade it.");
         }

@@ -34,7 +34,8 @@ public sealed class StoredClusterTests : IAsyncDisposable
         await Extract(release);
         await Start(FormerFollower);
         await Start("n3");
-        await _cluster.Leader();
+        var leader = await _cluster.Leader();
+        Assert.DoesNotContain(leader.Status.Warnings, warning => warning.Contains("does not read", StringComparison.Ordinal));
         await Start(FormerLeader);
 
         await AssertNodesAreWhole(lastIds: "acknowledged");

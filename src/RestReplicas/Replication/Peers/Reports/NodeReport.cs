@@ -115,10 +115,7 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <param name="At">When the backup was started.</param>
     public sealed record BackupStatus(string? Name, DateTime? At)
     {
-        /// <summary>
-        /// When this node last read a backup back and verified that it can be restored; null if not yet, or if the node has an earlier
-        /// release.
-        /// </summary>
+        /// <summary>When this node last read a backup back and verified that it can be restored; null if not yet.</summary>
         public DateTime? CheckedAt { get; init; }
 
         /// <summary>
