@@ -108,7 +108,7 @@ public sealed partial class ReplicaCollection<T>
     /// </summary>
     private Request Confirmed(Request change, QueryParts query)
     {
-        if (change.Query is { Parameters: [], NeedsBody: false })
+        if (change.Query.Parameters is [] && !QueryBody.IsNeeded(change))
         {
             return change with { Query = new(QueryParameter.All, QueryParameter.Of("keep", "indexes")) };
         }
