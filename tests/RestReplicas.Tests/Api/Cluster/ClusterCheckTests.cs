@@ -147,7 +147,7 @@ public sealed class ClusterCheckTests
     {
         var checks = ClusterChecks.Run(ClusterOf(node => node.Name == "n3" ? Silent(node) : node with { Findings = null }));
 
-        Assert.Matches("n1, n2: The node's release is too old", Print(checks));
+        Assert.Matches("n1, n2: The release of .* is too old", Print(checks));
     }
 
     [Fact]
