@@ -31,7 +31,7 @@ put() { request -X PUT "https://10.0.0.1:8081/v1/books/$1" --json '{}' && echo; 
 has_books() { [[ $(request 'https://n3.example.org:8081/v1/books?consistency=linearizable' | grep -oP '"id":"\K[^"]+' | xargs) == "$*" ]]; }
 is_restorable() { [[ $(request https://10.0.0.1:8081/cluster | grep -oP 'restorableUntil":"\K[^"]*' | sort | tail -1) > $1 ]]; }
 wait_for_archive() { until_true 60 is_restorable "$(date -u +%FT%T.999)"; }
-remove_backup_settings() { sed -i '/"Backups": {/,/},/d' cluster.json; }
+remove_backup_settings() { sed -i '/"Backups": {/,/}/d' cluster.json; }
 add_s3_settings() { block docs/operate/back-up.md 'Turn on the backups' 2 | here | sed -i '/^  "Settings": {/r /dev/stdin' cluster.json; }
 
 replace_machines() {
