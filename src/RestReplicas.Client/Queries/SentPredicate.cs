@@ -4,7 +4,7 @@ using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Queries;
 
-/// <summary>Adapts a predicate for a list, totals or a bulk change. The stored filter of a unique index must not change like this.</summary>
+/// <summary>Adapts a predicate for a list, totals or a bulk change. A unique index keeps its filter as it is stored.</summary>
 internal static class SentPredicate
 {
     /// <summary>A longer list is sent as it is, so that it stays within the cluster's limit of values.</summary>

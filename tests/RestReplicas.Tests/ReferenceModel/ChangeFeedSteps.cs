@@ -195,8 +195,11 @@ internal sealed class ChangeFeedSteps(World world, EventStreamClient open, strin
            select mine
     ];
 
-    private string Say(SseItem<string> item) =>
-        JsonElement.Parse(item.Data) is var data && item.EventType == "emptied" ? $"{data.GetProperty("position")}: emptied {data.GetProperty("collection")}" : Say(data);
+    private string Say(SseItem<string> item)
+    {
+        var data = JsonElement.Parse(item.Data);
+        return item.EventType == "emptied" ? $"{data.GetProperty("position")}: emptied {data.GetProperty("collection")}" : Say(data);
+    }
 
     private string Say(JsonElement told)
     {
