@@ -89,7 +89,7 @@ public static class BulkChangeDocs
         Problems =
         [
             .. StepProblems,
-            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test.", 8, "/0/op")),
+            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test, increment, fill.", 8, "/0/op")),
             .. SharedDocs.BodyProblems[1..],
         ],
     };

@@ -171,7 +171,7 @@ public static class DocumentDocs
         Problems =
         [
             .. WriteProblems, Missing,
-            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test, increment.", 8, "/0/op")),
+            Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test, increment, fill.", 8, "/0/op")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TestFailed, 0, "/pages")),
             Problems.PatchFailed(new(new(7), 48100), new(PatchErrorKind.TooLarge, 1, "/chapters/-")),
             .. BodyProblems[1..^1],

@@ -34,6 +34,13 @@ public sealed class JsonPointer
     public bool IsAbove(JsonPointer other) =>
         other.Tokens.Length > Tokens.Length && other.Tokens.AsSpan(0, Tokens.Length).SequenceEqual(Tokens);
 
+    /// <summary>Whether the other pointer identifies another value of the same object or array.</summary>
+    public bool IsBeside(JsonPointer other) =>
+        Tokens is [.. var parent, var name]
+        && other.Tokens is [.. var otherParent, var otherName]
+        && parent.SequenceEqual(otherParent)
+        && name != otherName;
+
     /// <summary>The path to the value at this offset, or else to the innermost one that began before. A long path is shortened.</summary>
     public static string At(ReadOnlySpan<byte> text, long offset)
     {

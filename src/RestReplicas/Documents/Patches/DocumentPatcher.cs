@@ -115,7 +115,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         var put = patch.Target;
         if (basis is not { Document: var document }
             || !Condition.Holds(put.Condition, document.Version)
-            || patch.Where?.Matches(document, reader, work) == false
+            || patch.Where?.Matches(AsFiltered(patch, document, work), reader, work) == false
             || patch.Bound?.Includes(document) == false)
         {
             return RefuseMismatch(patch, basis);
@@ -134,6 +134,19 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
         }
 
         return Computation.Of([new Change.Put(put.Collection, put.Id, unchanged, body, Expiry.Resolve(put.Expiry, basis.Expiry))]);
+    }
+
+    /// <summary>A condition on a named document sees the fields that the update fills in. A search has seen only the stored ones.</summary>
+    private StoredDocument AsFiltered(TargetedPatch patch, StoredDocument document, WorkBudget work)
+    {
+        if (patch is not { IsCandidate: false, Patch: Patch.Update { Preparation: { Fills.Count: > 0 } preparation } })
+        {
+            return document;
+        }
+
+        var stored = EditableValue.Of(document.Body);
+        var (filled, _) = preparation.Fill(stored, limits, work);
+        return filled is null || filled == stored ? document : document with { Body = filled.Text.ToArray() };
     }
 
     /// <summary>Updates the holder of the value under that document's lock, or creates a holder under the lock of the value.</summary>

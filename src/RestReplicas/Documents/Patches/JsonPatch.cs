@@ -14,11 +14,18 @@ public enum PatchVerb
 
     /// <summary>Adds to a number. It is not in RFC 6902.</summary>
     Increment,
+
+    /// <summary>Gives a missing field a value, and does nothing otherwise. It is not in RFC 6902.</summary>
+    Fill,
 }
 
-/// <param name="From">The source, for <c>move</c> and <c>copy</c>.</param>
-/// <param name="Value">The value, for <c>add</c>, <c>replace</c>, <c>test</c> and <c>increment</c>.</param>
-public sealed record PatchOperation(PatchVerb Verb, JsonPointer Path, JsonPointer? From, EditableValue? Value);
+/// <param name="From">The source, for <c>move</c>, <c>copy</c> and <c>fill</c>.</param>
+/// <param name="Value">The value, for <c>add</c>, <c>replace</c>, <c>test</c>, <c>increment</c> and <c>fill</c>.</param>
+public sealed record PatchOperation(PatchVerb Verb, JsonPointer Path, JsonPointer? From, EditableValue? Value)
+{
+    /// <summary>For <c>fill</c>, whether a null is removed first.</summary>
+    public bool DropsNull { get; init; }
+}
 
 /// <summary>Parses a JSON Patch (RFC 6902): operations that are applied in order, all or none.</summary>
 public static class JsonPatch
@@ -32,6 +39,7 @@ public static class JsonPatch
         ["copy"] = PatchVerb.Copy,
         ["test"] = PatchVerb.Test,
         ["increment"] = PatchVerb.Increment,
+        ["fill"] = PatchVerb.Fill,
     };
 
     /// <summary>Returns the operations, or the error and the value that caused it.</summary>
@@ -91,6 +99,11 @@ public static class JsonPatch
             return ReadIncrement(operation["value"] ?? whole, path, at);
         }
 
+        if (verb == PatchVerb.Fill)
+        {
+            return ReadFill(operation, path, at);
+        }
+
         var from = verb is PatchVerb.Move or PatchVerb.Copy ? ReadPointer(operation, "from") : null;
         if (from is null && verb is PatchVerb.Move or PatchVerb.Copy)
         {
@@ -128,6 +141,23 @@ public static class JsonPatch
         }
 
         return (new(PatchVerb.Increment, path, From: null, EditableValue.Of(amount)), null);
+    }
+
+    private static (PatchOperation?, ValidationError?) ReadFill(JsonTree operation, JsonPointer path, string at)
+    {
+        var from = ReadPointer(operation, "from");
+        if (operation["from"] is { } source && from?.IsBeside(path) != true)
+        {
+            return Fault("'from' of a 'fill' is a JSON Pointer to another field of the same object.", source, at + "/from");
+        }
+
+        if (operation["dropNull"] is { Kind: not (JsonValueKind.True or JsonValueKind.False) } flag)
+        {
+            return Fault("'dropNull' is true or false.", flag, at + "/dropNull");
+        }
+
+        var value = operation["value"] is { } given ? EditableValue.Of(given) : null;
+        return (new(PatchVerb.Fill, path, from, value) { DropsNull = operation["dropNull"]?.Kind == JsonValueKind.True }, null);
     }
 
     private static JsonPointer? ReadPointer(JsonTree operation, string member) =>

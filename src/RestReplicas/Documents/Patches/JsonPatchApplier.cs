@@ -71,6 +71,8 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
                 return Edit(document, path.Tokens, PatchVerb.Remove, null);
             case PatchVerb.Increment:
                 return Increment(document, path, operation.Value!);
+            case PatchVerb.Fill:
+                return Fill(document, operation);
             default:
                 return Put(document, path, operation.Verb, operation.Value!);
         }
@@ -97,6 +99,26 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
 
         var verb = found is null ? PatchVerb.Add : PatchVerb.Replace;
         return Put(document, path, verb, sum);
+    }
+
+    /// <summary>Does nothing unless the path names a field of an object that exists.</summary>
+    private EditableValue? Fill(EditableValue document, PatchOperation fill)
+    {
+        if (fill.Path.Tokens is not [.. var parent, var name] || Find(document, parent) is not { Kind: JsonValueKind.Object } owner)
+        {
+            return document;
+        }
+
+        var source = fill.From is { Tokens: [.., var otherName] } && Find(owner, [name]) is null ? otherName : name;
+        var found = Find(owner, [source]);
+        var kept = found is { Kind: JsonValueKind.Null } && fill.DropsNull ? null : found;
+        if (kept is not null && source == name)
+        {
+            return document;
+        }
+
+        var without = found is null ? document : Edit(document, [.. parent, source], PatchVerb.Remove, null)!;
+        return (kept ?? fill.Value) is { } value ? Put(without, fill.Path, PatchVerb.Add, value) : without;
     }
 
     private EditableValue? Put(EditableValue document, JsonPointer path, PatchVerb verb, EditableValue value)
@@ -144,21 +166,28 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
 
     private EditableValue? Find(EditableValue document, JsonPointer pointer)
     {
-        var outer = _pointer;
-        _pointer = pointer.Text;
-        var found = document;
-        foreach (var token in pointer.Tokens)
+        var found = Find(document, pointer.Tokens);
+        if (found is null)
         {
-            if (Locate(found, token, adding: false) is not { } at)
+            _pointer = pointer.Text;
+        }
+
+        return found;
+    }
+
+    private EditableValue? Find(EditableValue value, ReadOnlySpan<string> path)
+    {
+        foreach (var token in path)
+        {
+            if (Locate(value, token, adding: false) is not { } at)
             {
                 return null;
             }
 
-            found = found.Members[at].Value;
+            value = value.Members[at].Value;
         }
 
-        _pointer = outer;
-        return found;
+        return value;
     }
 
     /// <summary>

@@ -17,14 +17,15 @@ public abstract record Patch
     /// <summary>An object of operators in MongoDB's language, such as <c>$set</c>.</summary>
     public sealed record Update : Patch
     {
-        internal Update(UpdateTree tree, JsonFilter? pulled, ArrayFilters arrayFilters)
+        internal Update(UpdateTree tree, JsonFilter? pulled, ArrayFilters arrayFilters, Preparation preparation)
         {
             Tree = tree;
+            Preparation = preparation;
             ArrayFilters = arrayFilters;
-            Filters = [.. new[] { pulled, arrayFilters.Parsed }.OfType<JsonFilter>()];
+            Filters = [.. new[] { pulled, arrayFilters.Parsed, preparation.Required }.OfType<JsonFilter>()];
         }
 
-        /// <summary>The conditions of <c>$pull</c> and the array filters, whose memory and work the request accounts for.</summary>
+        /// <summary>The filters inside the update and beside it, whose memory and work the request accounts for.</summary>
         public IReadOnlyList<JsonFilter> Filters { get; }
 
         public long FilterBytes => Filters.Sum(filter => filter.Bytes);
@@ -33,13 +34,29 @@ public abstract record Patch
 
         internal UpdateTree Tree { get; }
 
+        internal Preparation Preparation { get; }
+
         /// <summary>Returns the new document of an upsert, or the error.</summary>
         /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
         public (byte[]? Body, PatchError? Fault) Create(UpsertSeed seed, DocumentOptions limits, WorkBudget work)
         {
-            var applier = new UpdateApplier(EditableValue.Of(seed.Document), ArrayFilters, isNew: true, limits.MaxBytes, work);
-            var (after, fault) = applier.Apply(Tree);
+            var (start, fault) = Preparation.Initial is { } initial ? seed.ApplyTo(initial, limits, work) : (seed.Document.ToArray(), null);
+            if (start is null)
+            {
+                return (null, fault);
+            }
+
+            (var after, fault) = new UpdateApplier(EditableValue.Of(start), ArrayFilters, isNew: true, limits.MaxBytes, work).Apply(Tree);
             return after is null ? (null, fault) : Write(after, limits);
+        }
+
+        internal (EditableValue? Result, PatchError? Fault) ApplyToStored(EditableValue document, DocumentOptions limits, WorkBudget work)
+        {
+            var (filled, fault) = Preparation.Fill(document, limits, work);
+            fault ??= Preparation.Check(filled!, work);
+            return fault is null
+                ? new UpdateApplier(filled!, ArrayFilters, isNew: false, limits.MaxBytes, work).Apply(Tree)
+                : (null, fault);
         }
     }
 
@@ -64,8 +81,8 @@ public abstract record Patch
     {
         try
         {
-            var (tree, pulled) = new UpdateParser(limits, where, arrayFilters).Parse(json, path);
-            return (new Update(tree, pulled, arrayFilters), null);
+            var (tree, pulled, preparation) = new UpdateParser(limits, where, arrayFilters).Parse(json, path);
+            return (new Update(tree, pulled, arrayFilters, preparation), null);
         }
         catch (UpdateParser.RefusedException e)
         {
@@ -92,7 +109,7 @@ public abstract record Patch
         {
             Merge merge => (MergePatch.Apply(before, merge.Value, work), null),
             Operations patch => new JsonPatchApplier(limits.MaxBytes, limits.MaxDepth, work).Apply(before, patch.Made),
-            Update update => new UpdateApplier(before, update.ArrayFilters, isNew: false, limits.MaxBytes, work).Apply(update.Tree),
+            Update update => update.ApplyToStored(before, limits, work),
             _ => throw new InvalidOperationException("a patch of an unknown kind"),
         };
         return after is null ? (null, fault) : Write(after, limits);

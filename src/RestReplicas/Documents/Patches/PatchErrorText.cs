@@ -1,3 +1,4 @@
+using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Model.Json;
 
 namespace RestReplicas.Documents.Patches;
@@ -5,8 +6,12 @@ namespace RestReplicas.Documents.Patches;
 /// <summary>Says why a patch or an update does not fit a document.</summary>
 internal static class PatchErrorText
 {
-    public static string Of(PatchError error) =>
-        error.Operator is null ? OfPatch(error.Kind) : $"{error.Operator} cannot change '{error.Target}'. {OfUpdate(error.Kind)}";
+    public static string Of(PatchError error) => error.Operator switch
+    {
+        null => OfPatch(error.Kind),
+        Preparation.RequireOperator => $"The document does not meet the filter at position {error.Operation} of $require.",
+        _ => $"{error.Operator} cannot change '{error.Target}'. {OfUpdate(error.Kind)}",
+    };
 
     private static string OfUpdate(PatchErrorKind kind) => kind switch
     {

@@ -10,6 +10,8 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
 {
     public static UpsertSeed Empty { get; } = new("{}"u8.ToArray(), IgnoresCase: false);
 
+    private UpdateTree Equalities { get; init; } = new();
+
     /// <summary>The limits of a filter bound the work for its seed.</summary>
     private static WorkBudget Unlimited => new(long.MaxValue);
 
@@ -29,13 +31,18 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
             }
         }
 
-        var (document, _) = new Patch.Update(tree, pulled: null, ArrayFilters.None).Create(Empty, limits, Unlimited);
+        var seed = new UpsertSeed(Empty.Document, equalities.Exists(equality => equality.Operator == "$ieq")) { Equalities = tree };
+        var (document, _) = seed.ApplyTo(EditableValue.Of(Empty.Document), limits, Unlimited);
         return document is null
             ? Refuse("An upsert makes its document from the filter, whose values exceed Documents:MaxBytes or Documents:MaxDepth.")
-            : (new(document, equalities.Exists(equality => equality.Operator == "$ieq")), null);
+            : (seed with { Document = document }, null);
 
         (UpsertSeed?, ValidationError?) Refuse(string detail) => (null, new(detail, new JsonSlice(where, Depth: 0), path));
     }
+
+    /// <summary>Returns a document in which the equalities hold, or the error.</summary>
+    internal (byte[]? Body, PatchError? Fault) ApplyTo(EditableValue document, DocumentOptions limits, WorkBudget work) =>
+        new Patch.Update(Equalities, pulled: null, ArrayFilters.None, Preparation.None).Apply(document.Text, limits, work);
 
     private static bool IsOneValue(EditableValue list) =>
         list.Members.DistinctBy(element => PatchValues.KeyOf(element.Value, Unlimited), ValueKey.Comparer).Count() == 1;

@@ -13,7 +13,8 @@ internal static class WrittenPaths
     };
 
     public static bool IsSet(PatchOperation operation, ReadOnlySpan<string> names) =>
-        operation.Verb is not (PatchVerb.Remove or PatchVerb.Test) && IsSet(operation.Path.Tokens, operation.Value, names);
+        operation.Verb is not (PatchVerb.Remove or PatchVerb.Test or PatchVerb.Fill)
+        && IsSet(operation.Path.Tokens, operation.Value, names);
 
     public static bool IsSet(UpdateOperation operation, ReadOnlySpan<string> names) =>
         operation.Verb is not (UpdateVerb.Unset or UpdateVerb.SetOnInsert)

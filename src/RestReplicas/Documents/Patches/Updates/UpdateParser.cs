@@ -6,7 +6,7 @@ namespace RestReplicas.Documents.Patches.Updates;
 
 /// <summary>Parses one update.</summary>
 /// <param name="where">The request's filters, for <c>$</c>.</param>
-internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter> where, ArrayFilters arrayFilters)
+internal sealed partial class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter> where, ArrayFilters arrayFilters)
 {
     private const string Rule = """An update is an object of operators: {"$set": {"status": "paid"}, "$inc": {"total": 1}}.""";
 
@@ -30,15 +30,16 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
     private readonly UpdateTree _tree = new();
     private readonly Dictionary<FieldPath, Filter> _conditionsOfArrays = [];
     private JsonFilter? _pulled;
+    private Preparation _preparation = Preparation.None;
     private int _operations;
 
     /// <param name="path">JSON Pointer to the update in the request body.</param>
-    /// <returns>The operations, and the conditions of <c>$pull</c>, if there are any.</returns>
+    /// <returns>The operations, the conditions of <c>$pull</c>, if there are any, and what comes before the operations.</returns>
     /// <exception cref="RefusedException">The update is not valid.</exception>
-    public (UpdateTree Tree, JsonFilter? Pulled) Parse(ReadOnlyMemory<byte> json, string path)
+    public (UpdateTree Tree, JsonFilter? Pulled, Preparation Preparation) Parse(ReadOnlyMemory<byte> json, string path)
     {
         var whole = new Part("", EditableValue.Of(json), path);
-        var operators = whole.Fields(most: Verbs.Count + 1);
+        var operators = whole.Fields(most: Verbs.Count + Preparation.Operators.Length + 1);
         whole.Require(operators.Count > 0, Rule);
         operators.ForEach(ReadOperator);
         var used = _tree.Operations.SelectMany(operation => operation.Path.FilterNames);
@@ -47,7 +48,7 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
             throw whole.Refusal($"No path uses the array filter '{unused}'. Write it as in lines.$[{unused}].count, or leave it out.");
         }
 
-        return (_tree, _pulled);
+        return (_tree, _pulled, _preparation);
     }
 
     private static UpdatePath ReadPath(string text, Part part) => UpdatePath.Parse(text, out var error) ?? throw part.Refusal(error);
@@ -87,6 +88,12 @@ internal sealed class UpdateParser(DocumentOptions limits, IReadOnlyList<Filter>
 
     private void ReadOperator(Part group)
     {
+        if (Preparation.Operators.Contains(group.Name))
+        {
+            _preparation = ReadPreparation(group);
+            return;
+        }
+
         if (!Verbs.TryGetValue(group.Name, out var verb))
         {
             throw group.Refusal(group.Name.StartsWith('$')
