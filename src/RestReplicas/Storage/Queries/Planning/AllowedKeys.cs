@@ -70,7 +70,7 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
         Filter.AllOf(var parts) => OfAll(indexed, parts),
         Filter.AnyOf(var parts) => OfAny(indexed, parts),
         Filter.Negation(Filter.Field field) when ReferenceEquals(field.Test, ValueTest.Exists) =>
-            !indexed.IsEach && Covers(indexed, field) ? [Missing] : null,
+            (indexed.IsEach ? field.Path.Equals(indexed.Array) : Covers(indexed, field)) ? [Missing] : null,
         Filter.Negation(var part) when !indexed.IsEach && indexed != FieldPath.Id =>
             CertainAt(indexed, part) is [_, ..] excluded ? KeyRange.Subtract([KeyRange.All], excluded) : null,
         Filter.Field { Test: ValueTest.AnyElement element } field when IsOnElementsOf(indexed, field) => OfElement(indexed, field, element),
