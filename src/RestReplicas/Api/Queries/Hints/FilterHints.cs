@@ -114,11 +114,12 @@ internal static partial class FilterHints
         var text = sample.Texts(path).FirstOrDefault();
         var other = sample.Example(path);
         var asksForText = asked.Any(range => range.From[0] == (byte)ValueKey.Kind.String);
+        var asksOnlyForText = asked.All(range => range.From[0] == (byte)ValueKey.Kind.String);
         return (ValueKey.Kind)asked[0].From[0] switch
         {
             ValueKey.Kind.Number or ValueKey.Kind.String when text is null && other is "true" or "false" =>
                 $"Values have types. Documents have true or false in '{path.Plain}', in small letters and without quotes.",
-            ValueKey.Kind.String when text is null && other is not null =>
+            ValueKey.Kind.String when asksOnlyForText && text is null && other is not null =>
                 $"Values have types. Documents have no strings in '{path.Plain}', but values such as {other}, without quotes.",
             ValueKey.Kind.Number or ValueKey.Kind.False or ValueKey.Kind.True when !asksForText && other is null && text is not null =>
                 $"Values have types. Documents have strings in '{path.Plain}', such as \"{text}\".",
