@@ -32,7 +32,7 @@ public sealed class PatchBuilder<T>
         var target = Targets.Find(member, _document);
         var stored = Targets.Fit(value, target, member);
         var isLeftOut = Targets.IsLeftOut(stored, target);
-        var put = PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.Write(stored));
+        var put = PatchStep.Operation(target.IsElement ? "replace" : "add", target.Pointer, target.WriteToStore(stored));
         string[] putAndRemove = [put, PatchStep.Operation("remove", target.Pointer)]; // "remove" alone fails for a missing field
         var withoutOther = target.OtherPointer is { } other ? PatchStep.Discard(other) : [];
         var step = PatchStep.Of(target, [.. withoutOther, .. isLeftOut ? putAndRemove : [put]]);
@@ -61,7 +61,7 @@ public sealed class PatchBuilder<T>
         var end = Targets.FindEnd(list, _document, typeof(TElement));
         var array = end.Parent!;
         Prepare(array);
-        return Add(array, PatchStep.Operation("add", end.Pointer, end.Write(Targets.Fit(element, end, list))));
+        return Add(array, PatchStep.Operation("add", end.Pointer, end.WriteToStore(Targets.Fit(element, end, list))));
     }
 
     /// <summary>Removes an existing entry of a dictionary, or an element of a list. To clear a property, set it to null.</summary>
@@ -79,12 +79,12 @@ public sealed class PatchBuilder<T>
         return Add(target, PatchStep.Operation("remove", target.Pointer));
     }
 
-    internal static IReadOnlyList<PatchStep> Build(Action<PatchBuilder<T>> patch, DocumentFormat<T> format)
+    internal static TypedPatch Build(Action<PatchBuilder<T>> patch, DocumentFormat<T> format)
     {
         ArgumentNullException.ThrowIfNull(patch);
         var builder = new PatchBuilder<T>(format.Document);
         patch(builder);
-        return builder._steps;
+        return new(builder._steps);
     }
 
     private PatchBuilder<T> AddIncrement<TNumber>(LambdaExpression member, TNumber amount)

@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using RestReplicas.Client.Filters;
-using RestReplicas.Client.Patches;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Updates;
 
@@ -27,20 +26,12 @@ public sealed partial class ReplicaBatch
     /// <param name="collection">The document's collection.</param>
     /// <param name="key">A value for each property of a unique index: <c>t =&gt; t.Name == name</c>.</param>
     /// <param name="update">The changes: <c>u =&gt; u.Increment(t =&gt; t.Uses, 1)</c>.</param>
-    /// <exception cref="NotSupportedException">A change would have to start from an initial value, such as a counter's 100.</exception>
     public ReplicaBatch Upsert<T>(ReplicaCollection<T> collection, Expression<Func<T, bool>> key, Action<UpdateBuilder<T>> update)
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(collection);
         ArgumentNullException.ThrowIfNull(key);
         var single = collection.UpdateOfFirst(new QueryParts(collection.Format.Document).Where(key), update, upsert: true);
-        if (single.Upsert!.Seeds is [var seed, ..])
-        {
-            throw new NotSupportedException(
-                $"In a batch, an upsert by a unique value cannot start from the initial value {seed.Operand} of '{seed.Path}'. "
-                + "Use Modify with an id, or ModifyFirstAsync outside the batch.");
-        }
-
         return AddUpdate(collection, single);
     }
 
@@ -53,8 +44,10 @@ public sealed partial class ReplicaBatch
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(collection);
-        var steps = PatchBuilder<T>.Build(patch, collection.Format);
-        return AddPatch(collection.Name, () => new PatchAttempt(id, steps, ifVersion));
+        var typed = PatchBuilder<T>.Build(patch, collection.Format);
+        Write("patch", collection.Name, id, Encoding.UTF8.GetBytes(typed.Json), ifVersion);
+        _explainers[_count - 1] = typed.Explain;
+        return this;
     }
 
     /// <summary>
@@ -72,14 +65,25 @@ public sealed partial class ReplicaBatch
         ArgumentNullException.ThrowIfNull(collection);
         ArgumentNullException.ThrowIfNull(condition);
         var query = new QueryParts(collection.Format.Document).Where(condition);
-        new ComputedConditions(query.Predicate).RefuseForPatch();
 
         // For an empty query, use a test that never holds. A constant false would replace the whole filter, including the id.
-        var filter = query.IsEmpty ? new FieldTest(".version", FilterOperator.In, "[]") : query.Filter;
+        var filter = query.IsEmpty ? new FieldTest(".version", FilterOperator.In, "[]") : query.FilterOfAllForms;
         var single = collection.UpdateOfId(id, update, upsert: false, ifVersion: null);
         return AddUpdate(collection, single with { Precondition = filter });
     }
 
     private ReplicaBatch AddUpdate<T>(ReplicaCollection<T> collection, SingleUpdate update)
-        where T : notnull => AddPatch(collection.Name, () => new UpdateAttempt<T>(collection, update, mayBeRepeated: true));
+        where T : notnull
+    {
+        ThrowIfTakenBack();
+        BeginOperation();
+        using var json = new Utf8JsonWriter(_operations);
+        json.WriteStartObject();
+        json.WriteString("op", "patch");
+        json.WriteString("collection", collection.Name);
+        update.WriteOperation(json);
+        json.WriteEndObject();
+        _explainers[_count - 1] = refusal => update.Explain(refusal, collection.Name);
+        return this;
+    }
 }

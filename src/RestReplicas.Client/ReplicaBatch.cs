@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Leases;
-using RestReplicas.Client.Patches;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client;
@@ -14,7 +13,10 @@ public sealed partial class ReplicaBatch
     private readonly ReplicaStore _store;
     private readonly ArrayBufferWriter<byte> _operations;
     private readonly LeaseFences _fences;
-    private readonly List<BatchedPatch> _patches = [];
+
+    /// <summary>For typed patches and updates, by their numbers: returns a refusal in the program's terms, or null.</summary>
+    private readonly Dictionary<int, Func<ReplicaStoreException, ReplicaStoreException?>> _explainers = [];
+
     private int _count;
     private volatile bool _isTakenBack;
 
@@ -30,7 +32,7 @@ public sealed partial class ReplicaBatch
         _store = lent._store;
         _operations = lent._operations;
         _fences = lent._fences;
-        _patches = lent._patches;
+        _explainers = lent._explainers;
         _count = lent._count;
     }
 
@@ -48,7 +50,7 @@ public sealed partial class ReplicaBatch
     /// <param name="document">A JSON object.</param>
     /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, string? ifVersion = null)
-        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifVersion);
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion);
 
     /// <summary>Stores a document that expires after <paramref name="lifetime"/>, or replaces the existing one with it.</summary>
     /// <param name="collection">The document's collection.</param>
@@ -57,7 +59,7 @@ public sealed partial class ReplicaBatch
     /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
     /// <param name="ifVersion">The version to replace; null to write unconditionally.</param>
     public ReplicaBatch Put<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime, string? ifVersion = null)
-        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifVersion, lifetime: lifetime);
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifVersion, lifetime: lifetime);
 
     /// <summary>
     /// Stores a new document. If the id is taken, the whole batch fails with <see cref="System.Net.HttpStatusCode.PreconditionFailed"/>.
@@ -66,7 +68,7 @@ public sealed partial class ReplicaBatch
     /// <param name="id">The document's id.</param>
     /// <param name="document">A JSON object.</param>
     public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document)
-        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifAbsent: true);
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true);
 
     /// <summary>
     /// Stores a new document that expires. If the id is taken, the whole batch fails with
@@ -77,7 +79,7 @@ public sealed partial class ReplicaBatch
     /// <param name="document">A JSON object.</param>
     /// <param name="lifetime">Counts from when the batch is applied. Rounded up to whole seconds.</param>
     public ReplicaBatch Add<T>(ReplicaCollection<T> collection, string id, T document, TimeSpan lifetime)
-        where T : notnull => Write("put", collection.Name, id, collection.Write(id, document).Span, ifAbsent: true, lifetime: lifetime);
+        where T : notnull => Write("put", collection.Name, id, collection.Format.Write(document).Span, ifAbsent: true, lifetime: lifetime);
 
     /// <summary>Changes parts of a document.</summary>
     /// <param name="collection">The document's collection.</param>
@@ -128,12 +130,10 @@ public sealed partial class ReplicaBatch
                 "A subscription sends this batch with its position when the handler returns. Remove the call of ExecuteAsync.");
         }
 
-        var request = new Request(HttpMethod.Post, Path) { IdempotencyKey = idempotencyKey ?? Names.Create() };
-        var attempts = _patches.ToDictionary(patch => patch.Operation, patch => patch.Begin());
-        Request Create() => request with { Body = CreateBody(attempts) };
+        var request = new Request(HttpMethod.Post, Path) { IdempotencyKey = idempotencyKey ?? Names.Create(), Body = CreateBody() };
         try
         {
-            var answer = await PatchSender.Send(_store, Create, attempts, cancellationToken).ConfigureAwait(false);
+            var answer = await _store.Send(request, cancellationToken).ConfigureAwait(false);
             Request = answer.RequestName;
 
             // Not from the header, which has the position of the last attempt.
@@ -143,6 +143,10 @@ public sealed partial class ReplicaBatch
         {
             lost.LoseBy(refusal);
             throw LeaseFences.Explain(lost, refusal);
+        }
+        catch (ReplicaStoreException refusal) when (Explain(refusal) is { } explained)
+        {
+            throw explained;
         }
     }
 
@@ -187,13 +191,8 @@ public sealed partial class ReplicaBatch
         return this;
     }
 
-    private ReplicaBatch AddPatch(string collection, Func<IAttempt> begin)
-    {
-        ThrowIfTakenBack();
-        BeginOperation();
-        _patches.Add(new(_count - 1, _operations.WrittenCount, collection, begin));
-        return this;
-    }
+    private ReplicaStoreException? Explain(ReplicaStoreException refusal) =>
+        refusal.Operation is { } number ? _explainers.GetValueOrDefault(number)?.Invoke(refusal) : null;
 
     /// <summary>Returns a batch that continues this one, which refuses further operations.</summary>
     internal ReplicaBatch TakeBack()
@@ -221,25 +220,12 @@ public sealed partial class ReplicaBatch
         _count++;
     }
 
-    private ReadOnlyMemory<byte> CreateBody(Dictionary<int, IAttempt> attempts)
+    private ReadOnlyMemory<byte> CreateBody()
     {
         var whole = new ReplicaBatch(_store) { _count = _count }; // another batch, so that this one can be extended and sent again
         var body = whole._operations;
         body.Write("""{"operations":["""u8);
-        var copied = 0;
-        foreach (var patch in _patches)
-        {
-            body.Write(_operations.WrittenSpan[copied..patch.Offset]);
-            using var json = new Utf8JsonWriter(body);
-            json.WriteStartObject();
-            json.WriteString("op", "patch");
-            json.WriteString("collection", patch.Collection);
-            attempts[patch.Operation].WriteOperation(json);
-            json.WriteEndObject();
-            copied = patch.Offset;
-        }
-
-        body.Write(_operations.WrittenSpan[copied..]);
+        body.Write(_operations.WrittenSpan);
         _fences.AddChecks(whole);
         body.Write("]}"u8);
         return body.WrittenMemory;

@@ -9,7 +9,7 @@ public sealed partial class ReplicaCollection<T>
 {
     internal async IAsyncEnumerable<Document<T>> List(QueryParts query, Window window, [EnumeratorCancellation] CancellationToken cancelled)
     {
-        if (window.Length == 0 || !await MayMatch(query, cancelled).ConfigureAwait(false))
+        if (window.Length == 0 || await IsKnownToBeEmpty(query, cancelled).ConfigureAwait(false))
         {
             yield break;
         }
@@ -37,15 +37,13 @@ public sealed partial class ReplicaCollection<T>
 
     internal async Task<Page<T>> GetPage(QueryParts query, int size, string? cursor, CancellationToken cancelled)
     {
-        var mayMatch = cursor is null ? await MayMatch(query, cancelled).ConfigureAwait(false) : !query.IsEmpty;
-        if (!mayMatch)
+        if (await IsKnownToBeEmpty(query, cancelled).ConfigureAwait(false))
         {
             return new([], ContinuationToken: null);
         }
 
         var documents = new List<Document<T>>();
-        var reader = ReaderOf(query, offset: 0, cancelled);
-        reader.Cursor = cursor;
+        var reader = ReaderOf(query, offset: 0, cancelled, cursor);
         while (reader.HasMore && documents.Count < size)
         {
             var (page, answer) = await reader.Read(size - documents.Count).ConfigureAwait(false);
@@ -57,7 +55,7 @@ public sealed partial class ReplicaCollection<T>
 
     internal async Task<NumberedPage<T>> GetNumberedPage(QueryParts query, int number, int size, CancellationToken cancelled)
     {
-        if (!await MayMatch(query, cancelled).ConfigureAwait(false))
+        if (await IsKnownToBeEmpty(query, cancelled).ConfigureAwait(false))
         {
             return new([], TotalCount: 0, number, size);
         }
@@ -79,8 +77,24 @@ public sealed partial class ReplicaCollection<T>
         return new(documents, total.Value, number, size);
     }
 
-    private PageReader ReaderOf(QueryParts query, long offset, CancellationToken cancelled) =>
-        new(RequestFor(query), query.Omitted, offset, request => SendForPart(request, cancelled), _store.Logger);
+    /// <summary>Checks the query while its first page is read, so that the check takes no time of its own.</summary>
+    private PageReader ReaderOf(QueryParts query, long offset, CancellationToken cancelled, string? cursor = null)
+    {
+        var isChecked = cursor is not null;
+        return new(RequestFor(query), query.Omitted, offset, Send, _store.Logger) { Cursor = cursor };
+
+        async Task<Response> Send(Request request)
+        {
+            var page = SendForPart(request, cancelled);
+            await Task.WhenAll(isChecked ? Task.CompletedTask : MayMatch(query, cancelled), page).ConfigureAwait(false);
+            isChecked = true;
+            return await page.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A filter that selects nothing may still have doubts.</summary>
+    private async ValueTask<bool> IsKnownToBeEmpty(QueryParts query, CancellationToken cancelled) =>
+        query.IsEmpty && !await MayMatch(query, cancelled).ConfigureAwait(false);
 
     /// <summary>Checks a query before it is read. Returns false if it is known to select nothing.</summary>
     private async Task<bool> MayMatch(QueryParts query, CancellationToken cancelled)

@@ -20,7 +20,7 @@ public sealed partial class ReplicaCollection<T>
         string? ifVersion = null,
         string? idempotencyKey = null,
         CancellationToken cancellationToken = default) =>
-        Patch(new PatchAttempt(id, PatchBuilder<T>.Build(patch, Format), ifVersion), idempotencyKey ?? Names.Create(), cancellationToken);
+        Patch(id, PatchBuilder<T>.Build(patch, Format), ifVersion, idempotencyKey, cancellationToken);
 
     /// <summary>Changes parts of the document. Returns its new version.</summary>
     /// <param name="id">The id of an existing document.</param>
@@ -41,11 +41,16 @@ public sealed partial class ReplicaCollection<T>
         return answer.ReadVersion();
     }
 
-    private async Task<string> Patch(PatchAttempt attempt, string idempotencyKey, CancellationToken cancelled)
+    private async Task<string> Patch(string id, TypedPatch patch, string? ifVersion, string? idempotencyKey, CancellationToken cancelled)
     {
-        Request Create() => PatchRequest(attempt.Id, attempt.Json, attempt.IfVersion, idempotencyKey);
-        var answer = await PatchSender.Send(_store, Create, new() { [0] = attempt }, cancelled).ConfigureAwait(false);
-        return answer.ReadVersion();
+        try
+        {
+            return await PatchAsync(id, patch.Json, ifVersion, idempotencyKey, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal) when (patch.Explain(refusal) is { } explained)
+        {
+            throw explained;
+        }
     }
 
     private Request PatchRequest(string id, string patch, string? ifVersion, string idempotencyKey)

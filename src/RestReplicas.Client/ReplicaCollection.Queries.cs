@@ -57,7 +57,7 @@ public sealed partial class ReplicaCollection<T>
         query.Document,
         Summarize,
         ReadValues,
-        path => _store.TypeLog.WarnOfDownload(Name, path));
+        path => _store.WarnOfDownload(Name, path));
 
     private async Task<IReadOnlyList<DocumentGroup>> Summarize(QueryParts query, QueryParameter[] parameters, CancellationToken cancelled)
     {
@@ -75,15 +75,14 @@ public sealed partial class ReplicaCollection<T>
         }
     }
 
-    /// <summary>Throws if a document that may match lacks a field whose value is not known, such as the time of its creation.</summary>
+    /// <summary>Throws if the result depends on a value that the cluster does not have, such as that of a missing field.</summary>
     private async Task CheckUndecided(QueryParts query, CancellationToken cancelled)
     {
-        foreach (var undecided in Matches.FindErrors(query.Predicate).DistinctBy(each => WhereJson.Write(Matches.WithErrors(each))))
+        foreach (var (documents, error) in query.Doubts)
         {
-            var lacking = query.WithPredicate(Matches.WithErrors(Condition.And(undecided, query.Predicate)));
-            if (await FindId(lacking, cancelled).ConfigureAwait(false) is { } id)
+            if (!documents.IsEmpty && await FindId(documents, cancelled).ConfigureAwait(false) is { } id)
             {
-                throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {undecided.Error}");
+                throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {error}");
             }
         }
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Sending;
 
@@ -8,14 +9,13 @@ public sealed partial class ReplicaCollection<T>
 {
     /// <summary>
     /// Reads the document, changes it and writes it. Starts again if another client has written it meanwhile, so no change is lost or made
-    /// twice. Keeps members that the type does not have, and the time of expiry.
+    /// twice. Changes only what the type can see: unknown fields at any depth, untouched values and the expiry stay.
     /// </summary>
     /// <param name="id">The id of an existing document.</param>
     /// <param name="change">Returns the new content for the current one. May be called several times.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="InvalidOperationException">
-    /// The write would erase a stored value that the serializer does not read. Or, with
-    /// <see cref="ReplicaStoreOptions.PreserveStoredValues"/>, the changed document could not be read.
+    /// The changed document could not be read, or it is unclear which element of a list an unknown field belongs to.
     /// </exception>
     public Task<Document<T>> UpdateAsync(string id, Func<T, T> change, CancellationToken cancellationToken = default)
     {
@@ -34,8 +34,8 @@ public sealed partial class ReplicaCollection<T>
 
     private async Task<Document<T>> Update(string id, Func<T, T> change, Deadline deadline, CancellationToken cancelled)
     {
-        var unknown = new List<JsonProperty>();
-        var document = await GetExisting(id, ReadConsistency.Session, unknown, deadline, cancelled).ConfigureAwait(false);
+        var stored = new StrongBox<ReadOnlyMemory<byte>>();
+        var document = await GetExisting(id, ReadConsistency.Session, stored, deadline, cancelled).ConfigureAwait(false);
         var isConfirmed = false;
         while (true)
         {
@@ -44,13 +44,13 @@ public sealed partial class ReplicaCollection<T>
             try
             {
                 changed = change(document.Value);
-                json = WriteUpdate(id, changed, unknown);
+                json = WriteUpdate(id, changed, stored.Value);
             }
             catch (Exception) when (!isConfirmed && !cancelled.IsCancellationRequested && !deadline.IsOver)
             {
                 // Retry with the newest version, because the callback may have refused a stale version from a lagging node.
                 var refused = document.Version;
-                document = await GetNewest(id, unknown, deadline, cancelled).ConfigureAwait(false);
+                document = await GetNewest(id, stored, deadline, cancelled).ConfigureAwait(false);
                 if (document.Version == refused)
                 {
                     throw;
@@ -70,29 +70,30 @@ public sealed partial class ReplicaCollection<T>
             {
                 // Ask for at least the version that the refusal names, because a cache may still have the old version.
                 var newer = refusal.CurrentVersion is { } version ? ReadConsistency.AtLeast(version) : ReadConsistency.Session;
-                document = await GetExisting(id, newer, unknown, deadline, cancelled).ConfigureAwait(false);
+                document = await GetExisting(id, newer, stored, deadline, cancelled).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Reports a missing or unreadable document only if the newest version is missing or unreadable.</summary>
     private async Task<Document<T>> GetExisting(
-        string id, ReadConsistency consistency, List<JsonProperty> unknown, Deadline deadline, CancellationToken cancelled)
+        string id, ReadConsistency consistency, StrongBox<ReadOnlyMemory<byte>> stored, Deadline deadline, CancellationToken cancelled)
     {
         Document<T>? document;
         try
         {
-            document = await Get(id, consistency, unknown, deadline, cancelled).ConfigureAwait(false);
+            document = await Get(id, consistency, stored, deadline, cancelled).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is UnreadableDocumentException or InvalidOperationException)
+        catch (UnreadableDocumentException)
         {
             document = null;
         }
 
-        return document ?? await GetNewest(id, unknown, deadline, cancelled).ConfigureAwait(false);
+        return document ?? await GetNewest(id, stored, deadline, cancelled).ConfigureAwait(false);
     }
 
-    private async Task<Document<T>> GetNewest(string id, List<JsonProperty> unknown, Deadline deadline, CancellationToken cancelled) =>
-        await Get(id, ReadConsistency.Linearizable, unknown, deadline, cancelled).ConfigureAwait(false)
+    private async Task<Document<T>> GetNewest(
+        string id, StrongBox<ReadOnlyMemory<byte>> stored, Deadline deadline, CancellationToken cancelled) =>
+        await Get(id, ReadConsistency.Linearizable, stored, deadline, cancelled).ConfigureAwait(false)
         ?? throw NoDocument(id, ifVersion: null);
 }

@@ -104,6 +104,7 @@ public sealed partial class ReplicaCollection<T>
 
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
     {
+        await RefuseUntyped(request, cancelled).ConfigureAwait(false);
         var first = request with { IdempotencyKey = idempotencyKey ?? Names.Create() };
         var result = new RestoreResult(Restored: 0, Skipped: 0);
         for (var next = first; next is not null;)
@@ -115,6 +116,20 @@ public sealed partial class ReplicaCollection<T>
         }
 
         return result;
+    }
+
+    /// <summary>Throws if a restore through a derived type would change a document that may have another type.</summary>
+    private async Task RefuseUntyped(Request restore, CancellationToken cancelled)
+    {
+        var untyped = Format.Untyped.Documents;
+        var query = restore.Query.Where(untyped).Append(QueryParameter.Of(ReservedParameters.Preview, "true"));
+        var preview = untyped.IsFalse ? null : restore with { Query = query, IsPlain = true };
+        await foreach (var document in _store.Collection<byte[]>(Name).List(preview, id: null, cancelled).ConfigureAwait(false))
+        {
+            throw new NotSupportedException(
+                $"Nothing was restored: the document '{document.Id}' in '{Name}' had no discriminator, so it may have another type than "
+                + $"{typeof(T).Name}. Restore through the collection of the base type.");
+        }
     }
 
     private Request RestoreRequest(ListQuery query, QueryParameter?[] parameters)

@@ -1,6 +1,4 @@
-using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
-using RestReplicas.Client.Patches;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 using RestReplicas.Client.Updates;
@@ -32,55 +30,78 @@ public sealed partial class ReplicaCollection<T>
             throw NoDocument(id, ifVersion);
         }
 
-        return await Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await Modify(UpdateOfId(id, update, upsert, ifVersion), idempotencyKey, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal) when (IsNoMatch(refusal))
+        {
+            throw await ExplainNoMatch(id, ifVersion, refusal, cancellationToken).ConfigureAwait(false);
+        }
     }
 
-    internal SingleUpdate UpdateOfId(string id, Action<UpdateBuilder<T>> update, bool upsert, string? ifVersion) =>
-        SingleUpdate.OfId(new QueryParts(Format.Document), id, UpdateBuilder<T>.Build(update, Format), upsert, ifVersion);
+    internal SingleUpdate UpdateOfId(string id, Action<UpdateBuilder<T>> update, bool upsert, string? ifVersion)
+    {
+        var ofType = new QueryParts(Format.Document).Where(Format.TypeFilter);
+        return SingleUpdate.OfId(ofType, id, UpdateBuilder<T>.Build(update, Format), upsert, ifVersion);
+    }
 
-    internal SingleUpdate UpdateOfFirst(QueryParts query, Action<UpdateBuilder<T>> update, bool upsert) =>
-        SingleUpdate.OfFirst(query.Where(Format.TypeFilter), UpdateBuilder<T>.Build(update, Format), upsert);
+    internal SingleUpdate UpdateOfFirst(QueryParts query, Action<UpdateBuilder<T>> update, bool upsert)
+    {
+        var ofType = query.Where(upsert ? Format.TypeFilter : Format.StrictTypeFilter);
+        return SingleUpdate.OfFirst(ofType, UpdateBuilder<T>.Build(update, Format), upsert);
+    }
 
     internal async Task<Document<T>?> ModifyFirst(QueryParts query, SingleUpdate update, string? key, CancellationToken cancelled)
     {
-        await CheckUndecided(query, cancelled).ConfigureAwait(false);
-        if (!update.IsSearch || update.Legacy.Unfit.IsFalse)
+        var search = update.Upsert is null ? query.WithDoubt(Format.Untyped) : query.WithoutOrder();
+        await CheckUndecided(search, cancelled).ConfigureAwait(false);
+        try
         {
-            return await TryModify(update, key, cancelled).ConfigureAwait(false);
+            return await Modify(update, key, cancelled).ConfigureAwait(false);
         }
-
-        if (key is null)
+        catch (ReplicaStoreException refusal) when (IsNoMatch(refusal))
         {
-            return await ModifyWhileMatching(update, cancelled).ConfigureAwait(false);
+            return null;
         }
-
-        // The same requests are sent with or without a match, because an earlier call with the key may have taken the last one.
-        await PrepareSearch(update, cancelled).ConfigureAwait(false);
-        return await TryModify(update, key, cancelled).ConfigureAwait(false);
     }
 
     internal async Task<PatchResult> ModifyAll(QueryParts query, TypedUpdate update, bool all, string? key, CancellationToken cancelled)
     {
-        new ComputedConditions(query.Predicate).RefuseForPatch();
         var written = update.Operations.Select(operation => operation.Target.Path);
         if (update is { Operations: [], Expires: null } || !await MayChange(query, all, written, cancelled).ConfigureAwait(false))
         {
             return new(Patched: 0, Unfit: 0);
         }
 
-        var legacy = new LegacyValues(update, compared: []);
-        var unfit = query.Where(legacy.Unfit) with { Consistency = ReadConsistency.Linearizable };
-        var skipped = 0L;
-        if (!unfit.IsEmpty && await FindId(unfit, cancelled).ConfigureAwait(false) is not null)
+        var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
+        var confirmed = query with { IsConfirmed = all };
+        var result = await ChangeAll(request, confirmed, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
+        return new(result.Patched, result.Unfit) { Request = result.Request };
+    }
+
+    private static bool IsNoMatch(ReplicaStoreException refusal) => refusal is { Problem: "not-found", Outcome: WriteOutcome.NotApplied };
+
+    /// <summary>A node's 404 does not tell a missing document from one with another version, or of another derived type.</summary>
+    private async Task<ReplicaStoreException> ExplainNoMatch(
+        string id, string? ifVersion, ReplicaStoreException refusal, CancellationToken cancelled)
+    {
+        var mayExist = ifVersion is not (null or "*") || !Format.TypeFilter.IsTrue;
+        var raw = _store.Collection<byte[]>(Name);
+        if (!mayExist || await raw.GetAsync(id, ReadConsistency.Linearizable, cancelled).ConfigureAwait(false) is not { } stored)
         {
-            await ConvertAll(query, legacy.Steps, cancelled).ConfigureAwait(false);
-            skipped = await new ReplicaQuery<T>(this, unfit).CountAsync(cancelled).ConfigureAwait(false);
+            return NoDocument(id, ifVersion);
         }
 
-        var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
-        var fit = query.Where(Condition.Not(legacy.Unfit)) with { IsConfirmed = all };
-        var result = await ChangeAll(request, fit, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit + skipped) { Request = result.Request };
+        var isOutdated = ifVersion is not (null or "*") && ifVersion != stored.Version;
+        var reason = isOutdated ? $"has the version {stored.Version}, and not {ifVersion}" : $"was no {typeof(T).Name}";
+        return new($"The update was not applied: the document '{id}' in '{Name}' {reason}.", WriteOutcome.NotApplied, refusal)
+        {
+            StatusCode = HttpStatusCode.PreconditionFailed,
+            Problem = "precondition-failed",
+            CurrentVersion = stored.Version,
+            IdempotencyKey = refusal.IdempotencyKey,
+        };
     }
 
     private async Task<Response> SendUpdate(Request step, TypedUpdate update, CancellationToken cancelled)
@@ -94,51 +115,29 @@ public sealed partial class ReplicaCollection<T>
                 field.WriteTo(json);
             }
 
-            update.Write(json, onInsert: []);
+            update.Write(json, new LegacyValues(update, compared: []).Operators);
             json.WriteEndObject();
         });
         return await SendQuery(request with { Body = Encoding.UTF8.GetBytes(body) }, cancelled).ConfigureAwait(false);
     }
 
-    /// <summary>Other workers may take all converted matches, while more wait in an earlier form.</summary>
-    private async Task<Document<T>?> ModifyWhileMatching(SingleUpdate update, CancellationToken cancelled)
-    {
-        var deadline = _store.Deadline();
-        while (await PrepareSearch(update, cancelled).ConfigureAwait(false))
-        {
-            if (await TryModify(update, key: null, cancelled).ConfigureAwait(false) is { } document)
-            {
-                return document;
-            }
-
-            if (deadline.IsOver)
-            {
-                var message = $"The update was not applied: other clients changed each match in '{Name}' first. Repeat the call.";
-                throw new ReplicaStoreException(message, WriteOutcome.NotApplied);
-            }
-        }
-
-        return null;
-    }
-
-    private async Task<Document<T>?> TryModify(SingleUpdate update, string? key, CancellationToken cancelled)
-    {
-        try
-        {
-            return await Modify(update, key, cancelled).ConfigureAwait(false);
-        }
-        catch (ReplicaStoreException refusal) when (refusal is { Problem: "not-found", Outcome: WriteOutcome.NotApplied })
-        {
-            return null;
-        }
-    }
-
     private async Task<Document<T>> Modify(SingleUpdate update, string? key, CancellationToken cancelled)
     {
-        var attempt = new UpdateAttempt<T>(this, update, mayBeRepeated: key is not null);
-        var request = new Request(HttpMethod.Post, $"{_path}/_update") { IdempotencyKey = key ?? Names.Create() };
-        Request Create() => request with { Body = Encoding.UTF8.GetBytes(JsonText.Write(attempt.WriteBody)) };
-        var answer = await PatchSender.Send(_store, Create, new() { [0] = attempt }, cancelled).ConfigureAwait(false);
+        var request = new Request(HttpMethod.Post, $"{_path}/_update")
+        {
+            IdempotencyKey = key ?? Names.Create(),
+            Body = Encoding.UTF8.GetBytes(JsonText.Write(update.WriteBody)),
+        };
+        Response answer;
+        try
+        {
+            answer = await _store.Send(request, cancelled).ConfigureAwait(false);
+        }
+        catch (ReplicaStoreException refusal) when (update.Explain(refusal, Name) is { } explained)
+        {
+            throw explained;
+        }
+
         var item = answer.Read(WireFormat.Default.ListItem);
         if (item.Document != default)
         {

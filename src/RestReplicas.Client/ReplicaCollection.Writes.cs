@@ -140,7 +140,7 @@ public sealed partial class ReplicaCollection<T>
             IdempotencyKey = idempotencyKey ?? Names.Create(),
             IfVersion = ifVersion,
             IfAbsent = ifAbsent,
-            Body = json ?? Write(id, document),
+            Body = json ?? Format.Write(document),
         };
         var answer = await _store.Send(request, deadline, cancelled).ConfigureAwait(false);
         return new(id, document, answer.ReadVersion());

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -38,7 +39,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task<Document<T>?> GetAsync(string id, ReadConsistency consistency = default, CancellationToken cancellationToken = default) =>
         DocumentIds.IsPossible(id)
-            ? Get(id, consistency, unknown: null, _store.Deadline(), cancellationToken)
+            ? Get(id, consistency, stored: null, _store.Deadline(), cancellationToken)
             : Task.FromResult<Document<T>?>(null);
 
     /// <summary>
@@ -50,11 +51,11 @@ public sealed partial class ReplicaCollection<T>
     public IAsyncEnumerable<Document<T>> VersionsAsync(string id, CancellationToken cancellationToken = default) =>
         List(DocumentIds.IsPossible(id) ? new(HttpMethod.Get, $"{PathOf(id)}/_versions") : null, id, cancellationToken);
 
-    /// <param name="unknown">Receives the members that the type does not have, for the write that follows; null if none follows.</param>
+    /// <param name="stored">Receives the document's JSON, for the write that follows; null if none follows.</param>
     private async Task<Document<T>?> Get(
-        string id, ReadConsistency consistency, List<JsonProperty>? unknown, Deadline deadline, CancellationToken cancelled)
+        string id, ReadConsistency consistency, StrongBox<ReadOnlyMemory<byte>>? stored, Deadline deadline, CancellationToken cancelled)
     {
-        var isForWrite = unknown is not null;
+        var isForWrite = stored is not null;
         var request = new Request(HttpMethod.Get, PathOf(id))
         {
             Consistency = consistency,
@@ -72,7 +73,7 @@ public sealed partial class ReplicaCollection<T>
             : null;
         if (document is not null && answer.SaysExpiry(isForWrite))
         {
-            return Read(document, answer, unknown);
+            return Keep(document, answer);
         }
 
         // The headers lack the version or the expiry, so get the document from a list, which has both in its body.
@@ -81,10 +82,16 @@ public sealed partial class ReplicaCollection<T>
         var list = await _store.Send(listRequest, deadline, cancelled).ConfigureAwait(false);
         if (list.Read(WireFormat.Default.ListPage).Items is [var item])
         {
-            return Read(item, list, unknown);
+            return Keep(item, list);
         }
 
-        return document is null ? null : Read(document, answer, unknown);
+        return document is null ? null : Keep(document, answer);
+
+        Document<T> Keep(ListItem found, Response response)
+        {
+            stored?.Value = response.Body[found.Document.Start..found.Document.End];
+            return Read(found, response);
+        }
     }
 
     private string PathOf(string id) => $"{_path}/{Names.Check(id)}";

@@ -22,6 +22,9 @@ public sealed partial class ReplicaStore : IDisposable
     private readonly HttpClient? _ownHttp;
     private readonly RequestSender _sender;
 
+    /// <summary>The computed properties whose totals have been logged.</summary>
+    private readonly ConcurrentDictionary<(string Collection, string Path), bool> _downloads = [];
+
     /// <summary>Null in a store from <see cref="WithActor"/>, which owns nothing.</summary>
     private readonly CancellationTokenSource? _disposal;
 
@@ -55,7 +58,6 @@ public sealed partial class ReplicaStore : IDisposable
         _disposal = new();
         Disposed = _disposal.Token;
         Updates = new();
-        TypeLog = new(Logger);
     }
 
     private ReplicaStore(ReplicaStore original, string actor)
@@ -66,7 +68,7 @@ public sealed partial class ReplicaStore : IDisposable
         Logger = original.Logger;
         Disposed = original.Disposed;
         Updates = original.Updates;
-        TypeLog = original.TypeLog;
+        _downloads = original._downloads;
         Subscriptions = original.Subscriptions;
     }
 
@@ -81,13 +83,13 @@ public sealed partial class ReplicaStore : IDisposable
     /// <summary>Returns a collection whose documents are of this type. <c>JsonElement</c> and <c>byte[]</c> give them as stored.</summary>
     /// <param name="name">A letter, then letters, digits, <c>_</c> or <c>-</c>. A collection exists once it holds a document.</param>
     public ReplicaCollection<T> Collection<T>(string name)
-        where T : notnull => new(this, name, DocumentFormat<T>.Of(_options.SerializerOptions));
+        where T : notnull => new(this, name, DocumentFormat<T>.Of(_options));
 
     /// <summary>Returns a collection with source-generated JSON: <c>Collection("books", MyContext.Default.Book)</c>.</summary>
     /// <param name="name">A letter, then letters, digits, <c>_</c> or <c>-</c>. A collection exists once it holds a document.</param>
     /// <param name="type">How documents are written and read.</param>
     public ReplicaCollection<T> Collection<T>(string name, JsonTypeInfo<T> type)
-        where T : notnull => new(this, name, new DocumentFormat<T>(type.Options, type));
+        where T : notnull => new(this, name, DocumentFormat<T>.Of(type, _options));
 
     /// <summary>Returns an empty batch: changes of several documents that are applied atomically.</summary>
     public ReplicaBatch CreateBatch() => new(this);
@@ -186,11 +188,15 @@ public sealed partial class ReplicaStore : IDisposable
 
     internal ILogger Logger { get; }
 
-    internal TypeLog TypeLog { get; }
-
-    internal ReplicaStoreOptions Options => _options;
-
     internal CancellationToken Disposed { get; }
+
+    internal void WarnOfDownload(string collection, string path)
+    {
+        if (_downloads.TryAdd((collection, path), true))
+        {
+            Logger.Download(path, collection);
+        }
+    }
 
     internal Deadline Deadline() => Sending.Deadline.After(_options.Timeout);
 

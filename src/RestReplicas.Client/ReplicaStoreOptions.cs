@@ -1,16 +1,21 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Objects;
 
 namespace RestReplicas.Client;
 
 /// <summary>How a <see cref="ReplicaStore"/> reaches its cluster.</summary>
 public sealed class ReplicaStoreOptions
 {
+    private readonly ConditionalWeakTable<JsonSerializerOptions, StateResolver> _resolvers = [];
+
     /// <summary>Creates the default options.</summary>
     public ReplicaStoreOptions() => SerializerOptions = new(JsonSerializerDefaults.Web)
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // no needless escapes: people read the stored documents, too
+        IncludeFields = true,
         TypeInfoResolver = JsonSerializer.IsReflectionEnabledByDefault ? Reflection() : JsonTypeInfoResolver.Combine(),
     };
 
@@ -59,21 +64,20 @@ public sealed class ReplicaStoreOptions
     public Action<UnreadableDocumentException>? OnUnreadable { get; set; }
 
     /// <summary>
-    /// Whether each stored value must come back as it was stored. Automatic get-only properties are then read, too, and
-    /// <see cref="DiscardedProperties"/> are not. If a value still differs, the read throws an <see cref="UnreadableDocumentException"/>
-    /// that names the property. Recommended for new programs. Set it before the store is used.
+    /// Whether a value that cannot be read back makes the write and the read throw. True by default. If false, such a value is skipped when
+    /// it is read, so that a later put replaces it. Set it before the store is used.
     /// </summary>
-    public bool PreserveStoredValues { get; set; }
+    public bool PreserveStoredValues { get; set; } = true;
 
     /// <summary>
-    /// Whether a read throws an <see cref="UnreadableDocumentException"/> if the serializer drops a stored value, such as a get-only
-    /// list. By default, it logs a warning, once for each property. <see cref="PreserveStoredValues"/> includes this.
+    /// Whether a read throws an <see cref="UnreadableDocumentException"/> instead of skipping a value, even if
+    /// <see cref="PreserveStoredValues"/> is false. Writes then still succeed.
     /// </summary>
     public bool ThrowOnDroppedValues { get; set; }
 
     /// <summary>
-    /// The properties whose stored values may be dropped and erased, by their names in C#: <c>DomainEvents</c> in all types, or
-    /// <c>Entity.DomainEvents</c> in the type that declares it. With <see cref="PreserveStoredValues"/>, they are not read.
+    /// The properties that are written but never read, by their names in C#: <c>DomainEvents</c> in all types, or
+    /// <c>Entity.DomainEvents</c> in the type that declares it. Fill it before the store is used.
     /// </summary>
     public ISet<string> DiscardedProperties { get; } = new HashSet<string>();
 
@@ -90,10 +94,13 @@ public sealed class ReplicaStoreOptions
     /// <summary>The settings that have no effect, and are not logged yet. The configuration is read before there is a logger.</summary>
     internal ConcurrentQueue<Hosting.IgnoredSetting> IgnoredSettings { get; } = [];
 
+    /// <summary>Returns the contracts for the store's own options, or for those of a JSON context.</summary>
+    internal StateResolver ResolverOf(JsonSerializerOptions source) =>
+        _resolvers.GetOrAdd(source, static (json, store) => new(json, store), this);
+
     [UnconditionalSuppressMessage(
         "Trimming", "IL2026", Justification = "Only called where reflection is enabled, which it is not in trimmed programs.")]
     [UnconditionalSuppressMessage(
         "AOT", "IL3050", Justification = "Only called where reflection is enabled, which it is not in native programs.")]
-    private DefaultJsonTypeInfoResolver Reflection() =>
-        new() { Modifiers = { contract => Members.PrivateSetters.Add(contract, PreserveStoredValues) } };
+    private static DefaultJsonTypeInfoResolver Reflection() => new();
 }

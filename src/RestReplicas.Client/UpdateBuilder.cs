@@ -31,7 +31,8 @@ public sealed class UpdateBuilder<T>
     {
         var target = Targets.Find(member, _document);
         var stored = Targets.Fit(value, target, member);
-        return Add(new(Targets.IsLeftOut(stored, target) ? UpdateOperator.Unset : UpdateOperator.Set, target, target.Write(stored)));
+        var kind = Targets.IsLeftOut(stored, target) ? UpdateOperator.Unset : UpdateOperator.Set;
+        return Add(new(kind, target, target.WriteToStore(stored)));
     }
 
     /// <summary>Sets a property only in the document that an upsert creates.</summary>
@@ -40,7 +41,7 @@ public sealed class UpdateBuilder<T>
     public UpdateBuilder<T> SetOnInsert<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = Targets.Find(member, _document);
-        return Add(new(UpdateOperator.SetOnInsert, target, target.Write(Targets.Fit(value, target, member))));
+        return Add(new(UpdateOperator.SetOnInsert, target, target.WriteToStore(Targets.Fit(value, target, member))));
     }
 
     /// <summary>Adds to a number. Concurrent increments are not lost.</summary>
@@ -167,14 +168,14 @@ public sealed class UpdateBuilder<T>
         ArgumentNullException.ThrowIfNull(value);
         var target = Targets.Find(member, _document);
         return target.IsOrdered
-            ? Add(new(kind, target, target.Write(Targets.Fit(value, target, member))))
+            ? Add(new(kind, target, target.WriteToStore(Targets.Fit(value, target, member))))
             : throw Unsupported.Because(member, $"{Comparisons.IsNotOrdered} Change it with UpdateAsync.");
     }
 
     private UpdateBuilder<T> AddElement<TElement>(UpdateOperator kind, LambdaExpression list, TElement element)
     {
         var end = Targets.FindEnd(list, _document, typeof(TElement));
-        var json = end.Write(Targets.Fit(element, end, list));
+        var json = end.WriteToStore(Targets.Fit(element, end, list));
         if (kind == UpdateOperator.AddToSet && json is ['{' or '[', ..])
         {
             throw Unsupported.Because(

@@ -98,7 +98,8 @@ internal sealed record Aggregation(
         var absences = Absence.AllOf(member).Where(absence => absence.HasValue || !absence.IsKnown);
         return Or(
             Or(absences.Select(absence => absence.IsKnown ? absence.Documents : absence.Undecided)),
-            Or(member.Fields.Select(field => Or(field.IsRespelled, Not(field.Parent!.CastTest ?? True)))));
+            Or(member.Fields.Select(field => Or(field.IsRespelled, Not(field.Parent!.CastTest ?? True)))),
+            member.IsPlainNumber ? FieldTest.HasType(member.Path, "string") : False);
     }
 
     private Condition NeedsReading()

@@ -1,126 +1,148 @@
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
+using RestReplicas.Client.Objects;
 using RestReplicas.Client.Reading;
 
 namespace RestReplicas.Client.Json;
 
 /// <summary>Writes and reads documents of one type. Raw bytes and <see cref="JsonElement"/> are kept byte for byte.</summary>
-/// <param name="type">How to write and read other types; not used for raw bytes and <see cref="JsonElement"/>.</param>
-internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeInfo<T>? type)
+/// <param name="type">How to read other types; null for raw bytes and <see cref="JsonElement"/>.</param>
+internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeInfo? type)
     where T : notnull
 {
-    /// <exception cref="NotSupportedException">The options do not know the type.</exception>
-    public static DocumentFormat<T> Of(JsonSerializerOptions options)
-    {
-        var isRaw = default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]);
-        return new(options, isRaw ? null : options.GetTypeInfo<T>());
-    }
+    /// <summary>Null unless a base type gives the type a discriminator.</summary>
+    private readonly Subtypes? _subtypes = type is { Kind: JsonTypeInfoKind.Object } ? Subtypes.OfCollection(type) : null;
 
     /// <summary>Writes the values of filters on these documents.</summary>
     public ValueFormat Values => new(options, type);
 
     /// <summary>The root of the members that expressions name.</summary>
-    public StoredMember Document => new(options, typeof(T)) { Contract = type, NumberHandling = options.NumberHandling };
+    public StoredMember Document => new(options, typeof(T))
+    {
+        Contract = type,
+        NumberHandling = options.NumberHandling,
+        Writer = _subtypes is null ? null : document => JsonText.Write(document, Writer),
+    };
 
     /// <summary>The condition that leaves out the documents of other derived types.</summary>
-    public Condition TypeFilter => Subtypes?.TestOrMissing(Document) ?? Condition.True;
+    public Condition TypeFilter => _subtypes?.TestOrMissing(Document) ?? Condition.True;
 
-    private Subtypes? Subtypes => type is { Kind: JsonTypeInfoKind.Object } ? Subtypes.OfCollection(type) : null;
+    /// <summary>The condition that also leaves out <see cref="Untyped"/> documents.</summary>
+    public Condition StrictTypeFilter => _subtypes?.Test(Document) ?? Condition.True;
+
+    /// <summary>The documents that may have any derived type.</summary>
+    public Undecided Untyped => new(
+        _subtypes?.IsMissing(Document) ?? Condition.False,
+        $"has no '{_subtypes?.Field}', so it may have another type than {typeof(T).Name}. "
+        + "Write each such document again with UpdateAsync(id, d => d), through the collection of its own type.");
+
+    private static bool IsRaw => default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]);
+
+    private JsonSerializerOptions WritingOptions => StateResolver.Of(options)?.Writing ?? options;
+
+    /// <summary>Only a base type writes the discriminator.</summary>
+    private JsonTypeInfo Writer => field ??= StoredMember.ContractOf(_subtypes?.Base ?? typeof(T), WritingOptions)
+        ?? throw new NotSupportedException(
+            $"Nothing was written, because only {_subtypes!.Base!.Name} writes the '{_subtypes.Field}' of {typeof(T).Name}. "
+            + $"Add [JsonSerializable(typeof({_subtypes.Base.Name}))] to your JSON context.");
+
+    /// <exception cref="NotSupportedException">The options do not know the type.</exception>
+    public static DocumentFormat<T> Of(ReplicaStoreOptions store) =>
+        IsRaw ? new(store.SerializerOptions, type: null) : Of(store.SerializerOptions, store);
+
+    /// <exception cref="ArgumentException">The contract is not the one that its options have.</exception>
+    public static DocumentFormat<T> Of(JsonTypeInfo<T> type, ReplicaStoreOptions store)
+    {
+        if (IsRaw || typeof(T).Assembly == typeof(ReplicaStore).Assembly)
+        {
+            return new(type.Options, IsRaw ? null : type);
+        }
+
+        return type.Options.IsReadOnly && type.Options.TryGetTypeInfo(typeof(T), out var own) && own == type
+            ? Of(type.Options, store)
+            : throw new ArgumentException(
+                "Pass the type information of a JSON context, or of options that are read-only. To change it, use a resolver's modifier.",
+                nameof(type));
+    }
 
     /// <summary>Whether the change has a document that does not meet <see cref="TypeFilter"/>.</summary>
     public bool IsOfOtherType(DocumentChange change, ReadOnlyMemory<byte> body) =>
-        change.Document is { } json && Subtypes?.Includes(JsonText.Parse(json.Of(body))) == false;
+        change.Document is { } json && _subtypes?.Includes(JsonText.Parse(json.Of(body))) == false;
 
+    /// <exception cref="NotSupportedException">A value would not come back.</exception>
     public ReadOnlyMemory<byte> Write(T document) => document switch
     {
         byte[] bytes => bytes,
         ReadOnlyMemory<byte> bytes => bytes,
         JsonElement json => Encoding.UTF8.GetBytes(json.GetRawText()),
-        _ => JsonSerializer.SerializeToUtf8Bytes(document, type!),
+        _ => Write(document, Writer),
     };
 
-    /// <param name="unknown">Members of the stored document that its type does not have; they are kept.</param>
-    public ReadOnlyMemory<byte> Write(T document, IReadOnlyList<JsonProperty>? unknown)
+    /// <summary>Returns the JSON of a changed object, with all that its type cannot see in the stored document.</summary>
+    /// <param name="name">The document, for messages.</param>
+    /// <exception cref="InvalidOperationException">Stored values would be lost.</exception>
+    public ReadOnlyMemory<byte> WriteUpdate(T document, ReadOnlySpan<byte> storedJson, string name)
     {
         var json = Write(document);
-        if (unknown is not { Count: > 0 })
+        if (type is null || json.Span.SequenceEqual(storedJson))
         {
             return json;
         }
 
-        var known = JsonText.Parse(json.Span).EnumerateObject().ToList();
-        var members = known.Concat(unknown.Where(member => !known.Exists(other => other.NameEquals(member.Name))));
-        var all = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(all, new() { Encoder = options.Encoder }))
-        {
-            writer.WriteStartObject();
-            foreach (var member in members.OrderBy(member => !member.Name.StartsWith('$'))) // "$type" has to be the first
-            {
-                writer.WritePropertyName(member.Name);
-                writer.WriteRawValue(member.Value.GetRawText(), skipInputValidation: true);
-            }
+        var stored = JsonText.Parse(storedJson);
+        var member = new StoredMember(options, typeof(T)) { Contract = ReaderOf(stored), NumberHandling = options.NumberHandling };
 
-            writer.WriteEndObject();
-        }
-
-        return all.WrittenMemory;
+        // Fields that the type lacks may be those of the document's real type, so that document gets no discriminator.
+        var isUntyped = _subtypes is not null && !stored.TryGetProperty(_subtypes.Field, out _);
+        var staysUntyped = isUntyped && StoredPart.FindUnknown(stored, member) is not null;
+        var changed = staysUntyped ? Write(document, WritingOptions.GetTypeInfo<T>()) : json;
+        return UpdateMerger.Merge(stored, JsonText.Parse(changed.Span), member, name);
     }
 
-    /// <summary>With <see cref="ReplicaStoreOptions.PreserveStoredValues"/>, returns why a read would throw; otherwise null.</summary>
-    public Exception? FindReadFailure(ReadOnlySpan<byte> json, ReplicaStoreOptions rules)
+    public T Read(ReadOnlySpan<byte> json)
     {
-        if (type is null || !TypedRead.Preserves(type, rules))
+        if (type is not null)
         {
-            return null;
-        }
-
-        try
-        {
-            return Read(json, rules).Changes is [var change, ..] ? change.ToException(preserves: true) : null;
-        }
-        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
-        {
-            return error;
-        }
-    }
-
-    /// <returns>The document, and the stored values that it lacks.</returns>
-    public (T Value, IReadOnlyList<ChangedValue> Changes) Read(ReadOnlySpan<byte> json, ReplicaStoreOptions rules)
-    {
-        if (typeof(T) == typeof(byte[]))
-        {
-            return ((T)(object)json.ToArray(), []);
-        }
-
-        if (typeof(T) == typeof(ReadOnlyMemory<byte>))
-        {
-            return ((T)(object)new ReadOnlyMemory<byte>(json.ToArray()), []);
+            return (T)RefusedValues.Read(json, _subtypes is null ? type : ReaderOf(JsonText.Parse(json)))!;
         }
 
         if (typeof(T) == typeof(JsonElement))
         {
-            return ((T)(object)JsonText.Parse(json), []);
+            return (T)(object)JsonText.Parse(json);
         }
 
-        var (value, changes) = TypedRead.Run(json, type!, rules);
-        return ((T)value, changes);
+        return typeof(T) == typeof(byte[]) ? (T)(object)json.ToArray() : (T)(object)new ReadOnlyMemory<byte>(json.ToArray());
     }
 
-    /// <summary>
-    /// Returns the members that the document's type neither has nor keeps as extension data: another version of the program may have
-    /// written them. None if the type has a converter.
-    /// </summary>
-    public IEnumerable<JsonProperty> FindUnknown(T document, ReadOnlySpan<byte> json)
+    private static DocumentFormat<T> Of(JsonSerializerOptions source, ReplicaStoreOptions store)
     {
-        if (!options.TryGetTypeInfo(document.GetType(), out var actual) || actual.Kind != JsonTypeInfoKind.Object)
+        var reading = store.ResolverOf(source).Reading;
+        return new(reading, reading.GetTypeInfo<T>());
+    }
+
+    private static ReadOnlyMemory<byte> Write(T document, JsonTypeInfo contract)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(document, contract);
+        if (Surrogates.MayBeIn(json))
         {
-            return [];
+            Surrogates.Check(JsonText.Write(document, contract));
         }
 
-        var known = ReadType.Of(actual);
-        var keepsOthers = actual.Properties.Any(property => property is { IsExtensionData: true, Set: not null });
-        var stored = JsonText.Parse(json).EnumerateObject();
-        return stored.Where(member => !known.Knows(member.Name) && (!keepsOthers || member.Name.StartsWith('$')));
+        return json;
+    }
+
+    /// <exception cref="JsonException">The document has another derived type.</exception>
+    private JsonTypeInfo ReaderOf(JsonElement stored)
+    {
+        if (_subtypes is null || !stored.TryGetProperty(_subtypes.Field, out var name))
+        {
+            return type!;
+        }
+
+        return _subtypes.Includes(stored)
+            ? StoredMember.ContractOf(_subtypes.Base!, options) ?? type!
+            : throw new JsonException(
+                $"Its '{_subtypes.Field}' is {name.GetRawText()}, so it is no {typeof(T).Name}. Read it as {_subtypes.Base!.Name}.");
     }
 }

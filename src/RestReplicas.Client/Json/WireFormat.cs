@@ -20,7 +20,8 @@ internal sealed record Problem(
     string? Holder = null,
     IReadOnlyList<string>? Ids = null,
     IReadOnlyList<ProblemError>? Errors = null,
-    string? Parameter = null)
+    string? Parameter = null,
+    string? Target = null)
 {
     /// <summary>The index of the refused operation. If the operation could not be read, only the path contains its index.</summary>
     [JsonIgnore]
@@ -29,6 +30,10 @@ internal sealed record Problem(
     /// <summary>The index of the refused operation within a JSON Patch of a batch.</summary>
     [JsonIgnore]
     public int? OperationInBatchedPatch => Path?.Split('/') is ["", "operations", _, "patch", var number, ..] ? ParseIndex(number) : null;
+
+    /// <summary>The index of the filter in an update's <c>$require</c> that the document does not meet.</summary>
+    [JsonIgnore]
+    public int? UnmetRequirement => Target?.Split('/') is ["$require", var number] ? ParseIndex(number) : null;
 
     private static int? ParseIndex(string number) =>
         int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;

@@ -1,5 +1,4 @@
 using RestReplicas.Client.Filters;
-using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Members;
 
@@ -9,20 +8,14 @@ namespace RestReplicas.Client.Members;
 /// <param name="Value">The member's value, or <see cref="StoredMember.Unreachable"/>.</param>
 internal sealed record Absence(StoredMember Field, bool IsKnown, object? Value)
 {
-    /// <summary>The documents that have the field's object, but not the field in either spelling.</summary>
-    public Condition Documents => And(
-        Field.Parent!.Names is [] ? True : FieldTest.HasType(Field.Parent.Path, "object"),
-        Not(FieldTest.Exists(Field.Path)),
-        Not(Field.IsRespelled));
+    public Condition Documents => Field.IsMissing;
 
     public bool HasValue => IsKnown && Value is not null && Value != StoredMember.Unreachable;
 
-    public Undecided Undecided =>
-        new(Documents, $"lacks the field '{Field.Path}', and {Field.Parent!.ValueType.Name} gives it no constant value. {Advice}");
-
-    private string Advice => Field.IsComputed
-        ? "Select by the properties that it is computed from, or write each such document again with UpdateAsync(id, d => d)."
-        : "Store a value first: with PatchAsync, or with UpdateAsync(id, d => d) for each such document.";
+    public Undecided Undecided => new(
+        Documents,
+        $"lacks the field '{Field.Path}', and {Field.Parent!.ValueType.Name} gives it no constant value. "
+        + "Store a value first: with PatchAsync, or with UpdateAsync(id, d => d) for each such document.");
 
     /// <summary>Returns a case for each field on the member's path.</summary>
     public static IEnumerable<Absence> AllOf(StoredMember member) => member.Fields.Select(field => Of(field, member));

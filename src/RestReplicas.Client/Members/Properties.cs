@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Objects;
 
 namespace RestReplicas.Client.Members;
 
@@ -22,11 +23,11 @@ internal static class Properties
     /// <summary>Whether reading ignores the stored value: the property has no setter, and no constructor takes it.</summary>
     public static bool IsComputed(JsonTypeInfo contract, MemberInfo member) => Subtypes.WithDerived(contract)
         .Where(type => !type.Type.IsAbstract)
-        .Any(type => FindOwn(type, member) is { } property && !IsRead(type, property, member));
+        .Any(type => FindOwn(type, member) is { } property && !IsRead(type, property));
 
-    /// <param name="member">The property's declaration; null if it is not known.</param>
-    public static bool IsRead(JsonTypeInfo contract, JsonPropertyInfo property, ICustomAttributeProvider? member) =>
-        property.Set is not null || IsPopulated(contract, property) || member is not MemberInfo known || IsParameter(contract, known);
+    public static bool IsRead(JsonTypeInfo contract, JsonPropertyInfo property) => property.AssociatedParameter is null
+        ? property.Set is not null || IsPopulated(contract, property, contract.Options)
+        : property.CustomConverter is not UnreadConverter;
 
     private static JsonPropertyInfo? FindOwn(JsonTypeInfo contract, MemberInfo member)
     {
@@ -63,7 +64,8 @@ internal static class Properties
         return property is { Get: not null, IsExtensionData: false } && !isIgnored;
     }
 
-    public static bool IsPopulated(JsonTypeInfo contract, JsonPropertyInfo property)
+    /// <param name="options">The options that have the contract of the property's type.</param>
+    public static bool IsPopulated(JsonTypeInfo contract, JsonPropertyInfo property, JsonSerializerOptions options)
     {
         var handling = property.ObjectCreationHandling
             ?? contract.PreferredPropertyObjectCreationHandling
@@ -71,8 +73,8 @@ internal static class Properties
 
         // A preference for populating silently skips read-only collections.
         return handling == JsonObjectCreationHandling.Populate
-            && StoredMember.Of(property).Contract is { Kind: JsonTypeInfoKind.Object } or { CreateObject: not null };
+            && property.CustomConverter is null
+            && (property.Set is not null || !property.PropertyType.IsValueType)
+            && StoredMember.ContractOf(property.PropertyType, options) is { Kind: JsonTypeInfoKind.Object } or { CreateObject: not null };
     }
-
-    public static bool IsParameter(JsonTypeInfo contract, MemberInfo member) => FindOwn(contract, member)?.AssociatedParameter is not null;
 }

@@ -14,7 +14,7 @@ internal static class Samples
     /// <summary>Returns the values that several instances have for a missing field; none if that cannot be found out.</summary>
     public static List<object?> ReadMissing(StoredMember field)
     {
-        var samples = field.IsComputed ? [] : Readable.GetValue(field.Property!, _ => Create(field));
+        var samples = field.IsComputed ? [] : SamplesOf(field.Parent!.Contract!, field.Property!);
         if (samples is [])
         {
             return field.Omits(field.Default) ? [field.Default] : [];
@@ -25,20 +25,29 @@ internal static class Samples
         return fresh is null ? [] : [.. samples.Append(fresh).Select(sample => sample.Value)];
     }
 
+    /// <summary>Whether a missing field is known to read as this value.</summary>
+    public static bool IsInitially(object? value, JsonTypeInfo owner, string name) =>
+        owner.Properties.FirstOrDefault(property => property.Name == name) is { IsRequired: false } property
+        && SamplesOf(owner, property) is [var only]
+        && Equals(only.Value, value);
+
+    private static List<Sample> SamplesOf(JsonTypeInfo owner, JsonPropertyInfo missing) =>
+        Readable.GetValue(missing, _ => Create(owner, missing));
+
     /// <summary>
     /// Creates the samples. Some have all other fields, to satisfy constructors that refuse null and to reveal dependent values.
     /// </summary>
-    private static List<Sample> Create(StoredMember field)
+    private static List<Sample> Create(JsonTypeInfo owner, JsonPropertyInfo missing)
     {
         var samples = new List<Sample?>();
-        foreach (var contract in Subtypes.WithDerived(field.Parent!.Contract!).Where(contract => !contract.Type.IsAbstract))
+        foreach (var contract in Subtypes.WithDerived(owner).Where(contract => !contract.Type.IsAbstract))
         {
-            var others = contract.Properties.Where(property => property.Name != field.Property!.Name).ToList();
+            var others = contract.Properties.Where(property => property.Name != missing.Name).ToList();
             var required = others.FindAll(property => property.IsRequired);
             foreach (var writer in SampleWriter.All)
             {
-                samples.Add(TryRead(contract, () => writer.WriteObject(required), field.Property!));
-                samples.Add(TryRead(contract, () => writer.WriteObject(others), field.Property!));
+                samples.Add(TryRead(contract, () => writer.WriteObject(required), missing));
+                samples.Add(TryRead(contract, () => writer.WriteObject(others), missing));
             }
         }
 

@@ -49,6 +49,15 @@ internal sealed partial record StoredMember
     /// <summary>The condition that the field is stored under <see cref="OtherName"/>.</summary>
     public Condition IsRespelled => OtherName is null ? Condition.False : FieldTest.Exists(Parent!.PathOf(OtherName));
 
+    /// <summary>The condition that the field's object is stored, but not the field in either spelling.</summary>
+    public Condition IsMissing => Condition.And(
+        Parent!.Names is [] ? Condition.True : FieldTest.HasType(Parent.Path, "object"),
+        Condition.Not(FieldTest.Exists(Path)),
+        Condition.Not(IsRespelled));
+
+    /// <summary>The condition that the field is null. The cluster's test alone also holds for an array that contains a null.</summary>
+    public Condition IsNull => Condition.And(FieldTest.HasType(Path, "null"), Condition.Not(FieldTest.HasType(Path, "array")));
+
     /// <summary>The properties on the path, the outermost first.</summary>
     public IEnumerable<StoredMember> Fields => (Parent?.Fields ?? []).Concat(Property is null ? [] : [this]);
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Objects;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Members;
@@ -30,7 +31,7 @@ internal sealed partial record StoredMember(JsonSerializerOptions Options, Type 
     /// <summary>Whether the property is written, but not read.</summary>
     public bool IsComputed { get; init; }
 
-    /// <summary>Replaces the serializer, for the value of a typed id that is stored in another form.</summary>
+    /// <summary>Replaces the serializer: for the value of a typed id in another form, and for a document of a derived type.</summary>
     public Func<object, string>? Writer { get; init; }
 
     /// <summary>The type without <see cref="Nullable{T}"/>.</summary>
@@ -104,14 +105,22 @@ internal sealed partial record StoredMember(JsonSerializerOptions Options, Type 
         && NumberHandling.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals);
 
     /// <summary>Returns the JSON that a document has for this value.</summary>
-    public string Write(object? value) => value is null ? "null" : Writer?.Invoke(value) ?? JsonText.Write(value, ContractForValues());
+    public string Write(object? value) => Write(value, Options);
+
+    /// <summary>Like <see cref="Write(object)"/>, for a value that must come back when it is read.</summary>
+    /// <exception cref="NotSupportedException">The value would not come back.</exception>
+    public string WriteToStore(object? value) =>
+        Surrogates.Check(Write(value, StateResolver.Of(Options)?.Writing ?? Options));
 
     /// <summary>Returns the value that this JSON is read as.</summary>
-    public object? Read(string json) => WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(json), ContractForValues());
+    public object? Read(string json) => WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(json), ContractForValues(Options));
 
-    private JsonTypeInfo ContractForValues() => Property?.CustomConverter is { } converter
-        ? JsonText.ContractOf(converter, Property.PropertyType, Options)
-        : OptionsForValues().GetTypeInfo(ValueType);
+    private string Write(object? value, JsonSerializerOptions options) =>
+        value is null ? "null" : Writer?.Invoke(value) ?? JsonText.Write(value, ContractForValues(options));
+
+    private JsonTypeInfo ContractForValues(JsonSerializerOptions options) => Property?.CustomConverter is { } converter
+        ? JsonText.ContractOf(converter, Property.PropertyType, options)
+        : OptionsForValues(options).GetTypeInfo(ValueType);
 
     /// <summary>The conditions of <c>[JsonIgnore]</c> look only at the value, but one that a program sets may need the object.</summary>
     private bool IsWritten(Func<object, object?, bool> shouldSerialize, object? value)
@@ -127,13 +136,13 @@ internal sealed partial record StoredMember(JsonSerializerOptions Options, Type 
         }
     }
 
-    private JsonSerializerOptions OptionsForValues()
+    private JsonSerializerOptions OptionsForValues(JsonSerializerOptions options)
     {
-        if (NumberHandling == Options.NumberHandling || Kind == JsonTypeInfoKind.Object)
+        if (NumberHandling == options.NumberHandling || Kind == JsonTypeInfoKind.Object)
         {
-            return Options;
+            return options;
         }
 
-        return Variants.GetOrCreateValue(Options).GetOrAdd(NumberHandling, handling => new(Options) { NumberHandling = handling });
+        return Variants.GetOrCreateValue(options).GetOrAdd(NumberHandling, handling => new(options) { NumberHandling = handling });
     }
 }

@@ -14,11 +14,27 @@ internal sealed record Subtypes(string Field, IReadOnlyList<string> Values)
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, StrongBox<Subtypes?>> OfContracts = [];
 
+    /// <summary>For the type of a collection, the base type that declares its discriminator.</summary>
+    public Type? Base { get; private init; }
+
     /// <summary>Returns the contract, and those of its declared derived types.</summary>
     public static IEnumerable<JsonTypeInfo> WithDerived(JsonTypeInfo contract) =>
         (contract.PolymorphismOptions?.DerivedTypes ?? [])
             .Select(derived => contract.Options.GetTypeInfo(derived.DerivedType))
             .Prepend(contract);
+
+    /// <summary>Returns the contract of the derived type that an object's discriminator names, or else the given one.</summary>
+    public static JsonTypeInfo TypeOf(JsonElement stored, JsonTypeInfo contract)
+    {
+        if (contract.PolymorphismOptions is not { } polymorphism
+            || !stored.TryGetProperty(polymorphism.TypeDiscriminatorPropertyName, out var name))
+        {
+            return contract;
+        }
+
+        var derived = polymorphism.DerivedTypes.FirstOrDefault(each => $"{each.TypeDiscriminator}" == name.ToString());
+        return derived.DerivedType is { } type ? contract.Options.GetTypeInfo(type) : contract;
+    }
 
     /// <summary>Returns null unless the type and all that derive from it have a discriminator.</summary>
     public static Subtypes? Of(JsonPolymorphismOptions? polymorphism, Type type)
@@ -37,8 +53,10 @@ internal sealed record Subtypes(string Field, IReadOnlyList<string> Values)
 
     public Condition Test(StoredMember owner) => FieldTest.In(owner.PathOf(Field), Values);
 
-    /// <summary>A collection that is opened with a derived type writes no discriminator, so it includes documents without one.</summary>
-    public Condition TestOrMissing(StoredMember owner) => Condition.Or(Test(owner), Condition.Not(FieldTest.Exists(owner.PathOf(Field))));
+    public Condition IsMissing(StoredMember owner) => Condition.Not(FieldTest.Exists(owner.PathOf(Field)));
+
+    /// <summary>Includes the documents without a discriminator, which release 1.0.2555 wrote through a derived type.</summary>
+    public Condition TestOrMissing(StoredMember owner) => Condition.Or(Test(owner), IsMissing(owner));
 
     /// <summary>Decides <see cref="TestOrMissing"/> in the client, because the change feed has no filters.</summary>
     public bool Includes(JsonElement document) =>
@@ -57,9 +75,12 @@ internal sealed record Subtypes(string Field, IReadOnlyList<string> Values)
             bases.Add(type);
         }
 
-        var found = bases.Select(type => Of(PolymorphismOf(type, contract.Options), contract.Type)).OfType<Subtypes>().ToList();
+        var found = bases.Select(DeclaredBy).OfType<Subtypes>().ToList();
         var own = Of(contract.PolymorphismOptions, contract.Type)?.Values ?? [];
-        return found is [] ? null : new(found[0].Field, [.. found.SelectMany(subtypes => subtypes.Values).Union(own)]);
+        return found is [] ? null : found[0] with { Values = [.. found.SelectMany(subtypes => subtypes.Values).Union(own)] };
+
+        Subtypes? DeclaredBy(Type type) =>
+            Of(PolymorphismOf(type, contract.Options), contract.Type) is { } subtypes ? subtypes with { Base = type } : null;
     }
 
     /// <summary>A generated context may lack the base type, whose attributes then tell.</summary>

@@ -1,6 +1,4 @@
 using RestReplicas.Client.Filters;
-using RestReplicas.Client.Members;
-using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Queries;
 
@@ -9,7 +7,7 @@ internal static partial class FormGuard
 {
     /// <param name="written">The paths that a patch writes. A migration may exclude the value that it stores there.</param>
     public static IEnumerable<(Condition Documents, string Reason)> FindSuspects(QueryParts query, IEnumerable<string> written) =>
-        FindCutoffs(query.Given).Concat(FindBooleans(query.Given, written)).Concat(FindEnums(query.Predicate)).Distinct();
+        FindCutoffs(query.Given).Concat(FindBooleans(query.Given, written)).Distinct();
 
     private static IEnumerable<(Condition, string)> FindCutoffs(IEnumerable<QueryParameter> filters) =>
         from filter in filters
@@ -31,24 +29,6 @@ internal static partial class FormGuard
         select (
             (Condition)FieldTest.In(path, ["true", "false"]),
             $"Matches have Booleans at '{path}', which '{filter.Value}' does not exclude. Interpolate a bool, or write true or false.");
-
-    private static IEnumerable<(Condition Documents, string Reason)> FindEnums(Condition condition) =>
-        condition.Leaves().SelectMany(leaf => leaf switch
-        {
-            Comparison { Member.ValueType.IsEnum: true, Test.Values: not [null] } comparison => FindOtherForm(comparison.Member),
-            Comparison comparison => FindEnums(comparison.Meaning),
-            AnyElement any => FindEnums(any.Element).Select(inner => inner with { Documents = any with { Element = inner.Documents } }),
-            _ => [],
-        });
-
-    private static IEnumerable<(Condition Documents, string Reason)> FindOtherForm(StoredMember member) =>
-        from value in member.AllValues.Take(1)
-        let writesNames = member.Write(value) is ['"', ..]
-        let other = writesNames ? "number" : "string"
-        select (
-            writesNames ? UnsetEnum.HasOtherNumber(member) : FieldTest.HasType(member.Path, other),
-            $"Matches store a {member.ValueType.Name} as a {other}, but this program writes it as {member.Write(value)}. "
-            + "Use the same JsonConverter as the program that has stored them.");
 
     [GeneratedRegex(@"\A(0|1|True|False|TRUE|FALSE)\z")]
     private static partial Regex OtherBoolean();

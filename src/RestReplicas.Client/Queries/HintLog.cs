@@ -9,6 +9,13 @@ internal static partial class HintLog
     [LoggerMessage(100, LogLevel.Warning, "{Method} {Path} was answered with a hint: {Hint}")]
     public static partial void Hint(this ILogger log, HttpMethod method, string path, string hint);
 
+    [LoggerMessage(
+        111,
+        LogLevel.Warning,
+        "Totals with '{Path}' download all matches in '{Collection}', because that property is computed. To let the cluster add them "
+        + "up, keep the value in a property with a setter.")]
+    public static partial void Download(this ILogger log, string path, string collection);
+
     /// <param name="hint">Null if the response has none.</param>
     public static void HintOf(this ILogger log, Request request, string? hint)
     {

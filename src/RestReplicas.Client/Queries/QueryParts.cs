@@ -34,8 +34,27 @@ internal sealed record QueryParts(StoredMember Document)
     /// <inheritdoc cref="QueryWriter.Ambiguity"/>
     public string? Ambiguity { get; private init; }
 
+    /// <summary>Like <see cref="Filter"/>, and also right for values that are stored under another name or in another form.</summary>
+    public Condition FilterOfAllForms => OtherForms.Select(Needed) ?? FilterOfOwnForms;
+
     /// <summary>All filters; empty if all documents match.</summary>
-    public RequestQuery Filters => new RequestQuery(Given).Where(Matches.Certain(SentPredicate.WithQuotedNumbers(Needed)));
+    public RequestQuery Filters => new RequestQuery(Given).Where(FilterOfAllForms);
+
+    /// <summary>All filters, without the alternatives for other forms, which the cluster's guard could not judge.</summary>
+    public RequestQuery FiltersOfChange => new RequestQuery(Given).Where(FilterOfOwnForms);
+
+    /// <summary>The searches that must find nothing, or else the query would give a wrong result. Each has its error.</summary>
+    public IEnumerable<(QueryParts Documents, string Error)> Doubts
+    {
+        get
+        {
+            var predicate = RefusesOtherForms || OtherForms.AreTooMany(Needed) ? OtherForms.Refuse(Predicate) : Predicate;
+            var ofFilters = Matches.FindErrors(predicate).DistinctBy(each => WhereJson.Write(Matches.WithErrors(each)))
+                .Select(each => (WithPredicate(Matches.WithErrors(Condition.And(each, predicate))), each.Error!));
+            var amongMatches = Order.Select(key => key.Misplaced).Concat(MatchesInDoubt).Where(each => !each.Documents.IsFalse);
+            return ofFilters.Concat(amongMatches.Select(each => (Where(each.Documents), each.Error!)));
+        }
+    }
 
     /// <summary>The same filters, with the simple conditions as URL filters.</summary>
     public RequestQuery PlainFilters => QueryText.Write(Needed, Given);
@@ -50,6 +69,12 @@ internal sealed record QueryParts(StoredMember Document)
     public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);
 
     private Condition Needed => SentPredicate.WithoutNeedlessNullChecks(Predicate);
+
+    private Condition FilterOfOwnForms => Matches.Certain(SentPredicate.WithQuotedNumbers(Needed));
+
+    private bool RefusesOtherForms { get; init; }
+
+    private IReadOnlyList<Undecided> MatchesInDoubt { get; init; } = [];
 
     private IReadOnlyList<SortKey> Order { get; init; } = [];
 
@@ -98,10 +123,11 @@ internal sealed record QueryParts(StoredMember Document)
         return QueryParameter.Join(filters.Append(where, Sort).Parameters);
     }
 
-    /// <summary>Whether a string may judge a document differently once this field is written.</summary>
-    public bool HasStringAbout(string path) => Given.Select(filter => filter.Name).Any(name => name.StartsWith('.')
-        ? !name.StartsWith(".id", StringComparison.Ordinal)
-        : name.Split('[', ']', ',').Any(part => FieldPath.IsWithin(part, path, StringComparison.OrdinalIgnoreCase)));
+    /// <summary>Returns a query that has a doubt about each match among these documents.</summary>
+    public QueryParts WithDoubt(Undecided documents) => this with { MatchesInDoubt = [.. MatchesInDoubt, documents] };
+
+    /// <summary>Returns a query that has the doubts of <see cref="FiltersOfChange"/>.</summary>
+    public QueryParts ForBulkChange(Undecided untyped) => WithDoubt(untyped).WithoutOrder() with { RefusesOtherForms = true };
 
     public QueryParts Omit(LambdaExpression property) => MemberFinder.Find(Inliner.Inline(property), Document) switch
     {
@@ -134,6 +160,7 @@ internal sealed record QueryParts(StoredMember Document)
     private SortKey KeyOf(LambdaExpression key, bool isDescending)
     {
         var member = MemberFinder.Find(Inliner.Inline(key), Document);
+        Unsupported.RefuseComputed(member);
         if (!member.IsOrdered)
         {
             throw Unsupported.Because(
@@ -146,10 +173,11 @@ internal sealed record QueryParts(StoredMember Document)
             throw Unsupported.Because(key, $"The property is not stored when it is 0. {Unsupported.WriteAlways}");
         }
 
-        return new(member.Path, isDescending);
+        return new(member.Path, isDescending, OtherForms.MisplacedBy(member));
     }
 
-    private sealed record SortKey(string Path, bool IsDescending)
+    /// <param name="Misplaced">The documents that the cluster would sort by another value than the one that is read.</param>
+    private sealed record SortKey(string Path, bool IsDescending, Undecided Misplaced)
     {
         public string SignedPath => IsDescending ? $"-{Path}" : Path;
     }

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Queries;
 
@@ -17,6 +18,18 @@ internal static partial class Unsupported
     /// <param name="reason">Whole sentences: why, and what to write instead.</param>
     public static NotSupportedException Because(Expression expression, string reason) =>
         new($"The cluster cannot evaluate '{Closure().Replace(expression.ToString(), "")}'. {reason}");
+
+    /// <summary>An update in the cluster, the clock or a new formula outdates the stored value of a computed property.</summary>
+    public static void RefuseComputed(StoredMember member)
+    {
+        if (!member.IsInUniqueIndex && member.Fields.FirstOrDefault(field => field.IsComputed) is { } computed)
+        {
+            throw new NotSupportedException(
+                $"'{computed.Path}' is not read from the document, so its stored value may be outdated. Select and sort by the "
+                + "properties that it is computed from, or keep the value in a property with a setter. To use the stored value all the "
+                + "same, pass the query as a string.");
+        }
+    }
 
     /// <summary>The compiler's class that holds a captured variable: <c>value(Shop+&lt;&gt;c__DisplayClass0_0).</c></summary>
     [GeneratedRegex(@"value\([^()]*\)\.")]

@@ -18,6 +18,7 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
     /// <summary>Returns the condition for the documents that pass the test once they are read.</summary>
     public Condition On(StoredMember member)
     {
+        Unsupported.RefuseComputed(member);
         if (Stored.IsFalse)
         {
             return False;
@@ -26,7 +27,7 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
         var passes = Or(Absence.AllOf(member).Select(IfMissing).Prepend(Stored));
         var hasTypes = And(member.Fields.Select(field => field.Parent!.CastTest ?? True));
 
-        // A test of the other spelling would keep the cluster from using an index, so such documents are only never selected wrongly.
+        // Documents in another form are only never selected wrongly here. OtherForms decides them.
         var undecided = Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)).Append(HasOtherForm(member)));
         return new Comparison(member, this, Or(And(hasTypes, passes), new Undecided(undecided)));
     }
@@ -41,7 +42,8 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
         _ => False,
     };
 
-    private Condition IfMissing(Absence absence)
+    /// <summary>Returns the documents that pass the test because they lack a field.</summary>
+    public Condition IfMissing(Absence absence)
     {
         if (!absence.IsKnown)
         {

@@ -1,53 +1,61 @@
+using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Objects;
 
 namespace RestReplicas.Client.Reading;
 
 /// <summary>
-/// Finds the value that a constructor or a converter has refused. The serializer adds no path to their exceptions, so this class reads
-/// each part of the document separately, and descends into the part that throws the same exception.
+/// Names the value that a constructor or a converter has refused. The serializer adds no path to their exceptions, so after a failure this
+/// class reads each part of the document separately, and descends into the part that throws the same exception.
 /// </summary>
 internal static class RefusedValues
 {
-    /// <summary>Returns null if no part of the document throws the exception, as when the document's own constructor throws it.</summary>
-    /// <param name="failure">The exception that reading the whole document has thrown.</param>
-    public static RefusedValueException? Find(Exception failure, ReadOnlySpan<byte> json, ReadType type)
-    {
-        var path = new List<Part>();
-        var parts = PartsOf(JsonText.Parse(json), type);
-        while (parts.FirstOrDefault(part => !part.IsNullStruct && Throws(part, failure)) is { } failing)
-        {
-            path.Add(failing);
-            parts = PartsOf(failing.Json, failing.Type);
-        }
-
-        return path is [] ? null : new RefusedValueException(Describe(failure, path), failure);
-    }
-
-    private static IEnumerable<Part> PartsOf(JsonElement json, ReadType? type) => (json.ValueKind, type?.Contract.Kind) switch
-    {
-        (JsonValueKind.Object, JsonTypeInfoKind.Object) => FieldsOf(json, type!.TypeOfStored(json)),
-        (JsonValueKind.Array, JsonTypeInfoKind.Enumerable) when type!.Items is { } items =>
-            json.EnumerateArray().Select((element, index) => new Part($"{index}", element, items)),
-        (JsonValueKind.Object, JsonTypeInfoKind.Enumerable) when json.TryGetProperty("$values", out var elements) =>
-            PartsOf(elements, type),
-        (JsonValueKind.Object, JsonTypeInfoKind.Dictionary) when type!.Items is { } items =>
-            json.EnumerateObject().Select(entry => new Part(entry.Name, entry.Value, items)),
-        _ => [],
-    };
-
-    private static IEnumerable<Part> FieldsOf(JsonElement json, ReadType type) =>
-        from field in json.EnumerateObject()
-        let property = type.PropertyOf(field.Name)
-        where property is { IsRead: true }
-        select new Part(field.Name, field.Value, ReadType.Of(property.Member), property);
-
-    /// <summary>A part can also fail only because it is read alone, such as one with a <c>$ref</c>. Its exception then differs.</summary>
-    private static bool Throws(Part part, Exception failure)
+    public static object? Read(ReadOnlySpan<byte> json, JsonTypeInfo contract)
     {
         try
         {
-            part.Read();
+            return WholeNumbers.Deserialize(json, contract);
+        }
+        catch (Exception error) when (error is not (JsonException or NotSupportedException or OutOfMemoryException))
+        {
+            // No part throws if the document's own constructor has thrown.
+            if (FindPath(error, JsonText.Parse(json), contract) is [_, ..] path)
+            {
+                throw new RefusedValueException(Describe(error, path), error);
+            }
+
+            throw;
+        }
+    }
+
+    private static List<StoredPart> FindPath(Exception failure, JsonElement json, JsonTypeInfo contract)
+    {
+        var path = new List<StoredPart>();
+        var document = new StoredMember(contract.Options, contract.Type) { Contract = contract };
+        var parts = StoredPart.AllOf(json, document with { NumberHandling = contract.Options.NumberHandling });
+        while (parts.FirstOrDefault(part => Throws(part, failure)) is { } failing)
+        {
+            path.Add(failing);
+            parts = StoredPart.AllOf(failing.Json, failing.Member);
+        }
+
+        return path;
+    }
+
+    /// <summary>A part can also fail only because it is read alone, such as one with a <c>$ref</c>. Its exception then differs.</summary>
+    private static bool Throws(StoredPart part, Exception failure)
+    {
+        // The serializer passes no null to the converter of a nullable struct, but reading the part alone would.
+        if (part.Member is null || (part.Json.ValueKind == JsonValueKind.Null && part.Member.ValueType.IsValueType))
+        {
+            return false;
+        }
+
+        try
+        {
+            part.Member.Read(part.Json.GetRawText());
             return false;
         }
         catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
@@ -56,27 +64,19 @@ internal static class RefusedValues
         }
     }
 
-    private static string Describe(Exception failure, List<Part> path)
+    private static string Describe(Exception failure, List<StoredPart> path)
     {
-        var properties = path.Select(part => part.Property).OfType<ReadProperty>().ToList();
+        var properties = path.Select(part => part.Member!.Property).OfType<JsonPropertyInfo>().Select(PropertyState.Of).ToList();
         var name = properties.LastOrDefault()?.FullName ?? "the value";
         var place = string.Join('.', path.Select(part => part.Name));
         var description = $"Reading {name} at '{place}' throws {failure.GetType().Name}: \"{failure.Message}\".";
-        return properties.FindLast(property => property.MayBeLeftOut) is { } optional
+        return properties.FindLast(IsOptional) is { } optional
             ? $"{description} If the value need not be kept, put \"{optional.FullName}\" into the option DiscardedProperties."
             : description;
     }
 
-    /// <summary>A field of an object, an element of an array, or an entry of a dictionary.</summary>
-    /// <param name="Type">Null if a converter of the property reads the value.</param>
-    /// <param name="Property">Null for an element or an entry.</param>
-    private sealed record Part(string Name, JsonElement Json, ReadType? Type, ReadProperty? Property = null)
-    {
-        /// <summary>The serializer passes no null to the converter of a nullable struct, but <see cref="Read"/> would.</summary>
-        public bool IsNullStruct => Json.ValueKind == JsonValueKind.Null && (Property?.Member.ValueType ?? Type!.Contract.Type).IsValueType;
-
-        public object? Read() => Property is null
-            ? WholeNumbers.Deserialize(Encoding.UTF8.GetBytes(Json.GetRawText()), Type!.Contract)
-            : Property.Member.Read(Json.GetRawText());
-    }
+    /// <summary>Whether the type sets the property itself, so that its objects can exist without the stored value.</summary>
+    private static bool IsOptional(PropertyState state) =>
+        state.Property is { IsRequired: false, AssociatedParameter: null }
+        && state.Declaration is PropertyInfo { SetMethod: not { IsPublic: true } };
 }

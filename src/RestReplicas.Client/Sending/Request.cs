@@ -22,9 +22,6 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>The key with which a write is applied only once, however often it is sent; null for reads.</summary>
     public string? IdempotencyKey { get; init; }
 
-    /// <summary>The number of refused requests that the call has sent before. Each request has a key of its own.</summary>
-    public int Round { get; init; }
-
     /// <summary>The user for whom a write is made; null or empty for none.</summary>
     public string? Actor { get; init; }
 
@@ -118,7 +115,7 @@ internal sealed record Request(HttpMethod Method, string Path)
 
         if (IsWrite)
         {
-            message.Headers.TryAddWithoutValidation("Idempotency-Key", KeyOfRound());
+            message.Headers.TryAddWithoutValidation("Idempotency-Key", IdempotencyKey);
             if (!string.IsNullOrEmpty(Actor))
             {
                 message.Headers.TryAddWithoutValidation(ActorHeader.Name, Uri.EscapeDataString(Actor));
@@ -136,9 +133,6 @@ internal sealed record Request(HttpMethod Method, string Path)
 
         return message;
     }
-
-    private string? KeyOfRound() =>
-        Round == 0 ? IdempotencyKey : $"{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(IdempotencyKey!)))}-{Round}";
 
     /// <summary>
     /// Returns the query with a timeout below the limit. A node that waits for others, such as a leader without a majority, then still

@@ -10,11 +10,10 @@ namespace RestReplicas.Client.Updates;
 internal sealed record ElementUpdate(Condition Match, TypedUpdate Changes)
 {
     /// <summary>
-    /// Returns the operation on a list. A document with an element of an earlier form is refused, because no patch can convert elements.
+    /// Returns the operation on a list. A document with an element of an earlier form is refused, because a fill names only one element.
     /// </summary>
     public UpdateOperation On(StoredMember list, Expression source)
     {
-        new ComputedConditions(Match).RefuseForPatch();
         if (Changes is { Operations: [] } or { Expires: not null } || Changes.Operations.Any(IsOnlyForDocuments))
         {
             throw Unsupported.Because(source, "An element needs a change, other than Rename, SetOnInsert, ExpireAfter and ModifyElements.");

@@ -8,13 +8,13 @@ namespace RestReplicas.Client.Updates;
 
 /// <summary>
 /// The stored forms for which an update's operators would give another result than C#, such as a missing field that reads as 100. The
-/// update's filter excludes them. Most can be converted by a patch, after which the document reads as before.
+/// leader converts most of them in the same write, and refuses the others.
 /// </summary>
 internal sealed class LegacyValues
 {
     private const string WriteAgain = "Write it again with UpdateAsync(id, d => d).";
 
-    private readonly List<PatchStep> _steps = [];
+    private readonly List<Fill> _fills = [];
     private readonly List<Obstacle> _obstacles = [];
     private readonly HashSet<string> _containers = [];
 
@@ -23,7 +23,7 @@ internal sealed class LegacyValues
     {
         foreach (var field in compared.SelectMany(member => member.Fields))
         {
-            AddPreparation(field, fills: true);
+            AddFill(field, InitialValueOf(field));
         }
 
         foreach (var operation in update.Operations.Where(operation => operation.Operator != UpdateOperator.SetOnInsert))
@@ -33,15 +33,32 @@ internal sealed class LegacyValues
         }
     }
 
-    /// <summary>A patch that converts what it can, and never fails.</summary>
-    public IReadOnlyList<PatchStep> Steps => _steps;
+    /// <summary>The documents that need a conversion, or that are refused.</summary>
+    public Condition Unfit => Or(_fills.Select(fill => fill.Documents).Concat(_obstacles.Select(obstacle => obstacle.Documents)));
 
-    /// <summary>The forms that are unfit even after the <see cref="Steps"/>.</summary>
-    public IReadOnlyList<Obstacle> Obstacles => _obstacles;
+    /// <summary>The operators <c>$fill</c> and <c>$require</c>, as fields of an update.</summary>
+    public IEnumerable<string> Operators
+    {
+        get
+        {
+            if (_fills.Count > 0)
+            {
+                yield return $"\"$fill\":[{string.Join(',', _fills.Select(fill => fill.Json).Distinct())}]";
+            }
 
-    public Condition Convertible => Or(_steps.SelectMany(step => step.Variants).Select(variant => variant.Documents ?? False));
+            if (_obstacles.Count > 0)
+            {
+                yield return $"\"$require\":[{string.Join(',', _obstacles.Select(obstacle => WhereJson.Write(Not(obstacle.Documents))))}]";
+            }
+        }
+    }
 
-    public Condition Unfit => Or(_obstacles.Select(obstacle => obstacle.Documents).Prepend(Convertible));
+    /// <summary>Returns the rest of a sentence about the refused document, and advice; null if the refusal has another reason.</summary>
+    public string? FindReason(ReplicaStoreException refusal) =>
+        refusal.Details?.UnmetRequirement is { } number ? _obstacles.ElementAtOrDefault(number)?.Reason : null;
+
+    private static string? InitialValueOf(StoredMember field) =>
+        Absence.Of(field, field) is { HasValue: true } absence ? field.Write(absence.Value) : null;
 
     private void AddTarget(UpdateOperation operation)
     {
@@ -53,7 +70,7 @@ internal sealed class LegacyValues
 
         if (operation.Operator == UpdateOperator.Rename && target.Property is not null)
         {
-            AddPreparation(target, fills: false);
+            AddFill(target, value: null);
         }
 
         if (operation.Elements is not null)
@@ -113,23 +130,25 @@ internal sealed class LegacyValues
         }
 
         var absence = Absence.Of(member, member);
-        AddPreparation(member, fills: absence.HasValue && !isImplied(member.Write(absence.Value)));
+        var initial = absence.HasValue ? member.Write(absence.Value) : null;
+        AddFill(member, initial is null || isImplied(initial) ? null : initial);
         if (!absence.IsKnown)
         {
             Refuse(absence.Documents, $"lacks '{member.Path}', and its type gives it no constant value. Set it first.");
         }
     }
 
-    private void AddPreparation(StoredMember field, bool fills)
+    private void AddFill(StoredMember field, string? value)
     {
-        var variants = PatchStep.Prepare(field, isCounter: false).Variants;
-        AddStep(field, variants.Where(variant => fills || !variant.Overwrites));
-        Refuse(field.IsRespelled, $"has '{field.Path}' under the name '{field.OtherName}'. {WriteAgain}");
+        if (new Fill(field, value) is { IsNeeded: true } fill)
+        {
+            _fills.Add(fill);
+        }
+
+        Refuse(field.IsRespelled, $"has '{field.Path}' also under the name '{field.OtherName}'. {WriteAgain}");
     }
 
-    /// <summary>
-    /// Removes a stored null if it reads like a missing field, because operators can start from a missing field but not from null.
-    /// </summary>
+    /// <summary>Removes a stored null if it reads like a missing field.</summary>
     private void AddNull(StoredMember member)
     {
         if (!member.CanBeNull)
@@ -137,20 +156,15 @@ internal sealed class LegacyValues
             return;
         }
 
-        var isNull = And(FieldTest.HasType(member.Path, "null"), Not(FieldTest.HasType(member.Path, "array")));
         if (member.Property is not null && Absence.Of(member, member) is { IsKnown: true, Value: null })
         {
-            string[] removal = [PatchStep.Operation("test", member.Pointer, "null"), PatchStep.Operation("remove", member.Pointer)];
-            AddStep(member, [new PatchVariant(removal) { Documents = isNull }]);
+            _fills.Add(new Fill(member, Value: null) { DropsNull = true });
         }
         else
         {
-            Refuse(isNull, $"has null at '{member.Path}'. Set it first.");
+            Refuse(member.IsNull, $"has null at '{member.Path}'. Set it first.");
         }
     }
-
-    private void AddStep(StoredMember member, IEnumerable<PatchVariant> variants) =>
-        _steps.Add(new(member.Path, [.. variants, new PatchVariant([])]));
 
     private void Refuse(Condition documents, string reason)
     {
@@ -159,7 +173,6 @@ internal sealed class LegacyValues
             _obstacles.Add(new(documents, reason));
         }
     }
-}
 
-/// <param name="Reason">The rest of a sentence that begins with the document, and advice.</param>
-internal sealed record Obstacle(Condition Documents, string Reason);
+    private sealed record Obstacle(Condition Documents, string Reason);
+}

@@ -1,4 +1,5 @@
 using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Updates;
@@ -8,13 +9,12 @@ internal sealed record SingleUpdate
 {
     private SingleUpdate(QueryParts query, TypedUpdate changes, bool isUpsert)
     {
-        Query = query.WithPredicate(query.Filter) with { Consistency = ReadConsistency.Linearizable };
+        Query = query;
         Changes = changes;
         Upsert = isUpsert ? new(query, changes) : null;
         Legacy = new(changes, Upsert?.Compared ?? []);
     }
 
-    /// <summary>Finds the document, in any stored form.</summary>
     public QueryParts Query { get; }
 
     public TypedUpdate Changes { get; }
@@ -30,9 +30,6 @@ internal sealed record SingleUpdate
 
     /// <summary>The filter that the document must meet, or else its batch fails.</summary>
     public Condition Precondition { get; init; } = Condition.True;
-
-    /// <summary>Whether the cluster searches, so that it would skip a first match in an earlier form.</summary>
-    public bool IsSearch => Id is null && Upsert is null;
 
     public static SingleUpdate OfId(QueryParts all, string id, TypedUpdate changes, bool isUpsert, string? ifVersion)
     {
@@ -53,7 +50,56 @@ internal sealed record SingleUpdate
         }
 
         ChangeGuard.Check(query, all: true);
-        new ComputedConditions(query.Predicate).RefuseForPatch();
         return new(query, changes, isUpsert);
+    }
+
+    /// <summary>Writes the fields of a batch's operation, apart from <c>op</c> and <c>collection</c>.</summary>
+    public void WriteOperation(Utf8JsonWriter json)
+    {
+        WriteUpdate(json, Precondition);
+        if (IfVersion is not null)
+        {
+            json.WriteString("ifMatch", IfVersion);
+        }
+    }
+
+    /// <summary>Writes the body of <c>_update</c>.</summary>
+    public void WriteBody(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        WriteUpdate(json, IfVersion is null or "*" ? Condition.True : FieldTest.In(".version", [JsonText.Quote(IfVersion)]));
+        if (Query.Sort is { } sort)
+        {
+            json.WriteString("sort", sort.Value);
+        }
+
+        json.WriteEndObject();
+    }
+
+    /// <summary>Returns a refusal in the program's terms; null if the node's message says it well.</summary>
+    public ReplicaStoreException? Explain(ReplicaStoreException refusal, string collection)
+    {
+        var document = Id is null ? $"the matching document in '{collection}'" : $"the document '{Id}' in '{collection}'";
+        var reason = refusal switch
+        {
+            { Problem: "patch-conflict" } => Legacy.FindReason(refusal),
+            _ when Precondition.IsTrue => null,
+            { Problem: "not-found" } => "does not exist.", // the node advises an upsert, which would ignore the condition
+            { Problem: "precondition-failed" } => "does not meet the condition.",
+            _ => null,
+        };
+        var operation = refusal.Details?.Path is null ? null : refusal.Operation; // only a batch has operations for the program
+        return reason is null ? null : refusal.With($"The update was not applied: {document} {reason}", operation);
+    }
+
+    private void WriteUpdate(Utf8JsonWriter json, Condition condition)
+    {
+        Changes.Write(json, Upsert is null ? Legacy.Operators : Legacy.Operators.Append($"\"$initial\":{Upsert.Initial}"));
+        json.WritePropertyName("where");
+        json.WriteRawValue(WhereJson.Write(Condition.And(Upsert?.Filter ?? Query.FilterOfAllForms, condition)), skipInputValidation: true);
+        if (Upsert is not null)
+        {
+            json.WriteBoolean("upsert", true);
+        }
     }
 }

@@ -34,13 +34,13 @@ internal sealed class TypedUpdate
     }
 
     /// <summary>Writes the fields <c>update</c>, <c>arrayFilters</c> and <c>expires</c>.</summary>
-    /// <param name="onInsert">The other fields of an upsert's new document.</param>
-    public void Write(Utf8JsonWriter json, IEnumerable<UpdateField> onInsert)
+    /// <param name="preparation">The operators that come before the changes, as fields of JSON.</param>
+    public void Write(Utf8JsonWriter json, IEnumerable<string> preparation)
     {
-        var fields = _operations.SelectMany(FieldsOf).Concat(onInsert);
-        var operators = fields.GroupBy(field => field.Operator, field => $"{field.QuotedPath}:{field.Json}")
+        var changes = _operations.SelectMany(FieldsOf).GroupBy(field => field.Operator, field => $"{field.QuotedPath}:{field.Json}")
             .Select(group => $"\"{group.Key.JsonName()}\":{{{string.Join(',', group)}}}")
             .DefaultIfEmpty("\"$set\":{}");
+        var operators = preparation.Concat(changes);
         json.WritePropertyName("update");
         json.WriteRawValue($"{{{string.Join(',', operators)}}}", skipInputValidation: true);
         var filters = _operations.Select((operation, index) => operation.Elements?.WriteFilter(FilterName(index))).OfType<string>();

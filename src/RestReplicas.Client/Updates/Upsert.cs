@@ -12,8 +12,6 @@ namespace RestReplicas.Client.Updates;
 /// </summary>
 internal sealed class Upsert
 {
-    private readonly List<UpdateField> _fields = [];
-    private readonly List<FieldTest> _seeds = [];
     private readonly List<UpdateOperation> _equalities = [];
 
     public Upsert(QueryParts query, TypedUpdate update)
@@ -25,7 +23,7 @@ internal sealed class Upsert
         }
 
         Filter = Condition.And(query.Predicate.Conjuncts().Select(AddCondition));
-        Complete(query.Document, initial: null, [.. _equalities, .. update.Operations]);
+        Initial = Complete(query.Document, initial: null, [.. _equalities, .. update.Operations]);
     }
 
     /// <summary>The query's filter, with equalities in the form from which the cluster takes values.</summary>
@@ -33,14 +31,8 @@ internal sealed class Upsert
 
     public IEnumerable<StoredMember> Compared => _equalities.Select(equality => equality.Target);
 
-    /// <summary>The fields that neither the filter nor the update names.</summary>
-    public IReadOnlyList<UpdateField> Fields => _fields;
-
-    /// <summary>
-    /// The initial values that operators must start from. Only equalities in the filter can give them, which an existing document may not
-    /// meet. So an upsert with seeds needs one request to update, and another to create.
-    /// </summary>
-    public IReadOnlyList<FieldTest> Seeds => _seeds;
+    /// <summary>The JSON with which a new document begins: the fields that nothing sets, and those that operators start from.</summary>
+    public string Initial { get; }
 
     private static IEnumerable<Part> PartsOf(StoredMember owner, List<UpdateOperation> changes)
     {
@@ -62,9 +54,9 @@ internal sealed class Upsert
         var json = $"{{{string.Join(',', known.Select(part => $"{JsonText.Quote(part.Name)}:{FirstValueOf(part)}"))}}}";
         try
         {
-            return owner.Write(owner.Read(json));
+            return owner.WriteToStore(owner.Read(json));
         }
-        catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
+        catch (Exception error) when (error is not (OutOfMemoryException or NotSupportedException)) // whatever a constructor throws
         {
             throw new InvalidOperationException(
                 $"The upsert cannot create a {owner.ValueType.Name}, so nothing was changed. Give the missing values with SetOnInsert. "
@@ -108,7 +100,7 @@ internal sealed class Upsert
     }
 
     /// <param name="initial">The owner's initial value as JSON; null if there is no initializer.</param>
-    private void Complete(StoredMember owner, string? initial, List<UpdateOperation> changes)
+    private static string Complete(StoredMember owner, string? initial, List<UpdateOperation> changes)
     {
         var parts = PartsOf(owner, changes).ToList();
         var hasSubtypes = owner.Contract?.PolymorphismOptions is not null || parts.Exists(part => part.Member.Parent!.CastTest is not null);
@@ -121,21 +113,30 @@ internal sealed class Upsert
 
         using var json = JsonDocument.Parse(initial is null or "null" ? Create(owner, changes) : initial);
         var others = json.RootElement.EnumerateObject().Where(field => !parts.Exists(part => part.Name == field.Name));
-        _fields.AddRange(others.Select(field =>
-            new UpdateField(UpdateOperator.SetOnInsert, owner.PathOf(field.Name), field.Value.GetRawText())));
+        var fields = others.Select(field => $"{JsonText.Quote(field.Name)}:{field.Value.GetRawText()}").ToList();
         foreach (var part in parts)
         {
             var value = json.RootElement.TryGetProperty(part.Name, out var field) ? field.GetRawText() : null;
-            value ??= part.Own?.ReadsValue == true ? part.Member.Write(part.Member.Default) : null;
-            if (part.Own is null)
+            if (StartOf(part, value) is { } start)
             {
-                Complete(part.Member, value, part.Changes);
-            }
-            else if (value is not null && NeedsSeed(part.Own, value))
-            {
-                _seeds.Add(new(part.Member.Path, FilterOperator.Eq, value));
+                fields.Add($"{JsonText.Quote(part.Name)}:{start}");
             }
         }
+
+        return $"{{{string.Join(',', fields)}}}";
+    }
+
+    /// <summary>Returns the value that a changed field begins with; null if it begins missing.</summary>
+    /// <param name="initial">The JSON that the type writes for a new object; null if it leaves the field out.</param>
+    private static string? StartOf(Part part, string? initial)
+    {
+        if (part.Own is null)
+        {
+            return Complete(part.Member, initial, part.Changes) is not "{}" and var inner ? inner : null;
+        }
+
+        initial ??= part.Own.ReadsValue ? part.Member.Write(part.Member.Default) : null;
+        return initial is not null && NeedsSeed(part.Own, initial) ? initial : null;
     }
 
     /// <summary>A field of an object, and the changes of that field or inside it.</summary>

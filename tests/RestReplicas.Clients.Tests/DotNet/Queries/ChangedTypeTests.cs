@@ -7,11 +7,11 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class ChangedTypeTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
     [Fact]
-    public async Task An_enum_that_was_stored_as_a_number_matches_after_the_migration()
+    public async Task An_enum_that_was_stored_as_a_number_matches_before_and_after_the_migration()
     {
         var tickets = await Given<Ticket>("""{"stage":1}""", """{"stage":"Paid"}""");
-        Assert.Equal("1", await Ids(tickets.Where(t => t.Stage == Stage.Paid)));
-        Assert.Equal("1", await Ids(tickets.Where(t => t.Stage != Stage.Open)));
+        Assert.Equal("0 1", await Ids(tickets.Where(t => t.Stage == Stage.Paid)));
+        Assert.Equal("0 1", await Ids(tickets.Where(t => t.Stage != Stage.Open)));
 
         await Migrate(tickets);
 
@@ -29,18 +29,6 @@ public sealed class ChangedTypeTests(ServedCluster cluster) : OlderDocumentTest(
 
         Assert.Equal("0 1", await Ids(tickets.Where(t => t.Subject == "Help")));
         Assert.Equal("", await Ids(tickets.Where("title[exists]=true")));
-    }
-
-    [Fact]
-    public async Task A_property_that_is_computed_from_the_clock_matches_as_of_the_last_write()
-    {
-        var tickets = await Given<Ticket>("""{"due":"2020-01-01T00:00:00Z","isLate":false}""");
-        Assert.Equal("", await Ids(tickets.Where(t => t.IsLate)));
-        Assert.Equal("0", await Ids(tickets.Where(t => t.Due < DateTimeOffset.UtcNow)));
-
-        await Migrate(tickets);
-
-        Assert.Equal("0", await Ids(tickets.Where(t => t.IsLate)));
     }
 
     [Fact]
@@ -76,9 +64,5 @@ public sealed class ChangedTypeTests(ServedCluster cluster) : OlderDocumentTest(
 
         /// <summary>The former name of <see cref="Subject"/>.</summary>
         public string? Title { set => Subject = value; }
-
-        public DateTimeOffset? Due { get; set; }
-
-        public bool IsLate => Due < DateTimeOffset.UtcNow;
     }
 }

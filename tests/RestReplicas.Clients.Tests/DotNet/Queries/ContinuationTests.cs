@@ -30,6 +30,7 @@ public sealed class ContinuationTests
             var next = got.Body.Contains("cursor", StringComparison.Ordinal) ? "null" : "\"x\"";
             return Answer(HttpStatusCode.OK, $$"""{"items":[{"by":{},"count":100000}],"deleted":200,"next":{{next}}}""");
         });
+        nodes.Options.SerializerOptions.PropertyNameCaseInsensitive = false; // so that no filter has a second spelling
         var query = nodes.Counters().Where(counter => ReplicaFunctions.Like(counter.Owner, "o")).OrderBy(counter => counter.Owner);
 
         Assert.Equal(200_000, await query.CountAsync(Cancelled));

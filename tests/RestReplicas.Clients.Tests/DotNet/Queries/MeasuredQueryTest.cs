@@ -59,7 +59,11 @@ public abstract class MeasuredQueryTest : IDisposable
         var response = await send();
         if (response.Headers.TryGetValues("Server-Timing", out var cost))
         {
-            Responses.Add(((await response.Content.ReadAsByteArrayAsync(Cancelled)).Length, string.Concat(cost)));
+            var body = await response.Content.ReadAsByteArrayAsync(Cancelled);
+            lock (Responses)
+            {
+                Responses.Add((body.Length, string.Concat(cost)));
+            }
         }
 
         return response;

@@ -9,12 +9,10 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
     {
         var accounts = await Given<Account>("{}", """{"plan":"pro"}""", """{"Plan":"pro"}""", """{"Plan":"free"}""", """{"plan":null}""");
 
-        Assert.Equal("0", await Ids(accounts.Where(a => a.Plan == "free")));
+        Assert.Equal("0 3", await Ids(accounts.Where(a => a.Plan == "free")));
         Assert.Equal("4", await Ids(accounts.Where(a => a.Plan == null)));
-        Assert.Equal("0 4", await Ids(accounts.Where(a => a.Plan != "pro")));
+        Assert.Equal("0 3 4", await Ids(accounts.Where(a => a.Plan != "pro")));
         Assert.Equal("0 1 2 3 4", await Ids(accounts.Where(a => a.DeletedAt == null && a.Favorite.Sku == "tea" && a.Tags.Contains("new"))));
-        Assert.Equal(2, await Delete(accounts.Where(a => a.Plan != "free")));
-        Assert.Equal("0 2 3", await Ids(accounts.Query()));
     }
 
     [Fact]
@@ -49,16 +47,15 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
     }
 
     [Fact]
-    public async Task Only_documents_in_another_spelling_cause_a_warning_about_it()
+    public async Task The_search_for_another_spelling_causes_no_warning()
     {
         var accounts = await Given<Account>("""{"plan":"free","credits":1,"Email":"a"}""");
 
         Assert.Equal("", await Ids(accounts.Where(a => a.Plan != "free" || a.Credits == 100)));
         Assert.Equal(1, await accounts.Query().SumAsync(a => a.Credits, Cancelled));
+        Assert.Equal("0", await Ids(accounts.Where(a => a.Email == "a")));
+        Assert.Equal("", await Ids(accounts.Where(a => a.Credits == 2).OrderBy(a => a.Credits)));
         Assert.Empty(Warnings);
-
-        Assert.Equal("", await Ids(accounts.Where(a => a.Email == "a")));
-        Assert.Contains("'Email'", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -78,8 +78,8 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
         await Assert.ThrowsAsync<InvalidOperationException>(() => Patch(accounts.Query()));
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where(a => a.Logins == 7 || a.DeletedAt == null)));
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where("Email[exists]=false")));
-        await Assert.ThrowsAsync<NotSupportedException>(() =>
-            accounts.Where("credits[exists]=false").PatchAsync(p => p.Increment(a => a.Credits, 5), false, null, Cancelled));
+        await accounts.Where("credits[exists]=false").PatchAsync(p => p.Increment(a => a.Credits, 5), false, null, Cancelled);
+        Assert.Equal(["""{"credits":105}""", """{"credits":105}"""], await Stored());
 
         var nested = accounts.Where(a => a.Favorite.Count == 1);
         Assert.Equal(new(2, 0), await nested.PatchAsync(p => p.Set(a => a.Favorite.Count, 2), false, null, Cancelled));
@@ -88,21 +88,17 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
     }
 
     [Fact]
-    public async Task A_computed_property_cannot_be_set_and_its_outdated_value_decides_no_deletion_and_no_total()
+    public async Task A_computed_property_cannot_be_set_and_its_outdated_value_decides_no_query_and_no_total()
     {
         var accounts = await Given<Account>("""{"credits":5,"isBroke":true}""");
 
         await Assert.ThrowsAsync<NotSupportedException>(() =>
             accounts.PatchAsync("0", patch => patch.Set(a => a.IsBroke, true), cancellationToken: Cancelled));
-        var broke = accounts.Where(a => a.IsBroke);
-        await Assert.ThrowsAsync<NotSupportedException>(() =>
-            broke.PatchAsync(patch => patch.Increment(a => a.Credits, 1), cancellationToken: Cancelled));
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => broke.DeleteAsync(all: true, null, Cancelled));
+        var refusal = Assert.Throws<NotSupportedException>(() => accounts.Where(a => a.IsBroke));
+        Assert.Throws<NotSupportedException>(() => accounts.OrderBy(a => a.IsBroke));
 
-        Assert.True(refusal.Message.ContainsAll("'0'", "'isBroke'", "UpdateAsync"), refusal.Message);
+        Assert.True(refusal.Message.ContainsAll("'isBroke'", "computed from"), refusal.Message);
         Assert.Equal([new(false, 1)], await accounts.Query().GroupBy(a => a.IsBroke).CountAsync(Cancelled));
-
-        await accounts.UpdateAsync("0", account => account, cancellationToken: Cancelled);
-        Assert.Equal(0, await Delete(broke));
+        Assert.Equal("0", await Ids(accounts.Where("isBroke=true")));
     }
 }

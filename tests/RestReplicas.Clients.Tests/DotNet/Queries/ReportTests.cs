@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using RestReplicas.Client;
 
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
@@ -47,6 +48,30 @@ public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
     }
 
     [Fact]
+    public async Task The_search_for_another_spelling_keeps_the_indexes_of_fields_and_lists()
+    {
+        var shelves = Collection<Shelf>();
+        await shelves.PutIndexAsync("name", s => s.Name, cancellationToken: Cancelled);
+        await shelves.PutIndexAsync("tags", s => s.Tags, cancellationToken: Cancelled);
+        await shelves.PutIndexAsync("tenants", s => s.Tickets.Select(t => t.Tenant), cancellationToken: Cancelled);
+        await Fill(500, n => new Shelf($"n{n}x", [$"t{n}"], [new($"t{n}")]));
+        await Put("other", """{"Name":"n7x","Tags":["t7"],"Tickets":[{"Tenant":"t7"}]}""");
+
+        ReplicaQuery<Shelf>[] queries =
+        [
+            shelves.Where(s => s.Name == "n7x"),
+            shelves.Where(s => s.Name.Contains("n7x")),
+            shelves.Where(s => s.Tags.Contains("t7")),
+            shelves.Where(s => s.Tickets.Any(t => t.Tenant == "t7")),
+        ];
+        foreach (var query in queries)
+        {
+            await Eventually.Holds(async () =>
+                await query.ToListAsync(Cancelled) is [_, _] && Regex.IsMatch(Responses[^1].Cost, "\"[0-9] documents read"));
+        }
+    }
+
+    [Fact]
     public async Task The_search_for_documents_without_a_time_uses_the_index_of_the_query()
     {
         await Collection<Ticket>().PutIndexAsync("recent", [t => t.Tenant, t => t.CreatedAt], cancellationToken: Cancelled);
@@ -60,7 +85,7 @@ public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
         }
 
         Assert.Equal(10, (await query.ToListAsync(Cancelled)).Count);
-        Assert.EndsWith("\"0 documents read, index recent\"", Responses[^2].Cost, StringComparison.Ordinal);
+        Assert.Contains(Responses[^2..], each => each.Cost.EndsWith("\"0 documents read, index recent\"", StringComparison.Ordinal));
 
         await Put("own", """{"tenant":"t1"}""");
         var error = await Assert.ThrowsAsync<NotSupportedException>(() => query.CountAsync(Cancelled));
@@ -82,6 +107,8 @@ public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
         Assert.Equal($"{tickets.Where(t => t.Tenant == "t1" && t.Lines.Any(l => l.Count > 2))}", $"{query}");
         Assert.Equal(3 + 5, await query.SumAsync(t => t.Minutes, Cancelled));
     }
+
+    private sealed record Shelf(string Name, List<string> Tags, List<Ticket> Tickets);
 
     private sealed record Ticket(string Tenant, int Minutes = 15)
     {

@@ -14,13 +14,13 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         var query = (await Fill(1000, number => new Post(number, Kilobyte))).OrderBy(p => p.Number);
 
         Assert.Equal(Enumerable.Range(975, 25), await Numbers(query.Skip(975).Take(25)));
-        AssertTransferred(1, 30_000);
+        AssertTransferred(2, 30_000); // a sort also looks for documents that lack its field
         Assert.Equal(1000, await query.LongCountAsync(Cancelled));
         AssertTransferred(1, 100);
         Assert.True(await query.AnyAsync(Cancelled));
         AssertTransferred(1, 1300);
         Assert.Equal("00000", (await query.FirstOrDefaultAsync(Cancelled))!.Id);
-        AssertTransferred(1, 1300);
+        AssertTransferred(2, 1400);
     }
 
     [Fact, Tier(Tier.Full)]
@@ -94,14 +94,14 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
     [InlineData(1, "6 5 4")]
     [InlineData(3, "0")]
     [InlineData(4, "")]
-    public async Task A_numbered_page_and_its_total_take_one_request(int number, string expected)
+    public async Task A_numbered_page_and_its_total_take_one_request_beside_the_check_of_the_sort(int number, string expected)
     {
         var posts = await Fill(7, each => new Post(each, Kilobyte));
 
         var page = await posts.OrderByDescending(p => p.Number).Omit(p => p.Body).GetNumberedPageAsync(number, 3, Cancelled);
 
         Assert.Equal((expected, 7, 3), (string.Join(' ', page.Items.Select(item => item.Value.Number)), page.TotalCount, page.PageCount));
-        AssertTransferred(1, 600);
+        AssertTransferred(2, 700);
     }
 
     [Fact, Tier(Tier.Full)]

@@ -4,22 +4,12 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace RestReplicas.Clients.Tests.DotNet.Reading;
 
-/// <summary>A type with the property <c>Visits</c>, and a method <c>Create</c> that gives all other properties a value.</summary>
-/// <param name="IsReadable">Whether the manual promises that <c>PreserveStoredValues</c> reads it.</param>
+/// <summary>A type with a method <c>Create</c> that gives all its properties and fields a value.</summary>
+/// <param name="IsReadable">Whether the manual promises that it comes back.</param>
 /// <param name="Size">The number of its values, with those of the types in it.</param>
-/// <param name="Misfits">For each value in it whose type can be created.</param>
-internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size, IReadOnlyList<Misfit> Misfits)
-{
-    /// <summary>Whether the serializer can create all types in it.</summary>
-    public bool IsCreatable { get; init; }
-}
+internal sealed record GeneratedClass(string Name, string Source, bool IsReadable, int Size);
 
-/// <summary>A stored value that does not fit its property.</summary>
-/// <param name="Path">The names and indexes that lead to it.</param>
-/// <param name="IsReadByDefault">Whether each property on the path is read without <c>PreserveStoredValues</c>.</param>
-internal sealed record Misfit(string[] Path, string Json, bool IsReadByDefault = true);
-
-/// <summary>Writes classes in the shapes that programs use, and compiles them.</summary>
+/// <summary>Writes types in the shapes that programs use, nested in each other and in collections, and compiles them.</summary>
 internal sealed class ClassGenerator(Random random)
 {
     private const string Prelude = """
@@ -27,42 +17,77 @@ internal sealed class ClassGenerator(Random random)
         using System.Collections.Concurrent;
         using System.Collections.Generic;
         using System.Collections.Immutable;
+        using System.Collections.ObjectModel;
+        using System.Linq;
+        using System.Numerics;
         using System.Text.Json.Serialization;
         public struct Fill { }
         public interface IShape { int Side { get; } }
         public record Square(int Side) : IShape;
-        public record Frame(IShape Shape);
-        public readonly record struct Money(decimal Amount, string Currency);
+        public readonly struct Money(decimal amount) { public decimal Amount { get; } = amount; }
+        public readonly struct Cents(long cents) { readonly long _cents = cents; public decimal Amount => _cents / 100m; }
+        public readonly struct Secret(int value) { readonly int _value = value; public override string ToString() => $"{_value}"; }
         public class Slug(string text) { public string Value { get; } = text; }
-        public class Email { Email(string v) => Value = v; public string Value { get; } public static Email Of(string v) => new(v); }
+        public class Payment { public int Amount { get; set; } }
+        public class Card : Payment { public string Last4 { get; set; } }
+        [JsonDerivedType(typeof(Cat), "cat"), JsonDerivedType(typeof(Dog))] public class Pet { public int Age; }
+        public class Cat : Pet { public int Lives { get; private set; } = 9; public Cat Fall() { Lives--; return this; } }
+        public class Dog : Pet { public int Tricks { get; set; } }
+        public class Page : List<int> { public int Total { get; set; } }
+        public class Pile : Stack<int> { }
 
         """;
 
     private static readonly Value[] Values =
     [
-        new("int", "7", "1") { Misfits = [new([], "3000000000"), new([], "1.5"), new([], "null")] },
+        new("int", "0", "1"),
         new("bool", "false", "true"),
         new("decimal?", "null", "2.5m"),
-        new("string", "\"JPY\"", "\"EUR\"") { Misfits = [new([], "7")] },
+        new("string", "null", "\"EUR\""),
+        new("string", "\"\\U0001F375 \\uFFFD \\\\uFFFD\"", "\"\""),
         new("Guid", "Guid.NewGuid()", "Guid.NewGuid()"),
-        new("DateTime", "DateTime.UnixEpoch", "DateTime.UtcNow"),
-        new("DayOfWeek", "DayOfWeek.Friday", "DayOfWeek.Monday"),
-        new("Money", "new(1.50m, \"JPY\")", "new(0, \"EUR\")") { Misfits = [new(["amount"], "\"much\"")] },
-        new("int[]", "[3, 1]", "[]"),
-        new("List<int>", "[3, 1, 3]", "[9]") { Misfits = [new(["1"], "\"one\"")] },
-        new("List<int>", "[]", "[9]"),
-        new("IReadOnlyList<string>", "[\"b\", \"a\"]", "[]"),
-        new("ImmutableList<int>", "[3, 1]", "[]"),
-        new("HashSet<string>", "[\"b\", \"a\"]", "new(StringComparer.OrdinalIgnoreCase)"),
-        new("SortedSet<int>", "[3, 1]", "[]"),
-        new("Queue<int>", "new(new[] { 3, 1 })", "new()"),
-        new("Dictionary<string, int>", "new() { [\"b\"] = 1, [\"a\"] = 2 }", "[]"),
-        new("ConcurrentDictionary<int, int>", "new() { [75] = 1, [1] = 2, [38] = 3 }", "new()"),
-        new("Stack<int>", "new(new[] { 1, 2, 3 })", "new()"),
-        new("List<Stack<int>>", "[new(new[] { 1, 2 })]", "[]", IsReadable: false),
-        new("Slug", "new(\"tea\")", "new(\"none\")", IsReadable: false) { IsCreatable = false },
-        new("Email", "Email.Of(\"ann\")", "Email.Of(\"nobody\")", IsReadable: false) { IsCreatable = false },
-        new("Frame", "new(new Square(2))", "new(Shape: null)", IsReadable: false) { IsCreatable = false },
+        new("DateTimeOffset", "DateTimeOffset.Now.ToOffset(TimeSpan.FromHours(5.5))", "DateTimeOffset.UnixEpoch"),
+        new("DayOfWeek", "DayOfWeek.Sunday", "DayOfWeek.Monday"),
+        new("Money", "new Money(1.50m)", "new Money(7)"),
+        new("Vector2", "new Vector2(1.5f, 2)", "Vector2.One"),
+        new("Complex", "new Complex(1, 2)", "Complex.One"),
+        new("Pet", "new Cat { Age = 3 }.Fall()", "null"),
+        new("HashSet<string>", "new HashSet<string> { \"b\", \"a\" }", "new(StringComparer.OrdinalIgnoreCase)"),
+        new("SortedSet<int>", "new SortedSet<int> { 3, 1 }", "[9]"),
+        new("string", "\"half \\uD83C\"", "\"\"", IsReadable: false),
+        new("BigInteger", "BigInteger.Pow(10, 30)", "1", IsReadable: false),
+        new("Cents", "new Cents(1250)", "new Cents(1)", IsReadable: false),
+        new("Secret", "new Secret(42)", "new Secret(1)", IsReadable: false),
+        new("Slug", "new Slug(\"tea\")", "null", IsReadable: false),
+        new("IShape", "new Square(2)", "null", IsReadable: false),
+        new("Payment", "new Card { Last4 = \"4242\" }", "null", IsReadable: false),
+        new("Pet", "new Dog { Tricks = 2 }", "null", IsReadable: false),
+        new("List<int>", "new Page { Total = 7 }", "[9]", IsReadable: false),
+        new("Pile", "new Func<Pile>(() => { var p = new Pile(); p.Push(1); p.Push(2); return p; })()", "null", IsReadable: false),
+    ];
+
+    /// <summary>TYPE is the type of the elements, and ITEMS an array of two of them.</summary>
+    private static readonly Value[] Containers =
+    [
+        new("TYPE[]", "ITEMS", "[]"),
+        new("List<TYPE>", "ITEMS.ToList()", "[default]"),
+        new("IReadOnlyList<TYPE>", "ITEMS.ToList()", "[]"),
+        new("IEnumerable<TYPE>", "ITEMS.ToList()", "[]"),
+        new("ReadOnlyCollection<TYPE>", "ITEMS.AsReadOnly()", "null"),
+        new("ImmutableArray<TYPE>", "ITEMS.ToImmutableArray()", "[]"),
+        new("ObservableCollection<TYPE>", "new ObservableCollection<TYPE>(ITEMS)", "[]"),
+        new("LinkedList<TYPE>", "new LinkedList<TYPE>(ITEMS)", "new()"),
+        new("Queue<TYPE>", "new Queue<TYPE>(ITEMS)", "new()"),
+        new("Stack<TYPE>", "new Stack<TYPE>(ITEMS)", "new()"),
+        new("ConcurrentStack<TYPE>", "new ConcurrentStack<TYPE>(ITEMS)", "new()"),
+        new("ImmutableStack<TYPE>", "ImmutableStack.CreateRange(ITEMS)", "null"),
+        new("Dictionary<int, TYPE>", "ITEMS.Index().ToDictionary()", "new() { [9] = default }"),
+        new("ReadOnlyDictionary<int, TYPE>", "ITEMS.Index().ToDictionary().AsReadOnly()", "null"),
+        new("(TYPE, int)", "(ITEMS[0], 7)", "default"),
+        new("(int, TYPE)?", "(7, ITEMS[0])", "null"),
+        new("Tuple<TYPE, int>", "Tuple.Create(ITEMS[0], 7)", "null"),
+        new("KeyValuePair<int, TYPE>", "KeyValuePair.Create(7, ITEMS[0])", "default"),
+        new("ConcurrentBag<TYPE>", "new ConcurrentBag<TYPE>(ITEMS)", "new()", IsReadable: false),
     ];
 
     private static readonly Shape[] Shapes =
@@ -70,19 +95,17 @@ internal sealed class ClassGenerator(Random random)
         new("public TYPE NAME { get; set; } = INITIAL;"),
         new("public TYPE NAME { get; init; } = INITIAL;"),
         new("public TYPE NAME { get; private set; } = INITIAL;"),
-        new("public TYPE NAME { get; protected init; } = INITIAL;"),
-        new("[JsonInclude] public TYPE NAME { get; internal set; } = INITIAL;"),
-        new("public TYPE NAME { get; } = INITIAL;", IsReadByDefault: false),
-        new("[JsonInclude] public TYPE NAME { get; } = INITIAL;"),
+        new("public TYPE NAME { get; } = INITIAL;"),
+        new("public TYPE NAME = INITIAL;"),
+        new("public readonly TYPE NAME = INITIAL;"),
+        new("[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public TYPE NAME { get; set; } = INITIAL;"),
         new("readonly TYPE _NAME = INITIAL; [JsonInclude] public TYPE NAME => _NAME;"),
-        new("TYPE _NAME = INITIAL; public TYPE NAME { get => _NAME; private set => _NAME = value; }", ReadsStacks: false),
-        new("readonly TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false, IsReadByDefault: false),
-        new("TYPE _NAME = INITIAL; public TYPE NAME => _NAME;", IsReadable: false, IsReadByDefault: false),
-        new("public TYPE NAME { get; }", ReadsStacks: false, IsParameter: true),
-        new("public TYPE NAME { get; private set; }", ReadsStacks: false, IsParameter: true),
+        new("TYPE _NAME = INITIAL; public TYPE NAME { get => _NAME; private set => _NAME = value; }"),
+        new("readonly TYPE _NAME = INITIAL; public TYPE NAME => _NAME; public TYPE NAMEAgain => NAME;"),
+        new("TYPE _NAME = INITIAL; public TYPE ShownNAME { get { return _NAME; } }"),
+        new("TYPE _NAME = INITIAL; public TYPE NAME => new[] { _NAME }[0];", IsReadable: false),
+        new("public TYPE NAME { get; }", IsParameter: true),
     ];
-
-    private static readonly string[] ExtensionSetters = ["set;", "private set;", ""];
 
     private readonly List<GeneratedClass> _classes = [];
 
@@ -91,103 +114,83 @@ internal sealed class ClassGenerator(Random random)
     public void Add()
     {
         var name = $"C{_classes.Count}";
-        var kind = Choose(["class", "record"]);
+        var kind = Choose(["class", "record", "struct"]);
+        var hasBase = kind != "struct";
         var properties = Enumerable.Range(0, random.Next(1, 4)).Select(number => CreateProperty($"P{_classes.Count}x{number}")).ToList();
-        var inherited = properties.FindAll(property => !property.Shape.IsParameter && random.Next(4) == 0);
+        var inherited = properties.FindAll(property => hasBase && !property.Shape.IsParameter && random.Next(4) == 0);
         var own = properties.Except(inherited).ToList();
         var parameters = own.FindAll(property => property.Shape.IsParameter);
-        var hasOthers = random.Next(4) == 0;
-        var others = $$"""[JsonExtensionData] public Dictionary<string, object> Others { get; {{Choose(ExtensionSetters)}} } = [];""";
         var source = $$"""
-            public {{kind}} BaseOf{{name}}
+            public {{(hasBase ? kind : "class")}} BaseOf{{name}}
             {
                 protected BaseOf{{name}}() { }
                 protected BaseOf{{name}}(Fill _) { {{string.Concat(inherited.Select(property => property.Assignment))}} }
                 {{string.Join(' ', inherited.Select(property => property.Declaration))}}
             }
 
-            public {{kind}} {{name}} : BaseOf{{name}}
+            public {{kind}} {{name}} {{(hasBase ? $": BaseOf{name}" : "")}}
             {
                 public {{name}}({{string.Join(", ", parameters.Select(property => $"{property.Value.Type} {property.Name}"))}})
                 {
                     {{string.Concat(parameters.Select(property => $"this.{property.Name} = {property.Name};"))}}
                 }
 
-                {{name}}(Fill fill) : base(fill)
-                {
-                    {{string.Concat(own.Select(property => property.Assignment))}} {{(hasOthers ? "Others[\"extra\"] = 1;" : "")}}
-                }
-
-                public int Visits { get; set; }
+                {{name}}(Fill fill) {{(hasBase ? ": base(fill)" : "")}} { {{string.Concat(own.Select(property => property.Assignment))}} }
                 {{string.Join("\n    ", own.Select(property => property.Declaration))}}
-                {{(hasOthers ? others : "")}}
                 public static {{name}} Create() => new(new Fill());
             }
 
             """;
-        var isReadable = properties.TrueForAll(each => each.IsReadable);
-        var size = properties.Sum(each => each.Value.Size);
-        var isCreatable = properties.TrueForAll(each => each.Value.IsCreatable);
-        _classes.Add(new(name, source, isReadable, size, [.. properties.SelectMany(each => each.Misfits)]) { IsCreatable = isCreatable });
+        _classes.Add(new(name, source, properties.TrueForAll(each => each.IsReadable), properties.Sum(each => each.Value.Size)));
     }
 
-    public Assembly Compile()
+    public Assembly Compile(OptimizationLevel optimization)
     {
         var source = CSharpSyntaxTree.ParseText(Prelude + string.Concat(_classes.Select(each => each.Source)));
         var libraries = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
             .Select(path => MetadataReference.CreateFromFile(path));
+        var options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: optimization);
         using var image = new MemoryStream();
-        var result = CSharpCompilation.Create("Generated", [source], libraries, new(OutputKind.DynamicallyLinkedLibrary)).Emit(image);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Take(5)));
+        var result = CSharpCompilation.Create($"Generated{optimization}", [source], libraries, options).Emit(image);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error).Take(5)));
         return Assembly.Load(image.ToArray());
     }
 
-    private Property CreateProperty(string name)
+    private Property CreateProperty(string name) => new(name, Choose(Shapes), CreateValue());
+
+    private Value CreateValue()
     {
-        var small = _classes.FindAll(each => each.Size < 10);
-        var value = small is not [] && random.Next(4) == 0 ? Nest(Choose(small)) : Choose(Values);
-        return new(name, Choose(Shapes), random.Next(3) == 0 ? value with { Initial = "default" } : value);
+        var small = _classes.FindAll(each => each.Size < 10 && (each.IsReadable || random.Next(4) == 0));
+        return random.Next(8) switch
+        {
+            0 or 1 or 2 => Wrap(CreateValue(), Choose(Containers)),
+            3 when small is not [] => Nest(Choose(small)),
+            4 => Choose(Values),
+            _ => Choose(Array.FindAll(Values, value => value.IsReadable)),
+        };
     }
 
-    private Value Nest(GeneratedClass inner)
-    {
-        var sample = $"{inner.Name}.Create()";
-        Value[] values =
-        [
-            new(inner.Name, sample, sample) { Misfits = Below() },
-            new($"List<{inner.Name}>", $"[{sample}, {sample}]", "[]") { Misfits = Below("1") },
-            new($"Dictionary<string, {inner.Name}>", $$"""new() { ["a"] = {{sample}} }""", "[]") { Misfits = Below("a") },
-        ];
-        return Choose(values) with { IsReadable = inner.IsReadable, IsCreatable = inner.IsCreatable, Size = inner.Size * 2 };
+    private static Value Nest(GeneratedClass inner) => new(inner.Name, $"{inner.Name}.Create()", "default", inner.IsReadable, inner.Size);
 
-        // A value with a type that can never be created may be left out as a whole.
-        List<Misfit> Below(params string[] names) =>
-        [
-            .. inner.Misfits.Select(misfit =>
-                new Misfit([.. names, .. misfit.Path], misfit.Json, misfit.IsReadByDefault && inner.IsCreatable)),
-        ];
+    private static Value Wrap(Value item, Value container)
+    {
+        var items = $"((TYPE[])[{item.Sample}, {item.Initial}])";
+        var sample = container.Sample.Replace("ITEMS", items, StringComparison.Ordinal);
+        return new(Of(container.Type), Of(sample), container.Initial, item.IsReadable && container.IsReadable, 2 * item.Size);
+
+        string Of(string source) => source.Replace("TYPE", item.Type, StringComparison.Ordinal);
     }
 
     private T Choose<T>(IReadOnlyList<T> all) => all[random.Next(all.Count)];
 
-    private sealed record Value(string Type, string Sample, string Initial, bool IsReadable = true, int Size = 1)
-    {
-        public bool IsCreatable { get; init; } = true;
+    private sealed record Value(string Type, string Sample, string Initial, bool IsReadable = true, int Size = 1);
 
-        public IReadOnlyList<Misfit> Misfits { get => field ?? (IsCreatable ? [new([], "\"Refunded\"")] : []); init; }
-    }
-
-    private sealed record Shape(
-        string Source, bool IsReadable = true, bool ReadsStacks = true, bool IsParameter = false, bool IsReadByDefault = true);
+    private sealed record Shape(string Source, bool IsReadable = true, bool IsParameter = false);
 
     private sealed record Property(string Name, Shape Shape, Value Value)
     {
-        public bool IsReadable =>
-            Shape.IsReadable && Value.IsReadable && (Shape.ReadsStacks || !Value.Type.Contains("Stack", StringComparison.Ordinal));
-
-        public IEnumerable<Misfit> Misfits => Value.Misfits.Select(misfit => new Misfit(
-            [JsonNamingPolicy.CamelCase.ConvertName(Name), .. misfit.Path], misfit.Json, misfit.IsReadByDefault && Shape.IsReadByDefault));
+        public bool IsReadable => Shape.IsReadable && Value.IsReadable;
 
         public string Declaration =>
             new StringBuilder(Shape.Source).Replace("TYPE", Value.Type).Replace("NAME", Name).Replace("INITIAL", Value.Initial).ToString();

@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using RestReplicas.Client;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
@@ -50,51 +49,19 @@ public sealed partial class RefusedValueTests(ServedCluster cluster) : OlderDocu
     }
 
     [Fact]
-    public async Task A_list_of_an_abstract_type_is_left_out_but_must_be_discarded_with_PreserveStoredValues()
+    public async Task A_discarded_enum_with_an_unknown_name_has_its_initial_value_and_an_update_stores_that()
     {
-        var journal = new Journal();
-        journal.Entries.Add(new Opened());
-        using var store = Open(preserves: true, "Journal.Entries");
-        using var strict = Open(preserves: true);
-        await Store.Collection<Journal>(Name).PutAsync("0", journal, cancellationToken: Cancelled);
-
-        Assert.Empty((await Get(Store.Collection<Journal>(Name))).Entries);
-        Assert.Contains("Journal.Entries", (await Refusal(strict.Collection<Journal>(Name))).Message, StringComparison.Ordinal);
-        Assert.Empty((await Get(store.Collection<Journal>(Name))).Entries);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Initial_values_of_types_that_the_serializer_cannot_create_need_no_discard(bool preserves)
-    {
-        using var store = Open(preserves);
-        var jobs = store.Collection<Job>(Name);
-
-        await jobs.PutAsync("0", new Job { Name = "Ann" }, cancellationToken: Cancelled);
-
-        Assert.Equal("Ann", (await Get(jobs)).Name);
-    }
-
-    [Theory]
-    [InlineData(false, "Paid Open")]
-    [InlineData(true, "Open Open")]
-    public async Task A_discarded_enum_with_an_unknown_name_has_its_initial_value_and_an_update_stores_that(bool preserves, string states)
-    {
-        await Given<Payment>("""{"state":"Paid"}""", """{"state":"Refunded"}""");
-        using var strict = Open(preserves);
-        using var discarding = Open(preserves, "Payment.State");
+        var strict = await Given<Payment>("""{"state":"Paid"}""", """{"state":"Refunded"}""");
+        using var discarding = Open(preserves: true, "Payment.State");
         var payments = discarding.Collection<Payment>(Name);
-        var latest = ReadConsistency.Linearizable;
 
-        var error = await Assert.ThrowsAsync<UnreadableDocumentException>(
-            () => Ids(strict.Collection<Payment>(Name).ListAsync(default, latest, Cancelled)));
-        var read = await payments.ListAsync(default, latest, Cancelled).Select(payment => payment.Value.State).ToListAsync(Cancelled);
+        var error = await Assert.ThrowsAsync<UnreadableDocumentException>(() => Ids(strict.Query()));
+        var read = await payments.Query().Select(payment => payment.Value.State).ToListAsync(Cancelled);
         await payments.UpdateAsync("1", same => same, Cancelled);
 
         Assert.Contains("$.state", error.Message, StringComparison.Ordinal);
-        Assert.Equal(states, string.Join(' ', read));
-        Assert.Equal("""{"state":"Open"}""", (await Raw.GetAsync("1", latest, Cancelled))!.Value.GetRawText());
+        Assert.Equal([State.Open, State.Open], read);
+        Assert.Equal("""{"state":"Open"}""", (await Stored())[1]);
     }
 
     [Theory]
@@ -194,17 +161,17 @@ public sealed partial class RefusedValueTests(ServedCluster cluster) : OlderDocu
         Assert.Equal(Json, (await Raw.GetAsync("0", ReadConsistency.Linearizable, Cancelled))!.Value.GetRawText());
     }
 
-    [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 2)]
-    public async Task A_put_runs_the_constructor_only_with_PreserveStoredValues(bool preserves, int runs)
+    [Fact]
+    public async Task A_put_runs_no_constructor_and_a_read_runs_one()
     {
-        using var store = Open(preserves);
+        var collection = Store.Collection<Counted>(Name);
         var counted = new Counted();
 
-        await store.Collection<Counted>(Name).PutAsync("0", counted, cancellationToken: Cancelled);
+        await collection.PutAsync("0", counted, cancellationToken: Cancelled);
+        Assert.Equal(0, Counted.Instances - counted.Serial);
 
-        Assert.Equal(runs, Counted.Instances - counted.Serial);
+        await Get(collection);
+        Assert.Equal(1, Counted.Instances - counted.Serial);
     }
 
     private static string Advice(string property) =>
@@ -291,27 +258,6 @@ public sealed partial class RefusedValueTests(ServedCluster cluster) : OlderDocu
     private sealed class Invoice : Named
     {
         public Money Total { get; private set; } = new(5);
-    }
-
-    private abstract class Entry
-    {
-        public int Number { get; set; }
-    }
-
-    private sealed class Opened : Entry;
-
-    private sealed class Journal
-    {
-        public List<Entry> Entries { get; private set; } = [];
-    }
-
-    private sealed class Job : Named
-    {
-        public ReadOnlyCollection<string> Tags { get; private set; } = new(["a"]);
-
-        public IReadOnlySet<int> Steps { get; private set; } = new HashSet<int> { 1 };
-
-        public TimeZoneInfo Zone { get; private set; } = TimeZoneInfo.Utc;
     }
 
     private sealed class Payment

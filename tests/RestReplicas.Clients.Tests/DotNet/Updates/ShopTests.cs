@@ -38,8 +38,7 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
 
         await orders.UpdateAsync("0", order => order, Cancelled);
 
-        Assert.Equal(["""{"buyer":"ann","status":0,"lines":[],"units":0,"format":2}"""], await Stored());
-        Assert.Contains("Order.Format", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.Equal(["""{"buyer":"ann","status":0,"lines":[],"units":0,"format":1}"""], await Stored());
     }
 
     [Fact]
@@ -106,10 +105,8 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
         var orders = await Given<Order>("""{"buyer":"ann","status":"Paid","at":"2026-12-01T00:00:00Z"}""");
         var others = orders.Where(o => o.Buyer != "bob");
 
-        foreach (var query in new[] { others.Where("at[lt]=6/1/2020"), orders.Where(o => o.Status != Status.Paid) })
-        {
-            Assert.Equal("invalid-request", await ProblemOf(query.DeleteAsync(cancellationToken: Cancelled)));
-        }
+        Assert.Equal("invalid-request", await ProblemOf(Delete(others.Where("at[lt]=6/1/2020"))));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Delete(orders.Where(o => o.Status != Status.Paid)));
 
         Assert.Equal(1, await others.Where("at[lt]=2026-13&buyer[lt]=b").DeleteAsync(cancellationToken: Cancelled));
     }

@@ -139,7 +139,6 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.AddToSet(a => a.Lines, new Line("a"))));
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.Remove(a => a.Tags[0])));
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.Set(a => a.Tags[0], "a"), upsert: true));
-        Assert.Throws<NotSupportedException>(() => batch.Upsert(accounts, a => a.Email == "a", u => u.Increment(a => a.Credits, 1)));
         await Assert.ThrowsAsync<NotSupportedException>(() => accounts.Where("a=1").ModifyFirstAsync(_ => { }, false, null, Cancelled));
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => accounts.Query().ModifyAsync(u => u.Set(a => a.Logins, 0), cancellationToken: Cancelled));

@@ -35,51 +35,26 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
         Assert.All(costs.Where(cost => cost != ""), cost => Assert.Matches("\"[0-9] documents read, index queue", cost));
     }
 
-    [Fact, Tier(Tier.Full)]
-    public async Task A_claim_gets_a_waiting_job_although_other_workers_take_those_that_it_has_converted()
-    {
-        var older = _other.Collection<JsonObject>(_name);
-        var waiting = 0;
-        Task AddJob() => older.PutAsync($"{++waiting}", new() { ["state"] = 0 }, cancellationToken: Cancelled);
-        await AddJob();
-        using var worker = new InterceptedStore(node, async (request, send) =>
-        {
-            if (request.Contains("_update", StringComparison.Ordinal) && waiting < 4)
-            {
-                await AddJob();
-                await older.DeleteAsync($"{waiting - 1}", cancellationToken: Cancelled);
-            }
-
-            return await send();
-        });
-
-        var job = await worker.Store.Collection<Job>(_name).Where(j => j.State == JobState.Waiting)
-            .ModifyFirstAsync(u => u.Set(j => j.State, JobState.Running).Increment(j => j.Lives, -1), cancellationToken: Cancelled);
-
-        Assert.Equal("4", job?.Id);
-        Assert.Equal(2, job!.Value.Lives);
-    }
-
     [Fact]
-    public async Task A_repeated_claim_returns_its_job_although_its_first_request_found_none()
+    public async Task A_claim_of_an_older_job_is_one_request_and_returns_the_same_job_when_it_is_repeated()
     {
         var older = _other.Collection<JsonObject>(_name);
-        using var worker = new InterceptedStore(node, async (request, send) =>
+        await older.PutAsync("a", new() { ["state"] = 0 }, cancellationToken: Cancelled);
+        await older.PutAsync("b", new() { ["state"] = 0 }, cancellationToken: Cancelled);
+        var requests = new ConcurrentQueue<string>();
+        using var worker = new InterceptedStore(node, (request, send) =>
         {
-            var response = await send();
-            if (request.Contains("_update", StringComparison.Ordinal) && await older.GetAsync("a", cancellationToken: Cancelled) is null)
-            {
-                await older.PutAsync("a", new() { ["state"] = 0 }, cancellationToken: Cancelled);
-                await older.PutAsync("b", new() { ["state"] = 0 }, cancellationToken: Cancelled);
-            }
-
-            return response;
+            requests.Enqueue(request);
+            return send();
         });
         Task<Document<Job>?> Claim() => worker.Store.Collection<Job>(_name).Where(j => j.State == JobState.Waiting).ModifyFirstAsync(
             u => u.Set(j => j.State, JobState.Running).Increment(j => j.Lives, -1), idempotencyKey: _name, cancellationToken: Cancelled);
 
-        Assert.Equal("a", (await Claim())?.Id);
-        Assert.Equal("a", (await Claim())?.Id);
+        var job = await Claim();
+
+        Assert.Equal(("a", 2), (job!.Id, job.Value.Lives));
+        Assert.Single(requests, request => request.Contains(_name, StringComparison.Ordinal));
+        Assert.Equal(job, await Claim());
     }
 
     [Fact]

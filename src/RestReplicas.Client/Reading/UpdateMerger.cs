@@ -1,0 +1,227 @@
+using System.Text.Json.Serialization.Metadata;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Members;
+using RestReplicas.Client.Objects;
+
+namespace RestReplicas.Client.Reading;
+
+/// <summary>
+/// Writes a changed document with all that its type cannot see in the stored one: unknown fields at any depth, and the offsets, digits and
+/// spellings of untouched values. Names, enums and quoted numbers get the form that this program writes, which migrates the document.
+/// </summary>
+internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
+{
+    private readonly List<string> _path = [];
+
+    /// <exception cref="InvalidOperationException">Stored values would be lost.</exception>
+    public static ReadOnlyMemory<byte> Merge(JsonElement stored, JsonElement changed, StoredMember document, string name)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(json, new() { Encoder = document.Options.Encoder }))
+        {
+            new UpdateMerger(writer, name).Write(stored, changed, document);
+        }
+
+        return json.WrittenMemory;
+    }
+
+    private static bool HaveSameText(JsonElement one, JsonElement other) =>
+        JsonMarshal.GetRawUtf8Value(one).SequenceEqual(JsonMarshal.GetRawUtf8Value(other));
+
+    private static bool IsReference(JsonElement json, StoredMember member) =>
+        member.Options.ReferenceHandler is not null && json.ValueKind == JsonValueKind.Object && json.TryGetProperty("$ref", out _);
+
+    private static Dictionary<string, JsonElement> FieldsOf(JsonElement json)
+    {
+        var fields = new Dictionary<string, JsonElement>();
+        foreach (var field in json.EnumerateObject())
+        {
+            fields[field.Name] = field.Value;
+        }
+
+        return fields;
+    }
+
+    /// <param name="stored">Undefined for a new value.</param>
+    private void Write(JsonElement stored, JsonElement changed, StoredMember member)
+    {
+        var hasReference = IsReference(stored, member) || IsReference(changed, member);
+        if (stored.ValueKind == JsonValueKind.Undefined || hasReference || HaveSameText(stored, changed))
+        {
+            Copy(changed);
+            return;
+        }
+
+        switch (member.Kind, stored.ValueKind, changed.ValueKind)
+        {
+            case (JsonTypeInfoKind.Object, JsonValueKind.Object, JsonValueKind.Object):
+                WriteObject(stored, changed, member);
+                break;
+            case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object, JsonValueKind.Object):
+                WriteEntries(stored, changed, StoredPart.ItemOf(member));
+                break;
+            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Object, JsonValueKind.Object): // with preserved references
+                WriteEntries(stored, changed, member);
+                break;
+            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, JsonValueKind.Array):
+                WriteElements(stored, changed, member);
+                break;
+            case (JsonTypeInfoKind.None, _, _):
+                WriteValue(stored, changed, member);
+                break;
+            default:
+                Copy(changed);
+                break;
+        }
+    }
+
+    private void WriteValue(JsonElement stored, JsonElement changed, StoredMember member)
+    {
+        // The program's own converter sees the whole value, and may write a new form on purpose.
+        var keepsForm = !member.HasOwnConverter && !(member.ValueType.IsEnum && stored.ValueKind == JsonValueKind.String);
+        if (!keepsForm || StoredPart.Respell(stored, member) != StoredPart.TextOf(changed))
+        {
+            Copy(changed);
+        }
+        else if (stored.ValueKind == changed.ValueKind)
+        {
+            Copy(stored);
+        }
+        else if (member.IsPlainNumber && stored.ValueKind == JsonValueKind.String && JsonText.IsLiteral(stored.GetString()!))
+        {
+            writer.WriteRawValue(stored.GetString()!);
+        }
+        else
+        {
+            Copy(changed);
+        }
+    }
+
+    private void WriteObject(JsonElement stored, JsonElement changed, StoredMember member)
+    {
+        var owner = new StoredObject(stored, member.Contract!);
+
+        // The last of several spellings is the one that was read.
+        var known = new Dictionary<string, (JsonPropertyInfo Property, JsonElement Json)>();
+        foreach (var field in stored.EnumerateObject())
+        {
+            if (owner.PropertyOf(field.Name) is { Get: not null } property)
+            {
+                known[property.Name] = (property, field.Value);
+            }
+        }
+
+        var fields = FieldsOf(changed);
+        writer.WriteStartObject();
+        foreach (var field in stored.EnumerateObject().Where(field => field.Name.StartsWith('$') && IsKept(field)))
+        {
+            WriteField(field.Name, () => Copy(field.Value)); // a discriminator has to be the first
+        }
+
+        foreach (var name in changed.EnumerateObject().Select(field => field.Name).Union(known.Keys))
+        {
+            var (property, before) = known.GetValueOrDefault(name);
+            WriteProperty(name, before, fields.GetValueOrDefault(name), property, owner, stored);
+        }
+
+        foreach (var field in stored.EnumerateObject().Where(field => !field.Name.StartsWith('$') && IsKept(field)))
+        {
+            WriteField(field.Name, () => Copy(field.Value));
+        }
+
+        writer.WriteEndObject();
+
+        bool IsKept(JsonProperty field) => !fields.ContainsKey(field.Name) && owner.IsUnknown(field.Name);
+    }
+
+    /// <param name="changed">Undefined if the serializer has left the property out.</param>
+    /// <param name="property">Null if the stored object has no such property.</param>
+    private void WriteProperty(
+        string name, JsonElement stored, JsonElement changed, JsonPropertyInfo? property, StoredObject owner, JsonElement storedOwner)
+    {
+        if (property is not null && StateResolver.Of(property.Options)?.FindSkipReason(property) is { } reason)
+        {
+            changed = ChooseSkipped(name, stored, changed, InitialValueOf(name, owner, storedOwner), reason);
+        }
+
+        var member = property is not null && Properties.IsRead(owner.Contract, property) ? owner.MemberOf(property) : null;
+        if (changed.ValueKind != JsonValueKind.Undefined)
+        {
+            WriteField(name, member is null ? () => Copy(changed) : () => Write(stored, changed, member));
+        }
+        else if (member is not null && member.Omits(member.Default) && StoredPart.Respell(stored, member) == member.Write(member.Default))
+        {
+            WriteField(name, () => Copy(stored));
+        }
+    }
+
+    private static JsonElement InitialValueOf(string name, StoredObject owner, JsonElement storedOwner)
+    {
+        var member = new StoredMember(owner.Contract.Options, owner.Contract.Type) { Contract = owner.Contract };
+        var json = JsonText.Parse(Encoding.UTF8.GetBytes(StoredPart.Respell(storedOwner, member) ?? "{}"));
+        return json.TryGetProperty(name, out var value) ? value : default;
+    }
+
+    /// <summary>Returns the value of a property that reading has skipped, so that the program has seen its initial value.</summary>
+    private JsonElement ChooseSkipped(string name, JsonElement stored, JsonElement changed, JsonElement initial, string reason)
+    {
+        if (AreEqual(changed, initial))
+        {
+            return stored;
+        }
+
+        return AreEqual(stored, initial)
+            ? changed
+            : throw Refuse($"It would erase '{string.Join('.', _path.Append(name))}'. {reason}");
+
+        static bool AreEqual(JsonElement one, JsonElement other) =>
+            one.ValueKind == other.ValueKind && (one.ValueKind == JsonValueKind.Undefined || JsonElement.DeepEquals(one, other));
+    }
+
+    private void WriteEntries(JsonElement stored, JsonElement changed, StoredMember item)
+    {
+        var before = FieldsOf(stored);
+        writer.WriteStartObject();
+        foreach (var entry in changed.EnumerateObject())
+        {
+            WriteField(entry.Name, () => Write(before.GetValueOrDefault(entry.Name), entry.Value, item));
+        }
+
+        writer.WriteEndObject();
+    }
+
+    private void WriteElements(JsonElement stored, JsonElement changed, StoredMember array)
+    {
+        var item = StoredPart.ItemOf(array);
+        var pairs = new ElementPairs(stored, changed, item);
+        if (pairs.FindLoss() is { } lost)
+        {
+            throw Refuse(
+                $"It replaces or removes elements of '{string.Join('.', _path)}', and it is unclear which element should keep the field "
+                + $"'{lost}', which the type lacks. Remove and add elements in separate updates, or change them with ModifyElements.");
+        }
+
+        writer.WriteStartArray();
+        foreach (var (index, (before, after)) in (pairs.IsUntouchedSet(array) ? pairs.AsStored : pairs.All).Index())
+        {
+            _path.Add($"{index}");
+            Write(before, after, item);
+            _path.RemoveAt(_path.Count - 1);
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private void WriteField(string name, Action writeValue)
+    {
+        _path.Add(name);
+        writer.WritePropertyName(name);
+        writeValue();
+        _path.RemoveAt(_path.Count - 1);
+    }
+
+    private InvalidOperationException Refuse(string reason) =>
+        new($"The update of {documentName} was not sent. Nothing was changed. {reason}");
+
+    private void Copy(JsonElement json) => writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(json), skipInputValidation: true);
+}

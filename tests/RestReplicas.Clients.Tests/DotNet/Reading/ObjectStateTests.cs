@@ -1,0 +1,291 @@
+using System.Collections.ObjectModel;
+using System.Numerics;
+using RestReplicas.Client;
+using RestReplicas.Clients.Tests.DotNet.Queries;
+
+namespace RestReplicas.Clients.Tests.DotNet.Reading;
+
+/// <summary>Whatever holds a value is written and read back, or the write throws. The store has the default options.</summary>
+[Collection(OutsideClients.Name)]
+public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(cluster)
+{
+    public static TheoryData<string, string> Refused => new()
+    {
+        { "big", "BigInteger.*JsonConverter" },
+        { "cents", "Cents.Amount depends on the private '_cents'.*private setter" },
+        { "secret", "state of Secret is private" },
+        { "card", @"\[JsonDerivedType\(typeof\(CardPayment\), ""CardPayment""\)\] to Payment" },
+        { "slug", "cannot create Slug.*JsonConstructor" },
+        { "view", "Shelf.Books may be a view.*=>" },
+        { "page", "PageOfIds is stored as its elements, without Total" },
+    };
+
+    [Fact]
+    public async Task Get_only_lists_ids_and_structs_come_back_and_survive_the_next_write()
+    {
+        var order = new Order { Tags = { "gift" }, Total = new(12.5m) };
+        order.Add("tea");
+
+        var read = await RoundTrip(order);
+        read.Add("jam");
+        read = await RoundTrip(read);
+
+        Assert.Equal((order.Id, 12.5m, 2), (read.Id, read.Total.Amount, read.Count));
+        Assert.Equal(["gift", "tea", "jam"], read.Tags.Concat(read.Lines));
+        Assert.Contains("GIFT", read.Tags);
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
+    public async Task A_stack_keeps_its_top_and_its_stored_order()
+    {
+        var read = await RoundTrip(new Box<List<Stack<int>>>([new([1, 2, 3])]));
+
+        Assert.Equal(3, read.Value[0].Peek());
+        Assert.Equal(["""{"value":[[3,2,1]]}"""], await Stored());
+    }
+
+    [Fact]
+    public async Task Public_fields_and_tuples_are_stored_and_can_be_queried()
+    {
+        var read = await RoundTrip(new Place { Position = (59.91, 10.75) });
+
+        Assert.Equal((59.91, 10.75), read.Position);
+        Assert.Equal(["""{"position":{"item1":59.91,"item2":10.75}}"""], await Stored());
+        Assert.Equal("0", await Ids(Store.Collection<Place>(Name).Where(p => p.Position.Lat > 59)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Refused))]
+    public async Task A_value_that_would_not_come_back_is_not_written(string kind, string advice)
+    {
+        var call = kind switch
+        {
+            "big" => RefuseAllWrites(BigInteger.Pow(10, 30)),
+            "cents" => RefuseAllWrites(new Cents(1250)),
+            "secret" => RefuseAllWrites(new Secret(42)),
+            "card" => RefuseAllWrites<Payment>(new CardPayment { Last4 = "4242" }),
+            "slug" => RefuseAllWrites(new Slug("tea")),
+            "view" => RefuseAllWrites(new Shelf()),
+            _ => RefuseAllWrites<List<int>>(new PageOfIds { Total = 7 }),
+        };
+
+        Assert.All(await call, message => Assert.Matches($"Nothing was written.*{advice}", message));
+        Assert.Equal(["{}"], await Stored());
+    }
+
+    [Fact]
+    public async Task Half_a_surrogate_pair_is_refused_but_the_replacement_character_is_stored()
+    {
+        var boxes = Store.Collection<Box<string>>(Name);
+
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => RoundTrip(new Box<string>("tea \U0001F375"[..5])));
+        Assert.Throws<ArgumentException>(() => Store.CreateBatch().Modify(boxes, "0", u => u.Set(b => b.Value, "\uDF75")));
+
+        Assert.Matches("surrogate pair, after: .*value.*tea.*StringInfo", error.Message);
+        Assert.Empty(await Stored());
+        Assert.Equal("\uFFFD \\uFFFD", (await RoundTrip(new Box<string>("\uFFFD \\uFFFD"))).Value);
+    }
+
+    [Fact]
+    public async Task A_default_is_left_out_only_if_the_missing_field_reads_as_it()
+    {
+        var read = await RoundTrip(new Settings { IsActive = false, Plan = null });
+
+        Assert.Equal((false, null), (read.IsActive, read.Plan));
+        Assert.Equal(["""{"isActive":false,"plan":null}"""], await Stored());
+    }
+
+    [Fact]
+    public async Task A_getter_that_holds_no_value_is_computed_whatever_its_type()
+    {
+        var baskets = await Given<Basket>("""{"prices":[10],"total":99,"gross":1,"cubed":{"sign":0},"hasEvents":true}""");
+
+        var basket = (await baskets.UpdateAsync("0", each => each.Add(5), Cancelled)).Value;
+
+        Assert.Equal((15, 18.75m), (basket.Total, basket.Gross));
+        Assert.StartsWith("""{"prices":[10,5],"total":15,"gross":18.75,""", (await Stored())[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_populated_list_does_not_repeat_its_initial_elements()
+    {
+        Assert.Equal(["user"], (await RoundTrip(new Member())).Roles);
+    }
+
+    [Fact]
+    public async Task What_a_setter_or_a_callback_does_to_a_value_is_the_programs_own()
+    {
+        var contacts = await Given<Contact>("""{"version":1,"phone":" 555 "}""");
+
+        await contacts.UpdateAsync("0", same => same, Cancelled);
+
+        Assert.Equal(["""{"version":2,"phone":"+47555"}"""], await Stored());
+    }
+
+    private async Task<T> RoundTrip<T>(T document)
+        where T : notnull
+    {
+        await Store.Collection<T>(Name).PutAsync("0", document, cancellationToken: Cancelled);
+        return (await Store.Collection<T>(Name).GetAsync("0", default, Cancelled))!.Value;
+    }
+
+    /// <summary>Tries each way to store a value, and returns the messages.</summary>
+    private async Task<List<string>> RefuseAllWrites<T>(T value)
+    {
+        var boxes = await Given<Box<T>>("{}");
+        Func<Task>[] writes =
+        [
+            () => boxes.PutAsync("0", new(value), cancellationToken: Cancelled),
+            () => boxes.UpdateAsync("0", _ => new(value), Cancelled),
+            () => boxes.ModifyAsync("0", u => u.Set(b => b.Value, value), cancellationToken: Cancelled),
+            () => boxes.PatchAsync("0", patch => patch.Set(b => b.Value, value), cancellationToken: Cancelled),
+            () => Store.CreateBatch().Put(boxes, "0", new(value)).ExecuteAsync(cancellationToken: Cancelled),
+        ];
+        var errors = await Task.WhenAll(writes.Select(Assert.ThrowsAsync<NotSupportedException>));
+        return [.. errors.Select(error => error.Message)];
+    }
+
+    private sealed record Box<T>(T Value);
+
+    private readonly struct Money(decimal amount)
+    {
+        public decimal Amount { get; } = amount;
+    }
+
+    private readonly struct Cents(long cents)
+    {
+        private readonly long _cents = cents;
+
+        public decimal Amount => _cents / 100m;
+    }
+
+    private readonly struct Secret(int value)
+    {
+        public override string ToString() => $"{value}";
+    }
+
+    private sealed class Slug(string text)
+    {
+        public string Value { get; } = text;
+    }
+
+    private class Payment
+    {
+        public decimal Amount { get; set; }
+    }
+
+    private sealed class CardPayment : Payment
+    {
+        public string Last4 { get; set; } = "";
+    }
+
+    private sealed class PageOfIds : List<int>
+    {
+        public int Total { get; set; }
+    }
+
+    private sealed class Shelf
+    {
+        private readonly List<string> _stock = ["Edda"];
+
+        public Shelf() => Books = _stock.AsReadOnly();
+
+        public IReadOnlyList<string> Books { get; }
+    }
+
+    private sealed class Place
+    {
+        public (double Lat, double Lon) Position;
+    }
+
+    private sealed class Order
+    {
+        private readonly List<string> _items = [];
+        private int _sum;
+
+        public Guid Id { get; } = Guid.NewGuid();
+
+        public HashSet<string> Tags { get; } = new(StringComparer.OrdinalIgnoreCase);
+
+        public ReadOnlyCollection<string> Lines => _items.AsReadOnly();
+
+        public int Count => _sum;
+
+        public Money Total { get; init; }
+
+        public void Add(string line)
+        {
+            _items.Add(line);
+            _sum++;
+        }
+    }
+
+    private sealed class Settings
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsActive { get; set; } = true;
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public int Logins { get; set; }
+
+        public string? Plan { get; set; } = "free";
+
+        public string? Note { get; set; }
+    }
+
+    private sealed class Basket
+    {
+        private readonly decimal _tax = 0.25m;
+        private readonly Lock _gate = new();
+        private readonly List<string> _events = [];
+        private decimal? _total;
+
+        public List<decimal> Prices { get; } = [];
+
+        public decimal Total => _total ??= Prices.Sum();
+
+        public decimal Gross => Prices.Sum(price => price * (1 + _tax));
+
+        public BigInteger Cubed => BigInteger.Pow(Prices.Count, 3);
+
+        [JsonIgnore]
+        public IReadOnlyList<string> Events => _events;
+
+        public bool HasEvents
+        {
+            get
+            {
+                lock (_gate)
+                {
+                    return _events.Count > 0;
+                }
+            }
+        }
+
+        public Basket Add(decimal price)
+        {
+            Prices.Add(price);
+            return this;
+        }
+    }
+
+    private sealed class Member
+    {
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public List<string> Roles { get; } = ["user"];
+    }
+
+    private sealed class Contact : IJsonOnDeserialized
+    {
+        public int Version { get; set; } = 2;
+
+        public string Phone { get; set => field = value.Trim(); } = "";
+
+        public void OnDeserialized()
+        {
+            Phone = Version == 1 ? $"+47{Phone}" : Phone;
+            Version = 2;
+        }
+    }
+}
