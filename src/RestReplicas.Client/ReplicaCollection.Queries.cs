@@ -91,7 +91,7 @@ public sealed partial class ReplicaCollection<T>
     private async Task<string?> FindId(QueryParts query, CancellationToken cancelled)
     {
         var request = RequestFor(query.WithoutOrder() with { Consistency = query.Consistency.Or(_store.CheckConsistency) });
-        request = request with { Query = request.Query.Prepend(QueryParameter.Of("limit", 1)) };
+        request = request with { Query = request.Query.Prepend(QueryParameter.Of("limit", 1)), DeclinesHint = true };
         for (var next = request; next is not null;)
         {
             var answer = await SendForPart(next, cancelled).ConfigureAwait(false);

@@ -58,6 +58,9 @@ internal sealed record Request(HttpMethod Method, string Path)
     /// <summary>Whether the request continues a query that has just needed more time, so that its first attempt is long.</summary>
     public bool BeginsLong { get; init; }
 
+    /// <summary>Whether a list that <see cref="AcceptsPart"/> is expected to be empty, so that the node need not explain that.</summary>
+    public bool DeclinesHint { get; init; }
+
     /// <summary>Whether a list that <see cref="AcceptsPart"/> also needs the number of all matches.</summary>
     public bool WantsCount { get; init; }
 
@@ -101,7 +104,8 @@ internal sealed record Request(HttpMethod Method, string Path)
 
         if (AcceptsPart)
         {
-            message.Headers.TryAddWithoutValidation("Prefer", WantsCount ? "count=exact, partial" : "partial");
+            var others = (WantsCount ? "count=exact, " : "") + (DeclinesHint ? "return=minimal, " : "");
+            message.Headers.TryAddWithoutValidation("Prefer", others + "partial");
         }
 
         if (IsWrite || !Body.IsEmpty)

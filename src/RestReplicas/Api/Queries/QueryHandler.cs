@@ -201,7 +201,8 @@ public sealed class QueryHandler(
 
         var isOfVersions = list.Query.VersionsOf is not null;
         var projection = list.Fields is { } fields ? new Projection(fields) : null;
-        var hint = isOfVersions ? null : QueryHints.Of(list, page, reader, context);
+        var wantsHint = !isOfVersions && PreferHeader.Read(context.Request) != ReturnPreference.Minimal;
+        var hint = wantsHint ? QueryHints.Of(list, page, reader, context) : null;
         return new PageHttpResult(page, next, projection, encoding, hint) { IsOfVersions = isOfVersions, Omitted = list.Omitted };
     }
 }

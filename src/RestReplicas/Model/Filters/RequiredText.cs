@@ -12,15 +12,24 @@ internal sealed class RequiredText
     /// <summary>Empty if the filters require no string.</summary>
     private readonly byte[] _text;
 
-    public RequiredText(IReadOnlyList<Filter> filters) =>
-        _text = filters.SelectMany(filter => filter.Conjuncts).Select(TextOf).MaxBy(text => text.Length) ?? [];
+    public RequiredText(IReadOnlyList<Filter> filters) => _text = LongestOf(filters);
 
     /// <summary>Whether a document certainly does not match. A body with an escape may spell the string in another way.</summary>
     public bool RulesOut(ReadOnlySpan<byte> body) => body.Length <= MaxBodyBytes && body.IndexOf(_text) < 0 && !body.Contains((byte)'\\');
 
-    private static byte[] TextOf(Filter filter)
+    private static byte[] LongestOf(IReadOnlyList<Filter> filters) => filters.Select(TextOf).MaxBy(text => text.Length) ?? [];
+
+    private static byte[] TextOf(Filter filter) => filter switch
     {
-        if (filter is not Filter.Field { Path.IsMetadata: false, Test: ValueTest.InRanges test }
+        Filter.AllOf(var parts) => LongestOf(parts),
+        Filter.AnyOf([_, ..] parts) => parts.Select(TextOf).Aggregate((first, second) => first.SequenceEqual(second) ? first : []),
+        Filter.Field field => ValueOf(field),
+        _ => [],
+    };
+
+    private static byte[] ValueOf(Filter.Field field)
+    {
+        if (field is not { Path.IsMetadata: false, Test: ValueTest.InRanges test }
             || test is not { IsComparison: false, Instants: InstantForms.None, Ranges: [{ IsPoint: true } key] }
             || key.From is not [(byte)ValueKey.Kind.String, .. var text])
         {

@@ -187,6 +187,16 @@ public class HintTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
         }
     }
 
+    [Fact]
+    public async Task A_client_can_decline_the_hint()
+    {
+        await Store();
+
+        var page = await Node.Get("/v1/hinted?titel=Edda", ("Prefer", "return=minimal"));
+
+        Assert.Null(page.Is(200).Field("hint"));
+    }
+
     private async Task<string> HintOf(string query)
     {
         await Store();

@@ -16,6 +16,16 @@ public sealed class RequiredTextTests
         Assert.Equal(isRuledOut, new RequiredText([InIceland]).RulesOut(Encoding.UTF8.GetBytes(body)));
 
     [Fact]
+    public void Alternatives_require_the_string_that_each_of_them_requires()
+    {
+        var underOtherName = (Filter.Field)InIceland with { Path = FieldPath.Of("Country") };
+        var required = new RequiredText([Filter.Any([InIceland, Filter.All([new Filter.Negation(InIceland), underOtherName])])]);
+
+        Assert.True(required.RulesOut("""{"country":"France"}"""u8));
+        Assert.False(required.RulesOut("""{"Country":"Ísland"}"""u8));
+    }
+
+    [Fact]
     public void A_negation_or_an_alternative_requires_no_string()
     {
         var elsewhere = new Filter.Negation(InIceland);
