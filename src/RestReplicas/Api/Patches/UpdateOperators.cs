@@ -1,12 +1,12 @@
 namespace RestReplicas.Api.Patches;
 
-/// <summary>The names of MongoDB's update operators, supported or not. Other names with $, such as <c>$type</c>, are data.</summary>
+/// <summary>The names of our update operators and of MongoDB's others. Other names with $, such as <c>$type</c>, are data.</summary>
 internal static class UpdateOperators
 {
     public static readonly string[] Names =
     [
         "$set", "$unset", "$inc", "$mul", "$min", "$max", "$rename", "$currentDate", "$setOnInsert", "$push", "$pop", "$pull", "$pullAll",
-        "$addToSet", "$bit",
+        "$addToSet", "$bit", "$fill", "$require", "$initial",
     ];
 
     /// <summary>False if no name in the JSON begins with $.</summary>

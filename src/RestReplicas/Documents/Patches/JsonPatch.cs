@@ -156,6 +156,11 @@ public static class JsonPatch
             return Fault("'dropNull' is true or false.", flag, at + "/dropNull");
         }
 
+        if (operation["value"] is null && from is null && operation["dropNull"] is null)
+        {
+            return Fault("'fill' needs a 'value', a 'from' or 'dropNull'.", operation["path"]!.Value, at);
+        }
+
         var value = operation["value"] is { } given ? EditableValue.Of(given) : null;
         return (new(PatchVerb.Fill, path, from, value) { DropsNull = operation["dropNull"]?.Kind == JsonValueKind.True }, null);
     }

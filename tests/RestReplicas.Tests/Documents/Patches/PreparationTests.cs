@@ -57,6 +57,7 @@ public sealed class PreparationTests
     [InlineData("""{"$fill":[{"op":"remove","path":"/a"}]}""", "$fill takes an array")]
     [InlineData("""{"$fill":[{"op":"fill","path":"/a","from":"/b/a"}]}""", "of the same object")]
     [InlineData("""{"$fill":[{"op":"fill","path":"/a","dropNull":1}]}""", "true or false")]
+    [InlineData("""{"$fill":[{"op":"fill","path":"/a","vaule":1}]}""", "needs a 'value'")]
     [InlineData("""{"$require":{}}""", "$require takes an array")]
     [InlineData("""{"$require":[{".version":"1.1"}]}""", "only the fields")]
     [InlineData("""{"$initial":[]}""", "$initial takes a document")]

@@ -25,7 +25,7 @@ internal static partial class FilterHints
     private static IEnumerable<Filter.Field> Needed(Filter filter) => filter switch
     {
         Filter.AllOf(var parts) => parts.SelectMany(Needed),
-        Filter.AnyOf(var parts) => parts.SelectMany(Needed),
+        Filter.AnyOf(var parts) => parts.SelectMany(Needed).DistinctBy(field => field.Path), // further ones may ask for other types
         Filter.Field { Test: ValueTest.AnyElement element } array => Needed(element.Filter).Select(inner => inner.Inside(array.Path.Names)),
         Filter.Field field when !field.Path.IsMetadata || field.Path == FieldPath.Id => [field],
         _ => [],
