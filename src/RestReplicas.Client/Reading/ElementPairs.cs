@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Members;
 
@@ -5,7 +6,7 @@ namespace RestReplicas.Client.Reading;
 
 /// <summary>
 /// Finds the stored element from which each element of a changed array has come. An untouched element is found anywhere. A changed one is
-/// recognized by its <c>id</c>, or else by its first string. If it has neither, it must have kept its position.
+/// recognized by its <c>id</c>, or else by its <see cref="ElementPrints"/>.
 /// </summary>
 internal sealed class ElementPairs
 {
@@ -31,7 +32,11 @@ internal sealed class ElementPairs
         _respelled = _stored.ConvertAll(element => StoredPart.Respell(element, item) ?? StoredPart.TextOf(element));
         _sources = new int?[_changed.Count];
         PairUntouched();
-        PairChanged();
+        if (item.Kind != JsonTypeInfoKind.None)
+        {
+            PairChanged(element => IdOf(element) is { } id ? [id] : Array.Empty<string>());
+            PairChanged(new ElementPrints(item).Of);
+        }
     }
 
     /// <summary>The changed elements, each with its stored one, which is undefined for a new element.</summary>
@@ -45,6 +50,13 @@ internal sealed class ElementPairs
 
     private List<int> New => [.. Enumerable.Range(0, _changed.Count).Where(index => _sources[index] is null)];
 
+    /// <summary>Returns null unless the element has an <c>id</c>.</summary>
+    public static string? IdOf(JsonElement element) => element.ValueKind == JsonValueKind.Object
+        ? element.EnumerateObject().Where(field => IsId(field.Name)).Select(field => field.Value.GetRawText()).FirstOrDefault()
+        : null;
+
+    public static bool IsId(string field) => field.Equals("id", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Whether only reading has sorted the elements or dropped duplicates, as a set does.</summary>
     public bool IsUntouchedSet(StoredMember array) =>
         New is [] && !_sources.SequenceEqual(Enumerable.Range(0, _stored.Count).Cast<int?>())
@@ -53,27 +65,18 @@ internal sealed class ElementPairs
     /// <summary>Returns an unknown field that may belong to an element which is still there; null if there is none.</summary>
     public string? FindLoss()
     {
-        var gone = Gone;
-        var hasNew = New is not [];
-        var goneTexts = gone.Select(index => _respelled[index]).ToHashSet();
-        var lookAlike = Enumerable.Range(0, _stored.Count).Where(index => goneTexts.Contains(_respelled[index]))
-            .GroupBy(index => _respelled[index])
-            .Where(same => same.Except(gone).Any() && same.DistinctBy(index => StoredPart.TextOf(_stored[index])).Count() > 1)
+        var gone = Gone.ToHashSet();
+        var lookAlike = Enumerable.Range(0, _stored.Count).GroupBy(index => _respelled[index])
+            .Where(same => same.Any(gone.Contains) && !same.All(gone.Contains))
+            .Where(same => same.DistinctBy(index => StoredPart.TextOf(_stored[index])).Count() > 1)
             .SelectMany(same => same);
-        return lookAlike.Concat(hasNew ? gone : []).Select(index => StoredPart.FindUnknown(_stored[index], _item))
+        var newIds = New.Select(index => IdOf(_changed[index])).ToHashSet();
+        var mayBeChanged = gone.Where(index => newIds.Count > 0 && newIds.Contains(IdOf(Parse(_respelled[index]))));
+        return lookAlike.Concat(mayBeChanged).Select(index => StoredPart.FindUnknown(_stored[index], _item))
             .FirstOrDefault(path => path is not null);
     }
 
     private static JsonElement Parse(string json) => JsonText.Parse(Encoding.UTF8.GetBytes(json));
-
-    private static string KeyOf(JsonElement element, int index)
-    {
-        List<JsonProperty> fields = element.ValueKind == JsonValueKind.Object ? [.. element.EnumerateObject()] : [];
-        fields.RemoveAll(field => field.Name.StartsWith('$'));
-        var keys = fields.Where(field => field.Name.Equals("id", StringComparison.OrdinalIgnoreCase))
-            .Concat(fields.Where(field => field.Value.ValueKind == JsonValueKind.String));
-        return keys.Select(field => $"{field.Name}={field.Value}").FirstOrDefault($"{index}");
-    }
 
     private void PairUntouched()
     {
@@ -88,17 +91,40 @@ internal sealed class ElementPairs
         }
     }
 
-    /// <summary>Several elements with one key are paired only if they have all kept their positions.</summary>
-    private void PairChanged()
+    /// <summary>Pairs two elements that share a key with each other and with no third one, or all elements if none has moved.</summary>
+    private void PairChanged<TKey>(Func<JsonElement, IReadOnlyList<TKey>> keysOf)
     {
-        var gone = Gone.ToLookup(index => KeyOf(Parse(_respelled[index]), index));
-        foreach (var same in New.GroupBy(index => KeyOf(_changed[index], index)))
+        var changed = New.ToDictionary(index => index, index => keysOf(_changed[index]));
+        if (changed.Count == 0)
         {
-            var sources = gone[same.Key].ToList();
-            if ((sources.Count == 1 && same.Count() == 1) || sources.SequenceEqual(same))
+            return;
+        }
+
+        var gone = Gone.ToDictionary(index => index, index => keysOf(Parse(_respelled[index])));
+        var isInPlace = changed.Count == gone.Count
+            && changed.All(each => gone.GetValueOrDefault(each.Key, []).Intersect(each.Value).Any());
+        var sources = FindPartners(changed, gone);
+        var targets = FindPartners(gone, changed);
+        foreach (var index in changed.Keys)
+        {
+            if (sources[index] is { } source && targets[source] == index)
             {
-                same.Zip(sources).ToList().ForEach(pair => _sources[pair.First] = pair.Second);
+                _sources[index] = source;
+            }
+            else if (isInPlace)
+            {
+                _sources[index] = index;
             }
         }
+    }
+
+    /// <summary>Returns for each element the only other one with which it shares a key; null if there are several or none.</summary>
+    private static Dictionary<int, int?> FindPartners<TKey>(
+        Dictionary<int, IReadOnlyList<TKey>> elements, Dictionary<int, IReadOnlyList<TKey>> others)
+    {
+        var byKey = others.SelectMany(other => other.Value, (other, key) => (other.Key, key)).ToLookup(each => each.key, each => each.Key);
+        return elements.ToDictionary(element => element.Key, element => OnlyOf(element.Value.SelectMany(key => byKey[key])));
+
+        static int? OnlyOf(IEnumerable<int> indexes) => indexes.Distinct().Take(2).ToList() is [var only] ? only : null;
     }
 }

@@ -42,6 +42,24 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
         return fields;
     }
 
+    private static bool HaveSameType(JsonElement stored, JsonElement changed, StoredMember member) =>
+        Subtypes.TypeOf(stored, member.Contract!) == Subtypes.TypeOf(changed, member.Contract!);
+
+    /// <summary>Returns the stored entries, also by the keys that this program writes for them, such as a GUID in small letters.</summary>
+    private static Dictionary<string, JsonElement> EntriesOf(JsonElement stored, StoredMember dictionary)
+    {
+        var entries = FieldsOf(stored);
+        var keepsKeys = dictionary.Contract!.KeyType == typeof(string) && dictionary.Options.DictionaryKeyPolicy is null;
+        foreach (var entry in stored.EnumerateObject().Where(_ => !keepsKeys))
+        {
+            var alone = JsonText.Parse(Encoding.UTF8.GetBytes($"{{{JsonText.Quote(entry.Name)}:{entry.Value.GetRawText()}}}"));
+            var respelled = JsonText.Parse(Encoding.UTF8.GetBytes(StoredPart.Respell(alone, dictionary) ?? "{}"));
+            entries.TryAdd(respelled.EnumerateObject().Select(each => each.Name).LastOrDefault(entry.Name), entry.Value);
+        }
+
+        return entries;
+    }
+
     /// <param name="stored">Undefined for a new value.</param>
     private void Write(JsonElement stored, JsonElement changed, StoredMember member)
     {
@@ -54,14 +72,14 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
 
         switch (member.Kind, stored.ValueKind, changed.ValueKind)
         {
-            case (JsonTypeInfoKind.Object, JsonValueKind.Object, JsonValueKind.Object):
+            case (JsonTypeInfoKind.Object, JsonValueKind.Object, JsonValueKind.Object) when HaveSameType(stored, changed, member):
                 WriteObject(stored, changed, member);
                 break;
             case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object, JsonValueKind.Object):
-                WriteEntries(stored, changed, StoredPart.ItemOf(member));
+                WriteEntries(EntriesOf(stored, member), changed, StoredPart.ItemOf(member));
                 break;
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Object, JsonValueKind.Object): // with preserved references
-                WriteEntries(stored, changed, member);
+                WriteEntries(FieldsOf(stored), changed, member);
                 break;
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, JsonValueKind.Array):
                 WriteElements(stored, changed, member);
@@ -118,7 +136,8 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
             WriteField(field.Name, () => Copy(field.Value)); // a discriminator has to be the first
         }
 
-        foreach (var name in changed.EnumerateObject().Select(field => field.Name).Union(known.Keys))
+        var names = changed.EnumerateObject().Select(field => field.Name).OrderByDescending(name => name.StartsWith('$'));
+        foreach (var name in names.Union(known.Keys))
         {
             var (property, before) = known.GetValueOrDefault(name);
             WriteProperty(name, before, fields.GetValueOrDefault(name), property, owner, stored);
@@ -178,9 +197,8 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
             one.ValueKind == other.ValueKind && (one.ValueKind == JsonValueKind.Undefined || JsonElement.DeepEquals(one, other));
     }
 
-    private void WriteEntries(JsonElement stored, JsonElement changed, StoredMember item)
+    private void WriteEntries(Dictionary<string, JsonElement> before, JsonElement changed, StoredMember item)
     {
-        var before = FieldsOf(stored);
         writer.WriteStartObject();
         foreach (var entry in changed.EnumerateObject())
         {
@@ -198,7 +216,8 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
         {
             throw Refuse(
                 $"It replaces or removes elements of '{string.Join('.', _path)}', and it is unclear which element should keep the field "
-                + $"'{lost}', which the type lacks. Remove and add elements in separate updates, or change them with ModifyElements.");
+                + $"'{lost}', which the type lacks. Remove and add elements in separate updates. To change several properties of an "
+                + "element, give it a property Id, or use ModifyElements.");
         }
 
         writer.WriteStartArray();

@@ -89,6 +89,58 @@ public sealed class UpdateMergeTests(ServedCluster cluster) : OlderDocumentTest(
         Assert.Equal([json], await Stored());
     }
 
+    /// <summary>Each stored element has its position in the unknown field <c>was</c>. A null result means that the update throws.</summary>
+    [Theory]
+    [InlineData("1x1 2x1", "2x2", "1")]
+    [InlineData("1x1 2x2", "1x2 2x3", "0 1")]
+    [InlineData("1x10 2x20", "2x21 1x11", "1 0")]
+    [InlineData("1x1", "7x3", null)]
+    [InlineData("1x1", "7x1", null)]
+    [InlineData("1x1 1x2", "1x3", null)]
+    [InlineData("1x1 2x2", "2x2 3x9", null)]
+    public async Task A_changed_element_is_recognized_only_if_one_stored_element_can_be_its_source(
+        string stored, string changed, string? sources)
+    {
+        var elements = ItemsOf(stored).Select((item, at) => $$"""{"product":{{item.Product}},"count":{{item.Count}},"was":{{at}}}""");
+        var carts = await Given<Cart<Item>>($$"""{"items":[{{string.Join(',', elements)}}]}""");
+
+        var update = carts.UpdateAsync("0", _ => new(ItemsOf(changed)), Cancelled);
+
+        if (sources is null)
+        {
+            await Assert.ThrowsAsync<InvalidOperationException>(() => update);
+            return;
+        }
+
+        await update;
+        var items = JsonElement.Parse((await Stored())[0]).GetProperty("items").EnumerateArray();
+        Assert.Equal(sources, string.Join(' ', items.Select(item => item.GetProperty("was"))));
+
+        static List<Item> ItemsOf(string text) => [.. text.Split(' ').Select(each => new Item(each[0] - '0', NumberOf(each[2..])))];
+
+        static int NumberOf(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
+    public async Task Elements_with_ids_can_be_changed_removed_and_added_in_one_update()
+    {
+        var carts = await Given<Cart<Entry>>("""{"items":[{"id":1,"a":1,"b":1,"was":0},{"id":2,"a":1,"b":1,"was":1}]}""");
+
+        await carts.UpdateAsync("0", _ => new([new(3, 1, 1), new(2, 5, 6)]), Cancelled);
+
+        Assert.Equal(["""{"items":[{"id":3,"a":1,"b":1},{"id":2,"a":5,"b":6,"was":1}]}"""], await Stored());
+    }
+
+    [Fact]
+    public async Task Unknown_fields_stay_under_a_key_that_gets_another_spelling()
+    {
+        var weeks = await Given<Dictionary<DayOfWeek, Address>>("""{"monday":{"city":"Oslo","zip":"0150"}}""");
+
+        await weeks.UpdateAsync("0", same => same, Cancelled);
+
+        Assert.Equal(["""{"Monday":{"city":"Oslo","zip":"0150"}}"""], await Stored());
+    }
+
     [Fact]
     public async Task A_removed_entry_and_a_cleared_value_stay_away()
     {
@@ -135,6 +187,15 @@ public sealed class UpdateMergeTests(ServedCluster cluster) : OlderDocumentTest(
         [property: JsonConverter(typeof(JsonStringEnumConverter<Stage>))] Stage Stage, double Price, Address Home, int Lives = 3);
 
     private sealed record Line(string Sku, int Count = 1);
+
+    private sealed record Item(int Product, int Count)
+    {
+        public int Total => Product * Count;
+    }
+
+    private sealed record Entry(int Id, int A, int B);
+
+    private sealed record Cart<T>(List<T> Items);
 
     private sealed record Order(List<Line> Lines);
 }
