@@ -54,7 +54,7 @@ public sealed partial class ReplicaCollection<T>
 
     internal async Task<Document<T>?> ModifyFirst(QueryParts query, SingleUpdate update, string? key, CancellationToken cancelled)
     {
-        var search = update.Upsert is null ? query.WithDoubt(Format.Untyped) : query.WithoutOrder();
+        var search = update.Upsert is null ? query.WithDoubt(Format.Untyped) : query.InOwnFormsOnly();
         await CheckUndecided(search, cancelled).ConfigureAwait(false);
         try
         {

@@ -35,7 +35,7 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
     public Undecided Untyped => new(
         _subtypes?.IsMissing(Document) ?? Condition.False,
         $"has no '{_subtypes?.Field}', so it may have another type than {typeof(T).Name}. "
-        + "Write each such document again with UpdateAsync(id, d => d), through the collection of its own type.");
+        + "Read each such document, and write it with PutAsync through the collection of its own type.");
 
     private static bool IsRaw => default(T) is ReadOnlyMemory<byte> or JsonElement || typeof(T) == typeof(byte[]);
 
@@ -59,11 +59,11 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
             return new(type.Options, IsRaw ? null : type);
         }
 
-        return type.Options.IsReadOnly && type.Options.TryGetTypeInfo(typeof(T), out var own) && own == type
+        // Options that are not read-only yet create a new contract for each call.
+        return type.Options.TryGetTypeInfo(typeof(T), out var own) && OutlineOf(own).SequenceEqual(OutlineOf(type))
             ? Of(type.Options, store)
             : throw new ArgumentException(
-                "Pass the type information of a JSON context, or of options that are read-only. To change it, use a resolver's modifier.",
-                nameof(type));
+                "The type information differs from that of its options. To change it, use a modifier of their resolver.", nameof(type));
     }
 
     /// <summary>Whether the change has a document that does not meet <see cref="TypeFilter"/>.</summary>
@@ -93,10 +93,9 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         var stored = JsonText.Parse(storedJson);
         var member = new StoredMember(options, typeof(T)) { Contract = ReaderOf(stored), NumberHandling = options.NumberHandling };
 
-        // Fields that the type lacks may be those of the document's real type, so that document gets no discriminator.
+        // A document without a discriminator may have another derived type, so it gets none.
         var isUntyped = _subtypes is not null && !stored.TryGetProperty(_subtypes.Field, out _);
-        var staysUntyped = isUntyped && StoredPart.FindUnknown(stored, member) is not null;
-        var changed = staysUntyped ? Write(document, WritingOptions.GetTypeInfo<T>()) : json;
+        var changed = isUntyped ? Write(document, WritingOptions.GetTypeInfo<T>()) : json;
         return UpdateMerger.Merge(stored, JsonText.Parse(changed.Span), member, name);
     }
 
@@ -120,6 +119,10 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
         var reading = store.ResolverOf(source).Reading;
         return new(reading, reading.GetTypeInfo<T>());
     }
+
+    private static IEnumerable<object> OutlineOf(JsonTypeInfo contract) => contract.Properties
+        .Select(object (each) => (each.Name, each.Get?.Method, each.Set?.Method, each.ShouldSerialize?.Method, each.CustomConverter?.Type))
+        .Append((contract.Kind, contract.NumberHandling, contract.PolymorphismOptions?.DerivedTypes.Count));
 
     private static ReadOnlyMemory<byte> Write(T document, JsonTypeInfo contract)
     {

@@ -52,17 +52,23 @@ internal static class CollectionContracts
     /// <summary>Returns null unless a program's collection has state beside its elements.</summary>
     public static string? FindStateFault(Type type)
     {
+        var fields = new FieldUse(type);
         var properties = Declarations.PropertiesOf(type).Where(property =>
             property.GetMethod is { IsPublic: true } getter
             && getter.GetParameters() is []
-            && (property.CanWrite || Declarations.IsGenerated(getter))
-            && !OfInterfaces.Contains(property.Name));
+            && !TypeNames.IsOfDotNet(property.DeclaringType!)
+            && !OfInterfaces.Contains(property.Name)
+            && (property.CanWrite || Declarations.IsGenerated(getter) || ShowsOwnValue(property)));
         var held = properties.Concat<MemberInfo>(Declarations.FieldsOf(type).Where(field => field.IsPublic))
             .FirstOrDefault(member => !TypeNames.IsOfDotNet(member.DeclaringType!) && !member.IsDefined(typeof(JsonIgnoreAttribute)));
         return held is null
             ? null
             : $"{TypeNames.Of(type)} is stored as its elements, without {held.Name}. Use a class that has the elements in a property. "
                 + "If the value need not be kept, add [JsonIgnore].";
+
+        bool ShowsOwnValue(PropertyInfo property) => fields.ShownBy(property) is { } field
+            && !TypeNames.IsOfDotNet(field.DeclaringType!)
+            && !Declarations.IsCollection(field.FieldType);
     }
 
     private static Type DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;

@@ -41,7 +41,17 @@ internal static class FieldSetters
         }
 
         var copy = field.FieldType == property ? null : CopyTypeOf(field.FieldType);
-        return (owner, value) => field.SetValue(owner, value is IEnumerable items ? Convert(items, copy, field.GetValue(owner)) : null);
+
+        // Other programs write null for an empty list. The type's code relies on the collection that it has created.
+        var isNeverNull = new NullabilityInfoContext().Create(field).WriteState == NullabilityState.NotNull;
+        var takesNull = !isNeverNull || field.DeclaringType!.IsValueType; // a default struct has null in each field
+        return (owner, value) =>
+        {
+            if (value is not null || takesNull)
+            {
+                field.SetValue(owner, value is IEnumerable items ? Convert(items, copy, field.GetValue(owner)) : null);
+            }
+        };
     }
 
     private static Type[] ArgumentsOf(Type type) => type.GetElementType() is { } element ? [element] : type.GenericTypeArguments;
@@ -61,6 +71,13 @@ internal static class FieldSetters
         {
             var fits = items.GetType() == initial.GetType() && comparer.Equals(ComparerOf(items));
             return fits ? items : Activator.CreateInstance(initial.GetType(), [items, comparer])!;
+        }
+
+        if (initial?.GetType() == items.GetType() && initial.GetType().GetProperty("KeyComparer") is { } ofImmutable)
+        {
+            Type[] parameters = [ofImmutable.PropertyType];
+            var convert = items.GetType().GetMethod("WithComparer", parameters) ?? items.GetType().GetMethod("WithComparers", parameters);
+            return convert?.Invoke(items, [ofImmutable.GetValue(initial)]) ?? items;
         }
 
         if (copy is null || copy == items.GetType())

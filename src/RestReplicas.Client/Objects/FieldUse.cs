@@ -27,7 +27,17 @@ internal sealed class FieldUse(Type type)
     private List<MethodBase> Methods => field ??= [.. Declarations.MethodsOf(type)];
 
     /// <summary>Returns the fields that a getter uses, also through other methods of the type, lambdas and iterators.</summary>
-    public HashSet<FieldInfo> UsedBy(PropertyInfo property) => UsedIn(CodeOf(property.GetMethod!));
+    /// <param name="without">The methods whose code does not count.</param>
+    public HashSet<FieldInfo> UsedBy(PropertyInfo property, IEnumerable<MethodBase>? without = null) =>
+        UsedIn(CodeOf(property.GetMethod!), without);
+
+    /// <summary>Whether the property's setter changes only the object in the field, or only some of the field's bits.</summary>
+    public bool IsChangedInPartBy(PropertyInfo property, FieldInfo field)
+    {
+        var code = property.SetMethod is { } setter ? Reach(CodeOf(setter)) : [];
+        var isLoaded = code.Exists(each => each.Member is FieldInfo used && Own(used) == field && !each.Stores(field));
+        return isLoaded && (!code.Exists(each => each.Stores(field)) || code.Exists(each => each.Family is "and" or "or"));
+    }
 
     /// <summary>Returns the field whose value a getter returns, perhaps as a view or a copy; null if the getter does more.</summary>
     public FieldInfo? ShownBy(PropertyInfo property)
@@ -49,18 +59,12 @@ internal sealed class FieldUse(Type type)
     }
 
     /// <summary>Whether the field can hold a part of the object's state, on which the getter's result then depends.</summary>
-    public bool MayHoldState(FieldInfo field, PropertyInfo? getter) => !IsHelper(field) && !IsConstant(field) && !IsCacheOf(getter, field);
+    public bool MayHoldState(FieldInfo field, PropertyInfo? getter) =>
+        !IsHelper(field) && !IsConstant(field) && !IsShared(field) && !IsCacheOf(getter, field);
 
     /// <summary>Whether a constructor makes a field's value from another collection of the object.</summary>
     public bool IsMadeOfCollection(FieldInfo field) => AssignmentsOf(field)
         .Any(statement => UsedIn(statement).Any(other => other != field && Declarations.IsCollection(other.FieldType)));
-
-    private static bool IsHelper(FieldInfo field)
-    {
-        var kind = field.FieldType.IsGenericType ? field.FieldType.GetGenericTypeDefinition() : field.FieldType;
-        return kind == typeof(Lock) || kind == typeof(Lazy<>) || kind.IsAssignableTo(typeof(Delegate))
-            || (kind == typeof(object) && field.IsInitOnly);
-    }
 
     private static bool CopiesCollection(Instruction instruction) => instruction.Member is MethodBase { DeclaringType: { } owner } method
         ? Copying.Contains(method.Name)
@@ -74,10 +78,30 @@ internal sealed class FieldUse(Type type)
         ? method.DeclaringType!.IsValueType && method.GetParameters().Length > 0
         : instruction.Code == OpCodes.Ldarg_0 || Constant.Contains(instruction.Family);
 
+    private static bool IsStatic(MemberInfo? member) =>
+        member is FieldInfo { IsStatic: true } or MethodInfo { IsStatic: true, IsSpecialName: true };
+
     private static bool EndsStatement(Instruction instruction) =>
         instruction.Code == OpCodes.Stfld
         || (instruction.Family is "call" or "callvirt" && (instruction.Member as MethodInfo)?.ReturnType is var result
             && (result is null || result == typeof(void)));
+
+    /// <summary>A lazy value is a cache only if it is made from other fields.</summary>
+    private bool IsHelper(FieldInfo field)
+    {
+        var kind = field.FieldType.IsGenericType ? field.FieldType.GetGenericTypeDefinition() : field.FieldType;
+        return kind == typeof(Lazy<>)
+            ? AssignmentsOf(field).All(statement => UsedIn(statement).Any(other => other != field))
+            : kind == typeof(Lock) || kind.IsAssignableTo(typeof(Delegate)) || (kind == typeof(object) && field.IsInitOnly);
+    }
+
+    /// <summary>Whether all objects have the same instance in the field, such as <c>TimeProvider.System</c>.</summary>
+    private bool IsShared(FieldInfo field) =>
+        field is { IsInitOnly: true, FieldType.IsValueType: false }
+        && field.FieldType != typeof(string)
+        && !type.IsValueType
+        && AssignmentsOf(field).Select(statement => statement.FindAll(each => each.Code != OpCodes.Nop)).ToList() is [_, ..] all
+        && all.TrueForAll(statement => statement is [_, var source, _] && source == all[0][1] && IsStatic(source.Member));
 
     private bool PassesOn(Instruction instruction) => instruction.Member switch
     {
@@ -114,14 +138,14 @@ internal sealed class FieldUse(Type type)
         where code[end].Stores(field)
         select code[(code[..end].FindLastIndex(EndsStatement) + 1)..(end + 1)];
 
-    private HashSet<FieldInfo> UsedIn(List<Instruction> code) =>
-        [.. Reach(code).Select(instruction => instruction.Member).OfType<FieldInfo>().Select(Own).OfType<FieldInfo>()];
+    private HashSet<FieldInfo> UsedIn(List<Instruction> code, IEnumerable<MethodBase>? without = null) =>
+        [.. Reach(code, without).Select(instruction => instruction.Member).OfType<FieldInfo>().Select(Own).OfType<FieldInfo>()];
 
     /// <summary>Returns the instructions, and those of the type's code that they call.</summary>
-    private List<Instruction> Reach(List<Instruction> code)
+    private List<Instruction> Reach(List<Instruction> code, IEnumerable<MethodBase>? without = null)
     {
         var reached = new List<Instruction>(code);
-        var seen = new HashSet<MethodBase>();
+        var seen = Methods.Where(method => without?.Any(method.HasSameMetadataDefinitionAs) == true).ToHashSet();
         for (var next = 0; next < reached.Count; next++)
         {
             reached.AddRange(CalledBy(reached[next]).Where(seen.Add).SelectMany(CodeOf));

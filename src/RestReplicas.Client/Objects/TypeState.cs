@@ -23,6 +23,8 @@ internal sealed class TypeState
     /// <summary>The fields that reading restores, or that the program leaves out on purpose.</summary>
     private readonly HashSet<FieldInfo> _accounted = [];
 
+    private readonly List<MethodInfo> _readGetters = [];
+
     public TypeState(JsonTypeInfo contract, StateResolver rules)
     {
         _contract = contract;
@@ -43,10 +45,10 @@ internal sealed class TypeState
 
     public IReadOnlyList<PropertyState> Properties { get; }
 
-    /// <summary>Whether the type has state, but no property that holds it.</summary>
+    /// <summary>Whether the type has state, but no property that holds it. Those of a string builder hold only its sizes.</summary>
     public bool HasOnlyPrivateState =>
         _contract.Kind == JsonTypeInfoKind.Object
-        && !Properties.Any(state => state.Role == PropertyRole.Read)
+        && (!Properties.Any(state => state.Role == PropertyRole.Read) || _contract.Type == typeof(StringBuilder))
         && (_fields.All.Any(IsUnaccounted) || (!Instruction.AreAvailable && _contract.Type.IsValueType && Properties.Count > 0));
 
     private bool CanAssign => FieldSetters.AreAvailableFor(_contract);
@@ -149,9 +151,11 @@ internal sealed class TypeState
             }
         }
 
-        if (state is { Role: PropertyRole.Read, Declaration: PropertyInfo { GetMethod: not null } property })
+        if (state is { Role: PropertyRole.Read, Declaration: PropertyInfo { GetMethod: { } getter } property })
         {
-            _accounted.UnionWith(_fields.UsedBy(property));
+            // A setter that changes a part of a field, such as one flag, does not restore the other parts.
+            _accounted.UnionWith(_fields.UsedBy(property).Where(field => !_fields.IsChangedInPartBy(property, field)));
+            _readGetters.Add(getter);
         }
     }
 
@@ -179,12 +183,13 @@ internal sealed class TypeState
             return state.Refuse(NeedsSetter);
         }
 
-        var hidden = _fields.UsedBy(property).FirstOrDefault(field => !_accounted.Contains(field) && _fields.MayHoldState(field, property));
+        var used = _fields.UsedBy(property, without: _readGetters);
+        var hidden = used.FirstOrDefault(field => !_accounted.Contains(field) && _fields.MayHoldState(field, property));
         return hidden is null
             ? state with { Role = PropertyRole.Computed }
             : state.Refuse(
                 $"depends on the private '{hidden.Name.Split(['<', '>'], StringSplitOptions.RemoveEmptyEntries)[0]}', which is not stored. "
-                + "Give that value a public property, or give this property a private setter.");
+                + "Give that value a public property, or give this property a private setter that restores it.");
     }
 
     /// <summary>Assigning a view would detach it from the collection that the type changes.</summary>

@@ -83,7 +83,8 @@ internal sealed class WriteChecks(JsonTypeInfo contract, StateResolver rules)
         {
             { Assembly.IsDynamic: true } when actual.BaseType == contract.Type => null, // a proxy, as for lazy loading
             _ when TypeNames.IsOfDotNet(contract.Type) => TypeNames.AdviseConverter(contract.Type),
-            _ => $"{name} would be stored as {declared}. Add [JsonDerivedType(typeof({name}), \"{name}\")] to {declared}.",
+            _ => $"{name} would be stored as {declared}. Add [JsonDerivedType(typeof({name}), \"{name}\")] to {declared}. "
+                + "If the value need not be kept, add [JsonIgnore] to the property that has it.",
         };
     }
 

@@ -127,7 +127,10 @@ internal sealed record QueryParts(StoredMember Document)
     public QueryParts WithDoubt(Undecided documents) => this with { MatchesInDoubt = [.. MatchesInDoubt, documents] };
 
     /// <summary>Returns a query that has the doubts of <see cref="FiltersOfChange"/>.</summary>
-    public QueryParts ForBulkChange(Undecided untyped) => WithDoubt(untyped).WithoutOrder() with { RefusesOtherForms = true };
+    public QueryParts ForBulkChange(Undecided untyped) => WithDoubt(untyped).InOwnFormsOnly();
+
+    /// <summary>Returns a query for which a match in another form is a doubt.</summary>
+    public QueryParts InOwnFormsOnly() => WithoutOrder() with { RefusesOtherForms = true };
 
     public QueryParts Omit(LambdaExpression property) => MemberFinder.Find(Inliner.Inline(property), Document) switch
     {

@@ -152,6 +152,7 @@ public sealed class LongQueryTests
             var response = request.RequestUri!.AbsolutePath switch
             {
                 "/v1/counters" or "/v1/counters/_summary" => Query(request.RequestUri),
+                "/v1/counters/_find" => Task.FromResult(Answer(HttpStatusCode.OK, """{"items":[]}""")), // the check before a sort
                 "/health/live" => Probe(),
                 _ => Task.FromResult(Answer(HttpStatusCode.NotFound)),
             };

@@ -30,6 +30,18 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
     }
 
     [Fact]
+    public async Task An_upsert_creates_no_second_document_beside_another_spelling()
+    {
+        var accounts = await Given<Account>("""{"email":"bo"}""", """{"Email":"ann"}""");
+        await accounts.PutIndexAsync("email", a => a.Email, unique: true, cancellationToken: Cancelled);
+
+        await Assert.ThrowsAsync<NotSupportedException>(() => accounts.Where(a => a.Email == "ann")
+            .ModifyFirstAsync(u => u.Increment(a => a.Credits, 1), upsert: true, cancellationToken: Cancelled));
+
+        Assert.Equal(2, (await Stored()).Count);
+    }
+
+    [Fact]
     public async Task A_filter_finds_an_enum_by_its_number_and_by_its_name()
     {
         var tickets = await Given<Ticket>("""{"phase":1}""", """{"phase":"Closed"}""", """{"phase":"CLOSED"}""", """{"Phase":0}""");

@@ -30,7 +30,7 @@ public sealed class StoredFormTests(ServedCluster cluster) : OlderDocumentTest(c
         Assert.Equal("1 2 3", await Ids(circles.ListAsync(cancellationToken: Cancelled)));
         Assert.Equal(1, await Store.Collection<Shape>(Name).Where(s => ((Circle)s).Radius != 5).CountAsync(Cancelled));
         await Assert.ThrowsAsync<NotSupportedException>(() => Delete(circles.Where(c => c.Radius != 5)));
-        await circles.UpdateAsync("3", circle => circle, Cancelled);
+        await circles.PutAsync("3", (await circles.GetAsync("3", default, Cancelled))!.Value, cancellationToken: Cancelled);
         Assert.Equal(2, await Delete(circles.Where(c => c.Radius != 5)));
         await Assert.ThrowsAsync<InvalidOperationException>(() => Delete(circles.Query()));
         Assert.Equal(1, await circles.Query().DeleteAsync(all: true, null, Cancelled));

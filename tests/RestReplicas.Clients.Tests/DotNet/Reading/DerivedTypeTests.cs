@@ -58,21 +58,33 @@ public sealed class DerivedTypeTests(ServedCluster cluster) : OlderDocumentTest(
 
         Assert.Equal(new Square(4), (await Squares.GetAsync("0", default, Cancelled))!.Value);
         await Assert.AllAsync(changes, async change =>
-            Assert.Matches("'0'.*UpdateAsync", (await Assert.ThrowsAsync<NotSupportedException>(change)).Message));
+            Assert.Matches("'0'.*PutAsync", (await Assert.ThrowsAsync<NotSupportedException>(change)).Message));
 
-        await Squares.UpdateAsync("0", same => same, Cancelled);
+        await Squares.PutAsync("0", new(4), cancellationToken: Cancelled);
         Assert.Equal(1, await Delete(small));
         Assert.Equal([TypedSquare], await Stored());
     }
 
-    [Fact]
-    public async Task An_update_through_the_wrong_type_gives_no_discriminator()
+    [Theory]
+    [InlineData(UntypedSquare, """{"radius":0,"side":4}""")]
+    [InlineData("{}", """{"radius":0}""")]
+    public async Task An_update_gives_no_discriminator_because_the_type_may_be_the_wrong_one(string json, string expected)
     {
-        await Put("0", UntypedSquare);
+        await Put("0", json);
 
         await Circles.UpdateAsync("0", same => same, Cancelled);
 
-        Assert.Equal(["""{"radius":0,"side":4}"""], await Stored());
+        Assert.Equal([expected], await Stored());
+    }
+
+    [Fact]
+    public async Task A_value_of_another_derived_type_gets_no_unknown_field_of_the_earlier_one()
+    {
+        var frames = await Given<Frame>("""{"shape":{"$type":"circle","radius":1,"arc":90}}""");
+
+        await frames.UpdateAsync("0", _ => new(new Square(4)), Cancelled);
+
+        Assert.Equal([$$"""{"shape":{{TypedSquare}}}"""], await Stored());
     }
 
     [Fact]
@@ -91,6 +103,8 @@ public sealed class DerivedTypeTests(ServedCluster cluster) : OlderDocumentTest(
     [JsonDerivedType(typeof(Circle), "circle")]
     [JsonDerivedType(typeof(Square), "square")]
     private abstract record Shape;
+
+    private sealed record Frame(Shape Shape);
 
     private sealed record Circle(double Radius) : Shape;
 

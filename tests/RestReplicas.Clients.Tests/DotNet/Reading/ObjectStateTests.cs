@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Numerics;
 using RestReplicas.Client;
@@ -17,6 +18,10 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         { "card", @"\[JsonDerivedType\(typeof\(CardPayment\), ""CardPayment""\)\] to Payment" },
         { "slug", "cannot create Slug.*JsonConstructor" },
         { "view", "Shelf.Books may be a view.*=>" },
+        { "flags", "Rights.IsBanned depends on the private '_bits'" },
+        { "bag", "Bag.ApprovedBy depends on the private '_values'" },
+        { "lazy", "LazyId.Id depends on the private '_id'" },
+        { "builder", "StringBuilder.*JsonConverter" },
         { "page", "PageOfIds is stored as its elements, without Total" },
     };
 
@@ -66,6 +71,10 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
             "secret" => RefuseAllWrites(new Secret(42)),
             "card" => RefuseAllWrites<Payment>(new CardPayment { Last4 = "4242" }),
             "slug" => RefuseAllWrites(new Slug("tea")),
+            "flags" => RefuseAllWrites(new Rights()),
+            "bag" => RefuseAllWrites(new Bag()),
+            "lazy" => RefuseAllWrites(new LazyId()),
+            "builder" => RefuseAllWrites(new StringBuilder("tea")),
             "view" => RefuseAllWrites(new Shelf()),
             _ => RefuseAllWrites<List<int>>(new PageOfIds { Total = 7 }),
         };
@@ -108,6 +117,34 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
     }
 
     [Fact]
+    public async Task A_get_only_collection_survives_a_stored_null_and_keeps_its_comparer()
+    {
+        var rankings = await Given<Ranking>("""{"names":null,"scores":[1,3,2]}""");
+
+        var read = (await rankings.UpdateAsync("0", same => same, Cancelled)).Value;
+
+        Assert.Empty(read.Names);
+        Assert.Equal([3, 2, 1], read.Scores);
+    }
+
+    [Fact]
+    public async Task A_getter_may_use_a_stored_property_with_shared_state_and_a_static_instance()
+    {
+        Assert.Equal("ANN", (await RoundTrip(new Labelled { Name = "ann" })).Label);
+    }
+
+    [Fact]
+    public void Type_information_is_refused_only_if_the_program_has_changed_it()
+    {
+        var type = new ReplicaStoreOptions().SerializerOptions.GetTypeInfo<Box<int>>();
+        var changed = new ReplicaStoreOptions().SerializerOptions.GetTypeInfo<Box<int>>();
+        changed.Properties[0].ShouldSerialize = (_, _) => false;
+
+        Assert.Equal(Name, Store.Collection(Name, type).Name);
+        Assert.Throws<ArgumentException>(() => Store.Collection(Name, changed));
+    }
+
+    [Fact]
     public async Task A_populated_list_does_not_repeat_its_initial_elements()
     {
         Assert.Equal(["user"], (await RoundTrip(new Member())).Roles);
@@ -147,6 +184,50 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
     }
 
     private sealed record Box<T>(T Value);
+
+    private sealed class Rights
+    {
+        private int _bits;
+
+        public bool IsActive { get => (_bits & 1) != 0; set => _bits = value ? _bits | 1 : _bits & ~1; }
+
+        public bool IsBanned => (_bits & 2) != 0;
+    }
+
+    private class Named
+    {
+        protected readonly Dictionary<string, string> _values = [];
+
+        public string Name { get => _values.GetValueOrDefault("name", ""); set => _values["name"] = value; }
+    }
+
+    private sealed class Bag : Named
+    {
+        public string? ApprovedBy => _values.GetValueOrDefault("approvedBy");
+    }
+
+    private sealed class Labelled : Named
+    {
+        private readonly CultureInfo _culture = CultureInfo.InvariantCulture;
+
+        public string Label => Name.ToUpper(_culture);
+    }
+
+    private sealed class LazyId
+    {
+        private readonly Lazy<Guid> _id = new(Guid.NewGuid);
+
+        public Guid Id => _id.Value;
+    }
+
+    private sealed class Ranking
+    {
+        private readonly List<string> _names = [];
+
+        public IReadOnlyList<string> Names => _names.AsReadOnly();
+
+        public ImmutableSortedSet<int> Scores { get; } = ImmutableSortedSet.Create<int>(Comparer<int>.Create((a, b) => b.CompareTo(a)));
+    }
 
     private readonly struct Money(decimal amount)
     {
