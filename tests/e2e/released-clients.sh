@@ -51,6 +51,9 @@ sed -i 's/SubscriptionOptions Options = new() { /&AllowReplay = true, /' $projec
 sed -i -E "s/list\(\{ limit:/list({ pageSize:/; s/(list\(\{ sort: 'n'), limit:/\1 }, { pageSize:/" $project/javascript/cluster/*.mjs
 sed -i 's/third = sales.Subscribe("invoices", Invoicer.Handle/&, new() { AllowReplay = true }/' $project/DotNet/Recipes/InvoicerTests.cs
 sed -i 's/{string.Join(.,., "Smith", "Jones")}/{new[] { "Smith", "Jones" }}/' $project/DotNet/Queries/TypedListTests.cs
+# Imitated nodes must answer the check before a sort.
+sed -i 's|"/health/live" => |"/v1/counters/_find" => Task.FromResult(Answer(HttpStatusCode.OK, """{"items":[]}""")), &|' \
+    $project/DotNet/LongQueryTests.cs
 sed -i 's/b: undefined, c:/c:/' $project/javascript/stubbed/pages.test.mjs
 sed -i "/'n' is a bigint/d; s/ 10n,//" $project/javascript/{stubbed/arguments.test,node/values}.mjs # a BigInt is no longer refused
 rm $project/javascript/{released,fakes}.mts # code for releases before that one
