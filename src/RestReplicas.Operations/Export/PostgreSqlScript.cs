@@ -37,6 +37,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             + "SET client_min_messages = warning;\n"
             + "BEGIN;");
         var count = 0L;
+        var empty = definitions.Select(each => each.Collection).ToHashSet();
         string? current = null;
         foreach (var document in documents)
         {
@@ -44,6 +45,7 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             {
                 EndTable(current);
                 current = document.Collection;
+                empty.Remove(current);
                 BeginTable(current);
             }
 
@@ -52,13 +54,17 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
 
         EndTable(current);
+        foreach (var collection in empty)
+        {
+            BeginTable(collection);
+            EndTable(collection);
+        }
 
         // Create the indexes after the commit: PostgreSQL refuses an index if a value is too long, and that must not undo the rest.
         script.WriteLine("COMMIT;\n\\set ON_ERROR_STOP off");
         foreach (var table in definitions.GroupBy(each => each.Collection, each => each.Definition))
         {
-            WarnOfConstraints(table.Key, table);
-            WriteIndexes(table.Key, table.OfType<Definition.Index>());
+            WriteIndexes(table.Key, table);
         }
 
         foreach (var (table, documentsAsText) in _asText)
@@ -114,23 +120,18 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    private void WarnOfConstraints(string collection, IEnumerable<Definition> definitions)
-    {
-        foreach (var constraint in definitions.Where(definition => definition.IsConstraint))
-        {
-            warn($"The {constraint.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
-        }
-    }
-
-    private void WriteIndexes(string collection, IEnumerable<Definition.Index> indexes)
+    private void WriteIndexes(string collection, IEnumerable<Definition> definitions)
     {
         // A table from an earlier export already has its indexes.
         var name = NameOf(collection);
         script.WriteLine(areChanges
             ? $"SELECT count(*) = 1 AS is_new FROM pg_index WHERE indrelid = to_regclass('\"{name}\"') \\gset\n\\if :is_new"
             : "");
-        var statements = indexes.Select(index => Index(collection, index)).OfType<string>().ToList();
-        statements.ForEach(script.WriteLine);
+        foreach (var statement in definitions.SelectMany(definition => Translate(collection, definition)).OfType<string>())
+        {
+            script.WriteLine(statement);
+        }
+
         script.WriteLine(areChanges ? "\\endif" : "");
     }
 
@@ -202,41 +203,21 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
         }
     }
 
-    /// <summary>Returns the statement that creates a plain index; null if a path cannot be indexed.</summary>
-    private string? Index(string collection, Definition.Index index)
+    /// <summary>Returns the statements for a definition, with null for each that PostgreSQL lacks.</summary>
+    private string?[] Translate(string collection, Definition definition)
     {
-        var expressions = index.Paths.Select(ExpressionOf).ToList();
-        if (!expressions.Contains(null))
+        var index = definition as Definition.Index;
+        var plain = index is null ? null : PostgreSqlIndexes.Plain(NameOf(collection), index);
+        var unique = index is { IsUnique: true } ? PostgreSqlIndexes.Unique(NameOf(collection), index) : null;
+        if (definition.IsConstraint && unique is null)
         {
-            return $"CREATE INDEX ON \"{NameOf(collection)}\" ({string.Join(", ", expressions)});";
+            warn($"The {definition.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
         }
-
-        if (!index.IsUnique) // a unique index has its own warning
+        else if (index is not null && plain is null)
         {
             warn($"The index of {collection} on {string.Join(", ", index.Paths)} is not carried over.");
         }
 
-        return null;
-    }
-
-    /// <summary>Returns the expression that queries must have to use an index on the path; null if there is none.</summary>
-    private static string? ExpressionOf(string path)
-    {
-        var member = FieldPath.Parse(path, out _);
-        if (FieldPath.UpdatedAt.Equals(member))
-        {
-            return "updated_at";
-        }
-
-        if (member is not { IsEach: false, IsFolded: false, Names: [_, ..] })
-        {
-            return null;
-        }
-
-        var names = string.Join(',', member.Names.Select(name => $"\"{Escape(name)}\""));
-        return $"(document #> '{{{names.Replace("'", "''", StringComparison.Ordinal)}}}')";
-
-        static string Escape(string name) =>
-            name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        return [plain, unique];
     }
 }

@@ -121,10 +121,38 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
         Assert.Equal(["(((document #> '{email}'::text[])))", "(((document #> '{status}'::text[])), updated_at)"], indexes.Output);
         Assert.Equal(
             [
-                "unique index email of ruled", "unique index night of ruled", "schema of ruled", "index of ruled on status, tags[]",
-                "index of ruled on lines[].sku", "index of ruled on name[folded]",
+                "index of ruled on status, tags[]", "index of ruled on lines[].sku", "index of ruled on name[folded]",
+                "unique index night of ruled", "schema of ruled",
             ],
             _warnings.Select(warning => warning.Split(" is not carried over")[0]["The ".Length..]));
+    }
+
+    /// <summary>The collection is empty when it is exported.</summary>
+    [Theory]
+    [InlineData(null, """{"e":"a"}""", """{"e":"A"}""", true)]
+    [InlineData(null, """{"e":10}""", """{"e":10.0}""", true)]
+    [InlineData(null, """{"e":10}""", """{"e":"10"}""", false)]
+    [InlineData(null, """{"e":"é"}""", """{"e":"É"}""", false)]
+    [InlineData(null, """{"e":null}""", """{"e":null}""", false)]
+    [InlineData(null, """{"e":{}}""", """{"e":{}}""", false)]
+    [InlineData("""{"gone":null}""", """{"e":1}""", """{"e":1,"gone":null}""", true)]
+    [InlineData("""{"gone":null}""", """{"e":1}""", """{"e":1,"gone":true}""", false)]
+    [InlineData("""{"s":{"$ne":"it's off"}}""", """{"e":1}""", """{"e":1,"s":"on"}""", true)]
+    [InlineData("""{"s":{"$ne":"it's off"}}""", """{"e":1}""", """{"e":1,"s":["it's off"]}""", false)]
+    [InlineData("""{"$or":[{"s":{"$in":[1,2]}},{"t":{"$exists":true}}]}""", """{"e":1,"s":2}""", """{"e":1,"t":null}""", true)]
+    [InlineData("""{"$or":[{"s":{"$in":[1,2]}},{"t":{"$exists":true}}]}""", """{"e":1,"s":2}""", """{"e":1,"s":3}""", false)]
+    public async Task A_unique_index_refuses_the_same_duplicates(string? filter, string first, string second, bool isDuplicate)
+    {
+        var table = $"u{Guid.NewGuid():N}";
+        var index = new Definition.Index("e", "e") { IsUnique = true, IgnoresCase = true, Filter = filter };
+        using var script = new MemoryStream();
+        ExportWriter.Write(script, ExportFormat.PostgreSql, () => [], [new(table, index)], namesCollections: false, Assert.Fail);
+        await database.Execute(Encoding.UTF8.GetString(script.ToArray()));
+
+        await database.Execute($"INSERT INTO {table} VALUES ('a', now(), null, $${first}$$)");
+        await database.Execute($"INSERT INTO {table} VALUES ('b', now(), null, $${second}$$)");
+
+        Assert.Equal([isDuplicate ? "1" : "2"], (await database.Execute($"SELECT count(*) FROM {table}")).Output);
     }
 
     private Task ExportAndLoad(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) =>
