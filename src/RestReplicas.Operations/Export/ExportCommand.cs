@@ -21,7 +21,7 @@ internal static class ExportCommand
           restreplicas export --from http://127.0.0.1:8081 --at 2026-12-22T18:27 --output then.ndjson        {{{EarlierState}}}
           restreplicas export --from http://127.0.0.1:8081 --format postgresql | psql shop                   a table for each collection
 
-        The export is one consistent state, even while clients write, and includes indexes and schemas. 'import' reads it.
+        The export is one consistent state, even while clients write. 'import' reads it. Tables have no indexes and schemas.
         A key needs the scope 'read'.
         """;
 
@@ -31,7 +31,7 @@ internal static class ExportCommand
     private static readonly Option<ExportFormat?> Format = new("--format")
     {
         Description = "One JSON object per line (ndjson), a JSON array (json), a table (csv), a workbook (xlsx) "
-            + "or a psql script (postgresql); by default ndjson, unless the file ends in .csv or .xlsx",
+            + "or a psql script (postgresql); by default ndjson, unless the file ends in .json, .csv or .xlsx",
         HelpName = "ndjson|csv|xlsx|json|postgresql",
         CustomParser = result =>
         {
@@ -89,6 +89,7 @@ internal static class ExportCommand
 
     private static ExportFormat FormatOf(string? output) => Path.GetExtension(output)?.ToUpperInvariant() switch
     {
+        ".JSON" => ExportFormat.Json,
         ".CSV" => ExportFormat.Csv,
         ".XLSX" => ExportFormat.Xlsx,
         _ => ExportFormat.Ndjson,
