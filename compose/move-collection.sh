@@ -68,7 +68,7 @@ exports() {
     local schema='^{"index":{"name":"_schema"'
     if grep "$schema" "$work/$2.ndjson" >"$work/schema-of-$2.ndjson"; then sed -i "/$schema/d" "$work/$2.ndjson"; fi
 }
-imports() { [[ ! -s $work/$1.ndjson ]] || tool "$1" import "$work/$1.ndjson" --to "$to" --replace --keep-ids; }
+imports() { [[ ! -s $work/$1.ndjson ]] || tool "$1" import "$work/$1.ndjson" --to "$to" --replace; }
 position() { sed -n 's/.* position \([0-9]*\.[0-9]*\)\..*/\1/p' "$work/$1.said"; }
 documents() { sed -n 's/.*There are \([0-9,]*\) documents now.*/\1/p' "$work/$1.said"; }
 ids() { sed -n 's/^{"id":"\([^"]*\)".*/\1/p' "$work/$1.ndjson"; }

@@ -15,9 +15,6 @@ internal static class ImportReader
 
     public static string Description(string name, byte[] content) => Read(name, content, null, records => records.Description);
 
-    public static string Warnings(string name, string content, InputOptions? options = null) =>
-        Read(name, Encoding.UTF8.GetBytes(content), options, records => string.Join('\n', records.Warnings));
-
     public static IReadOnlyList<string> Documents(string name, byte[] content, InputOptions? options = null) =>
         [.. Entries(name, content, options).Select(e => Encoding.UTF8.GetString(Assert.IsType<InputEntry.Document>(e).Body.Span))];
 
@@ -27,6 +24,16 @@ internal static class ImportReader
     /// <summary>The question that is asked of the user.</summary>
     public static string ErrorMessage(string name, byte[] content, InputOptions? options = null) =>
         Assert.Throws<UserErrorException>(() => Entries(name, content, options)).Message;
+
+    public static string ErrorMessage(string name, string content, InputOptions? options = null) =>
+        ErrorMessage(name, Encoding.UTF8.GetBytes(content), options);
+
+    public static IReadOnlyList<InputEntry.Document> Records(string name, string content, InputOptions? options = null) =>
+        [.. Entries(name, Encoding.UTF8.GetBytes(content), options).Select(Assert.IsType<InputEntry.Document>)];
+
+    /// <summary>Whether an import of the file would ask about an earlier import.</summary>
+    public static bool MayHaveHadOtherIds(string name, byte[] content, InputOptions? options = null) =>
+        Read(name, content, options, records => records.Read().OfType<InputEntry.Document>().Any(records.MayHaveHadOtherId));
 
     public static byte[] Gzip(string text)
     {

@@ -1,11 +1,10 @@
+using RestReplicas.Model.Values;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Tables;
 
 namespace RestReplicas.Operations.Export;
 
-/// <summary>
-/// The documents of a collection as a table: the names of members, the indexes and the schema, then a row for each document.
-/// </summary>
+/// <summary>The documents of a collection as a table: the names of fields, then a row for each document.</summary>
 /// <param name="warn">Called with each warning about data that spreadsheets will not show.</param>
 internal sealed class ExportTable(
     Func<IEnumerable<ExportedDocument>> documents, IReadOnlyList<ExportedDefinition> definitions, Action<string> warn)
@@ -20,6 +19,10 @@ internal sealed class ExportTable(
 
     private readonly Dictionary<string, int> _columns = [];
     private long _rows;
+    private bool _hasExpiries;
+
+    /// <summary>The number of columns before those of the fields.</summary>
+    private int First => _hasExpiries ? 2 : 1;
 
     /// <returns>The number of documents.</returns>
     public long WriteCsv(Stream output)
@@ -38,7 +41,7 @@ internal sealed class ExportTable(
             writer.WriteLine(string.Join(',', row.Select(cell => ExportedCell.Quote((string)cell))));
         }
 
-        return _rows - definitions.Count - 1;
+        return _rows - 1;
     }
 
     /// <inheritdoc cref="WriteCsv"/>
@@ -51,7 +54,7 @@ internal sealed class ExportTable(
                 $"A workbook has at most {MaxRows:N0} rows, and this would have {_rows:N0}. Use --format csv or ndjson.");
         }
 
-        var cells = _rows * (_columns.Count + 1);
+        var cells = _rows * (First + _columns.Count);
         if (cells > MaxCells)
         {
             throw new UserErrorException(
@@ -59,61 +62,69 @@ internal sealed class ExportTable(
                 + "Use --format ndjson.");
         }
 
-        WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue));
-        return _rows - definitions.Count - 1;
+        WorkbookWriter.Write(output, Rows(ExportedCell.OfWorkbookText, ExportedCell.OfWorkbookValue)).GetAwaiter().GetResult();
+        return _rows - 1;
     }
 
     private void Survey()
     {
-        _rows = definitions.Count + 1;
+        _rows = 1;
         foreach (var document in documents())
         {
             using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
             foreach (var member in json.RootElement.EnumerateObject())
             {
-                _columns.TryAdd(member.Name, _columns.Count + 1);
+                _columns.TryAdd(member.Name, _columns.Count);
             }
 
-            if (_columns.Count >= MaxColumns)
+            _hasExpiries |= document.ExpiresAt is not null;
+            if (First + _columns.Count > MaxColumns)
             {
                 throw new UserErrorException(
-                    $"The documents have more than {MaxColumns - 1} different fields: too many for a table. Use --format ndjson.");
+                    $"The documents have more than {MaxColumns - First} different fields: too many for a table. Use --format ndjson.");
             }
 
             _rows++;
+        }
+
+        if (definitions.Count > 0)
+        {
+            var titles = string.Join(", ", definitions.Select(each => each.Definition.Title));
+            warn($"A table has only documents, so it lacks: {titles}. --format ndjson includes indexes and schemas.");
         }
     }
 
     /// <returns>The rows. Each is valid only until the next one is read.</returns>
     private IEnumerable<object[]> Rows(Func<string, object> ofText, Func<JsonElement, object> ofValue)
     {
-        var cells = new object[_columns.Count + 1];
+        var cells = new object[First + _columns.Count];
         cells[0] = ExportedCell.IdColumn;
+        if (_hasExpiries)
+        {
+            cells[1] = ExportedCell.ExpiryColumn;
+        }
+
         foreach (var (name, column) in _columns)
         {
-            cells[column] = ofText(name);
+            cells[First + column] = ofText(name);
         }
 
         yield return cells;
-        Array.Fill(cells, "");
         var tooLong = 0L;
-        foreach (var (_, definition) in definitions)
-        {
-            var cell = ExportedCell.OfDefinition(definition);
-            cells[0] = cell;
-            tooLong += cell.Length > MaxCellLength ? 1 : 0;
-            yield return cells;
-        }
-
         foreach (var document in documents())
         {
             Array.Fill(cells, "");
             cells[0] = ofText(document.Id);
+            if (document.ExpiresAt is { } expiry)
+            {
+                cells[1] = Rfc3339.Of(expiry.ToUnixTimeMilliseconds());
+            }
+
             using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
             foreach (var member in json.RootElement.EnumerateObject())
             {
                 var cell = ofValue(member.Value);
-                cells[_columns[member.Name]] = cell;
+                cells[First + _columns[member.Name]] = cell;
                 tooLong += cell is string { Length: > MaxCellLength } ? 1 : 0;
             }
 

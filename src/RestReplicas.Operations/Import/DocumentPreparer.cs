@@ -19,7 +19,10 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
 
         // Step 7 of "The life of an import" (docs/contribute/client-and-tool-internals.md):
         // every document has an id, the same one when the import is repeated.
-        var document = new Outgoing(file, read.Line, collection, id ?? _contentIds.Next(read.ContentForId), read.Body, read.ExpiresAt);
+        var document = new Outgoing(file, read.Line, collection, id ?? _contentIds.Next(read.Body), read.Body, read.ExpiresAt)
+        {
+            KeepsExpiry = !read.StatesExpiry,
+        };
         _expired += read.ExpiresAt <= DateTimeOffset.UtcNow ? 1 : 0;
         if (id is null)
         {
@@ -28,8 +31,8 @@ internal sealed class DocumentPreparer(ImportOptions options) : IDisposable
         }
 
         Suggestion.Add(id);
-        _escaped.Add(read, id);
-        return document with { GivenId = read.GivenId, OtherId = read.OtherId, RepeatsId = !_repeated.TryAdd(document) };
+        _escaped.Add(read);
+        return document with { RepeatsId = !_repeated.TryAdd(document) };
     }
 
     public IEnumerable<string> Summarize()

@@ -23,20 +23,6 @@ internal sealed partial class IdSuggestion
     private string? _first;
     private string? _warning;
 
-    /// <summary>Returns a warning if the first document of a file has an id of MongoDB, but gets a new id; otherwise null.</summary>
-    public static string? OfMongoDb(IRecordSource records)
-    {
-        if (records.Read().OfType<InputEntry.Document>().FirstOrDefault() is not { Id: null } first)
-        {
-            return null;
-        }
-
-        using var json = JsonDocument.Parse(first.Body, ReadableJson.Document);
-        return json.RootElement.TryGetProperty("_id", out var id) && id.ValueKind is JsonValueKind.String or JsonValueKind.Number
-            ? "the records have _id, but get new ids, so references to them will break. To keep their ids, import with --id _id --keep-ids."
-            : null;
-    }
-
     /// <summary>Checks an id of the input for characters that only look like typed ones.</summary>
     public void Add(string id)
     {
@@ -96,7 +82,7 @@ internal sealed partial class IdSuggestion
         }
 
         var name = Printable.Of(member);
-        var suggestion = $"\n{name} is different in each record. With --id {ShellWord.Of(name)} --keep-ids, "
+        var suggestion = $"\n{name} is different in each record. With --id {ShellWord.Of(name)}, "
             + "a corrected file can be imported later with --replace, and replaces records instead of adding them.";
         return toDelete is null
             ? suggestion

@@ -18,7 +18,7 @@ internal static class ImportCommand
     private const string Examples = $"""
         Examples:
           restreplicas import products.csv --dry-run                                   shows how the file is read, and writes nothing
-          restreplicas import products.csv --to http://127.0.0.1:8081 --collection products --id sku --keep-ids
+          restreplicas import products.csv --to http://127.0.0.1:8081 --collection products --id sku
           restreplicas import old.csv --encoding windows-1252 --decimal comma --to http://127.0.0.1:8081 --collection products
           restreplicas import backup.ndjson --to http://127.0.0.1:8081                 what 'export' wrote, with ids, indexes and schemas
           zcat log.ndjson.gz | restreplicas import - --to http://127.0.0.1:8081 --collection log
@@ -36,15 +36,17 @@ internal static class ImportCommand
         Text("--collection", "NAME", "The target collection; for an export of several collections, the one to import");
 
     private static readonly Option<string?> Id =
-        Text("--id", "COLUMN", "The column, field or path (a.b) with the ids; by default, ids are made from the content");
+        Text("--id", "COLUMN", "The column, field or path (a.b) with the ids; by default _id, or a hash of the content");
 
-    private static readonly Option<bool> KeepIds =
-        Flag("--keep-ids", "Keep every valid id, such as ann@example.org; by default, it becomes ann~40example.org");
+    private static readonly Option<bool> Append = new("--append", "--keep-ids")
+    {
+        Description = "The collection does not have these records under the other ids that a release up to 1.0.2555 gave them",
+    };
 
     private static readonly Option<bool> DryRun = Flag("--dry-run", "Show how the input is read, and the first documents; write nothing");
     private static readonly Option<bool> Replace = Flag("--replace", "Replace documents and schemas that exist with other content");
     private static readonly Option<bool> Strict = Flag("--strict", "Stop at the first broken line");
-    private static readonly Option<string?> Encoding = Text("--encoding", "NAME", "The encoding, such as utf-8 or windows-1252");
+    private static readonly Option<string?> Encoding = Text("--encoding", "NAME", "The encoding, such as windows-1252, if it is not UTF-8");
     private static readonly Option<string?> Separator = Text("--separator", "CHAR", "The character that separates cells; 'tab' for tabs");
     private static readonly Option<string?> Sheet = Text("--sheet", "NAME", "The sheet of a workbook, if several have data");
 
@@ -67,14 +69,16 @@ internal static class ImportCommand
         Choice("--decimal", "The decimal separator: with point, 1.234 is a little more than 1; with comma, it is 1234", "point", "comma");
 
     private static readonly Option<bool> ShortLines = Flag("--short-lines", "Lines may end before the last columns");
-    private static readonly Option<string?> Records = Text("--records", "FIELD", "The field or path (a.b) that has the records in JSON");
+
+    private static readonly Option<string?> Records =
+        Text("--records", "FIELD", "The field or path (a.b) that has the records in JSON; 'none' if the file is one document");
 
     public static Command Create()
     {
         const string description = "Stores the records of CSV, TSV, Excel, JSON and NDJSON files as documents.";
         var command = new CommandWithExamples("import", description, Examples)
         {
-            Files, Node, Collection, Id, KeepIds, DryRun, Replace, Strict,
+            Files, Node, Collection, Id, DryRun, Replace, Append, Strict,
             Encoding, Separator, Sheet, Header, Columns, Skip, Missing, Types, Dates, Decimal, ShortLines, Records,
         };
         ClusterCredentials.AddOptions(command);
@@ -111,7 +115,10 @@ internal static class ImportCommand
             parsed.GetValue(Replace),
             parsed.GetValue(Strict),
             dryRun,
-            target?.Credentials ?? ClusterCredentials.Of(parsed));
+            target?.Credentials ?? ClusterCredentials.Of(parsed))
+        {
+            Append = parsed.GetValue(Append),
+        };
     }
 
     private static InputOptions ReadInputOptions(ParseResult parsed)
@@ -141,7 +148,6 @@ internal static class ImportCommand
             },
             AllowShortLines = parsed.GetValue(ShortLines),
             Id = parsed.GetValue(Id),
-            KeepIds = parsed.GetValue(KeepIds),
             Records = parsed.GetValue(Records),
         };
     }

@@ -16,7 +16,7 @@ internal sealed class ImportInput(InputFile file, IRecordSource records, string?
     public IRecordSource Records => records;
 
     /// <summary>The sentences for the summary, after <see cref="Read"/> has ended.</summary>
-    public IEnumerable<string> Warnings => records.Warnings.Concat(OfMissingCollection()).Select(warning => $"Warning: {Name}: {warning}");
+    public IEnumerable<string> Warnings => OfMissingCollection().Select(warning => $"Warning: {Name}: {warning}");
 
     public IEnumerable<InputEntry> Read()
     {

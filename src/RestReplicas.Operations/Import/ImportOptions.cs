@@ -16,4 +16,8 @@ internal sealed record ImportOptions(
     bool Replace,
     bool Strict,
     bool DryRun,
-    ClusterCredentials Credentials);
+    ClusterCredentials Credentials)
+{
+    /// <summary>The answer to the question of <see cref="EarlierImport"/>.</summary>
+    public bool Append { get; init; }
+}

@@ -13,9 +13,6 @@ namespace RestReplicas.Operations.Import;
 /// </summary>
 internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput> inputs, DocumentPreparer preparer)
 {
-    /// <summary>The number of records by which an earlier import without <c>--id</c> is recognized.</summary>
-    private const int ComparedRecords = 50;
-
     /// <summary>
     /// The maximum number of batches in progress. The cluster answers several batches at the same time. Unless more are in progress, it is
     /// then idle while the next batches are read from the file.
@@ -51,10 +48,6 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
                 inputs.Add(new ImportInput(file, records, options.Collection));
                 var encoding = file.Encoding is null ? "" : $"{file.Encoding}, ";
                 ProgressBar.Say($"{file.Name}: {encoding}{records.Description}");
-                if (options.Read.Id is null && IdSuggestion.OfMongoDb(records) is { } warning)
-                {
-                    ProgressBar.Say($"{file.Name}: {warning}");
-                }
             }
 
             using var preparer = new DocumentPreparer(options);
@@ -104,11 +97,9 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         using var terminate = StopOn(PosixSignal.SIGTERM);
         using var report = new ImportReport();
         var definitions = new DefinitionSender(store, options.Replace, report, stop.Token);
-        using var inputIds = new InputIds(() => ReadIdentified().Select(document => (document.Collection, document.Id)));
-        var spellings = new OtherSpellings(store, options.Read, inputIds, stop.Token);
         try
         {
-            var sending = Task.Run(() => Send(store, definitions, spellings, report, stop.Token));
+            var sending = Task.Run(() => Send(store, definitions, report, stop.Token));
             await ProgressBar.Show("Importing", () => inputs.Sum(i => i.Records.Count), () => report.Done, sending);
             await definitions.SendRest();
         }
@@ -121,11 +112,6 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         }
 
         ProgressBar.Say(report.Summary + Notes + (report.HasStored ? preparer.Suggestion.Show(Deletion) : ""));
-        foreach (var note in spellings.Notes)
-        {
-            ProgressBar.Say($"Warning: {note}");
-        }
-
         foreach (var collection in report.RefusedBySchema.Intersect(definitions.WithSchema))
         {
             ProgressBar.Say(
@@ -147,30 +133,26 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
     private string DeletionOf(string path) =>
         $"{ShellSyntax.Current.Curl} -L -X DELETE {ShellWord.Quoted($"{options.Node!.AbsoluteUri.TrimEnd('/')}/v1/{path}")}";
 
-    private async Task Send(
-        ReplicaStore store, DefinitionSender definitions, OtherSpellings spellings, ImportReport report, CancellationToken stop)
+    private async Task Send(ReplicaStore store, DefinitionSender definitions, ImportReport report, CancellationToken stop)
     {
-        await RefuseSecondCopies(store, stop);
-        if (spellings.IsStrict && await MayHaveDocuments(store, stop))
+        if (options.Collection is { } name)
         {
-            await spellings.RefuseDoubles(ReadIdentified());
+            await new EarlierImport(store.Collection<ReadOnlyMemory<byte>>(name), Deletion, stop).Check(Documents(), options);
         }
 
         var postponed = new PostponedDocuments(report);
         var sender = new BatchSender(store, options.Replace, report, options.Replace ? postponed.Add : report.PutAside, stop);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxBatches };
-        var batches = Batches(definitions, report)
-            .Select(async (List<Outgoing> read, CancellationToken _) => (Read: read, ToSend: await spellings.Resolve(read)));
-        await Parallel.ForEachAsync(batches, parallel, async (batch, _) =>
+        await Parallel.ForEachAsync(Batches(definitions, report), parallel, async (batch, _) =>
         {
             try
             {
-                batch.ToSend.ForEach(postponed.Supersede);
-                await sender.Send(batch.ToSend);
+                batch.ForEach(postponed.Supersede);
+                await sender.Send(batch);
             }
             finally
             {
-                batch.Read.ForEach(d => _underWay.TryRemove(d.Key, out var _));
+                batch.ForEach(d => _underWay.TryRemove(d.Key, out var _));
             }
         });
         if (_isInterrupted)
@@ -190,29 +172,6 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         var lastSender = new BatchSender(store, options.Replace, report, report.PutAside, stop);
         await new ExchangeWriter(lastSender, report, exchanging).WriteAll();
     }
-
-    /// <summary>Fails if the same records were imported without --id: they have other ids, so they would be stored a second time.</summary>
-    private async Task RefuseSecondCopies(ReplicaStore store, CancellationToken stop)
-    {
-        if (options.Read.Id is null || options.Collection is not { } name)
-        {
-            return;
-        }
-
-        var ids = new ContentIds();
-        var documents = Entries().Select(e => e.Entry).OfType<InputEntry.Document>();
-        var earlier = documents.Take(ComparedRecords).Select(d => ids.Next(d.ContentForId)).ToList();
-        if (await store.Collection<ReadOnlyMemory<byte>>(name).GetManyAsync(earlier, ReadConsistency.Linearizable, stop) is [_, ..])
-        {
-            throw new UserErrorException(
-                $"{name} has these records already, from an import without --id. With --id, they would be there twice. "
-                + $"Nothing was written. Delete all documents of {name} first:\n  {Deletion}");
-        }
-    }
-
-    private async Task<bool> MayHaveDocuments(ReplicaStore store, CancellationToken stop) =>
-        options.Collection is not { } name
-        || await store.Collection<ReadOnlyMemory<byte>>(name).ListAsync("", ReadConsistency.Linearizable, stop).AnyAsync(stop);
 
     /// <summary>Returns the documents of the input in batches. Also handles its other entries: definitions and broken lines.</summary>
     private async IAsyncEnumerable<List<Outgoing>> Batches(DefinitionSender definitions, ImportReport report)
@@ -274,24 +233,19 @@ internal sealed class ImportRun(ImportOptions options, IReadOnlyList<ImportInput
         return preparer.Prepare(file.Name, read, collection);
     }
 
-    /// <summary>Returns the records that have ids, without their content.</summary>
     /// <exception cref="OperationCanceledException">The user has interrupted the import.</exception>
-    private IEnumerable<Outgoing> ReadIdentified()
+    private IEnumerable<(ImportInput Input, InputEntry.Document Document)> Documents()
     {
-        foreach (var (file, entry) in Entries())
+        foreach (var (input, entry) in Entries())
         {
             if (_isInterrupted)
             {
                 throw new OperationCanceledException();
             }
 
-            if (entry is InputEntry.Document { Id: { } id } read)
+            if (entry is InputEntry.Document document)
             {
-                yield return new Outgoing(file.Name, read.Line, CollectionOf(read), id, Body: default, ExpiresAt: null)
-                {
-                    GivenId = read.GivenId,
-                    OtherId = read.OtherId,
-                };
+                yield return (input, document);
             }
         }
     }

@@ -41,10 +41,11 @@ internal static class RecordSources
             return new TableSource(file, options with { Separator = ',' }, sheet);
         }
 
-        if (HasPassword(file))
+        if (file.Start(4) is [0xd0, 0xcf, 0x11, 0xe0])
         {
             throw new UserErrorException(
-                "it has a password. Open it in a spreadsheet, save it without the password or as CSV, and import that.");
+                "it is an old Excel workbook, or has a password. Open it in a spreadsheet, save it as .xlsx without a password or as CSV, "
+                + "and import that.");
         }
 
         TextEncoding.Convert(file, options.Encoding);
@@ -54,16 +55,12 @@ internal static class RecordSources
             throw new UserErrorException("it is empty.");
         }
 
-        OtherFiles.Refuse(start); // again, now without a byte-order mark and in UTF-8
-
         var extension = Path.GetExtension(file.Name).ToLowerInvariant();
         var hasLines = LineExtensions.Contains(extension);
         var isJson = hasLines || extension == ".json" || start[0] is (byte)'{' or (byte)'[' or (byte)'/';
         if (TableExtensions.Contains(extension) || !isJson)
         {
-            // An export without fields has no separator to detect, and its ids may contain '|'.
-            var hasOnlyIds = start.StartsWith("_id\r\n"u8) || start.StartsWith("_id\n"u8);
-            return new TableSource(file, hasOnlyIds ? options with { Separator = options.Separator ?? ',' } : options);
+            return new TableSource(file, options with { Separator = options.Separator ?? SeparatorOfExport(start) });
         }
 
         hasLines = start[0] != '[' && (hasLines || IsFirstOfSeveralLinesJson(start));
@@ -77,16 +74,11 @@ internal static class RecordSources
         return end > 0 && !start[end..].Trim(Blank).IsEmpty && ExportedCell.IsJson(start[..end]);
     }
 
-    private static bool HasPassword(InputFile file)
+    /// <summary>The rows of an export may mislead the detection: ids may contain '|', and long numbers begin with a tab.</summary>
+    private static char? SeparatorOfExport(ReadOnlySpan<byte> start) => start switch
     {
-        if (file.Start(4) is not [0xd0, 0xcf, 0x11, 0xe0])
-        {
-            return false;
-        }
-
-        // A workbook with a password is an Office document with this entry in its directory, which may be at the end of the file.
-        var entry = System.Text.Encoding.Unicode.GetBytes("EncryptedPackage");
-        var content = file.Start((int)Math.Min(file.Length, 1 << 28));
-        return content.AsSpan().IndexOf(entry) >= 0;
-    }
+        [(byte)'_', (byte)'i', (byte)'d', (byte)',' or (byte)'\r' or (byte)'\n', ..] => ',',
+        [(byte)'_', (byte)'i', (byte)'d', (byte)';', ..] => ';',
+        _ => null,
+    };
 }

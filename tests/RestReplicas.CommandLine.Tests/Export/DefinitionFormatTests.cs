@@ -23,12 +23,10 @@ public sealed class DefinitionFormatTests
     [Theory]
     [InlineData("ndjson")]
     [InlineData("json")]
-    [InlineData("csv")]
-    [InlineData("xlsx")]
-    public void Indexes_and_schemas_round_trip_through_every_export_format(string format)
+    public void Indexes_and_schemas_round_trip_through_JSON(string format)
     {
         var file = Write(Enum.Parse<ExportFormat>(format, ignoreCase: true));
-        var entries = ImportReader.Entries($"export.{format}", file, new() { Encoding = "utf-8" }); // U+FFFF makes the encoding doubtful
+        var entries = ImportReader.Entries($"export.{format}", file);
 
         Assert.Equal(Definitions.Length + 1, entries.Count);
         Assert.Equal("a", Assert.IsType<InputEntry.Document>(entries[^1]).Id);
@@ -37,6 +35,35 @@ public sealed class DefinitionFormatTests
             var read = Assert.IsType<InputEntry.Defined>(pair.Second).Definition.ToJson();
             Assert.True(JsonElement.DeepEquals(JsonElement.Parse(pair.First.ToJson()), JsonElement.Parse(read)), read);
         });
+    }
+
+    [Theory]
+    [InlineData("csv")]
+    [InlineData("xlsx")]
+    public void A_table_has_only_documents_and_the_export_names_what_it_lacks(string format)
+    {
+        var warnings = new List<string>();
+
+        var entries = ImportReader.Entries($"export.{format}", Write(Enum.Parse<ExportFormat>(format, ignoreCase: true), warnings.Add));
+
+        Assert.IsType<InputEntry.Document>(Assert.Single(entries));
+        Assert.Matches("only documents.* index by-status, unique index email, .*schema.*--format ndjson", Assert.Single(warnings));
+    }
+
+    [Fact]
+    public void A_table_of_release_2555_is_read_with_its_indexes()
+    {
+        const string Table = """"
+            _id,n
+            "_index {""name"":""by-n"",""path"":""n""}",
+            "_index {""name"":""_schema"",""schema"":{}}",
+            a,12345678901234567890
+            """";
+
+        var entries = ImportReader.Entries("export.csv", Encoding.UTF8.GetBytes(Table));
+
+        Assert.Equal(["by-n", "_schema"], entries.OfType<InputEntry.Defined>().Select(entry => entry.Definition.Name));
+        Assert.Equal("""{"n":12345678901234567890}"""u8, Assert.IsType<InputEntry.Document>(entries[^1]).Body.Span);
     }
 
     [Theory]
@@ -54,12 +81,12 @@ public sealed class DefinitionFormatTests
         Assert.IsType<InputEntry.Broken>(Assert.Single(entries));
     }
 
-    private static byte[] Write(ExportFormat format)
+    private static byte[] Write(ExportFormat format, Action<string>? warn = null)
     {
         using var output = new MemoryStream();
         List<ExportedDefinition> definitions = [.. Definitions.Select(definition => new ExportedDefinition("c", definition))];
         ExportedDocument document = new("c", "a", """{"n":1}"""u8.ToArray());
-        ExportWriter.Write(output, format, () => [document], definitions, namesCollections: false, Assert.Fail);
+        ExportWriter.Write(output, format, () => [document], definitions, namesCollections: false, warn ?? Assert.Fail);
         return output.ToArray();
     }
 }

@@ -15,12 +15,14 @@ public sealed class ExportRoundTripTests : FolderTest
         "", " ", "a", "007", "1.10", "1,5", "TRUE", "null", "2024-01-31", "01/02/2024", "31.01.2024 12:30", "=1+1", "+49 30 1234", "-5", "@x", "\t=1", "a;=1+1", "a\n=cmd", "\"quoted\"", "{\"a\":1}", "[1",
         "é 👩‍💻 \u00a0", "a,b", "line\r\nbreak", "_index {}", "\ufeffx", "\0", "1e5", "12 kg", "$5", "＝1", "\\", "'", "a|\"=1",
         "\u001b[31m", "a\u0007", "\u009b31m", "\u202eabc", "a\rb", "a\u2028b", "_x0041_", "🙂_x000d_𠮷", "8-10", "3/10", "MARCH1", "A-17",
+        "_expiresAt", "_id", "\t123456789012", "'90s", "RM-101", "2024-01-31T23:30:00-05:00",
     ];
 
     /// <summary>What a terminal obeys, and what turns the order of text.</summary>
     private static readonly Regex Control = new(@"[\p{Cc}\u202a-\u202e\u2066-\u2069-[\t\r\n]]|\r(?!\n)");
 
-    private static readonly string[] Numbers = ["0", "-0", "1.10", "1e400", "1e99999999999", "12345678901234567890", "-0.5E-3"];
+    private static readonly string[] Numbers =
+        ["0", "-0", "1.10", "1e400", "1e99999999999", "12345678901234567890", "-0.5E-3", "1766424425123", "1.76642E+12", "1e-400"];
 
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("ROUNDS"), out var rounds) ? rounds : 200;
 
@@ -37,17 +39,16 @@ public sealed class ExportRoundTripTests : FolderTest
         var random = new Random(seed);
         for (var round = 0; round < Rounds / 4; round++)
         {
-            var documents = Enumerable.Range(0, random.Next(1, 8)).Select(i => new ExportedDocument("c", Id(random, i), Encoding.UTF8.GetBytes(Object(random, 0)))).ToList();
+            var documents = Enumerable.Range(0, random.Next(1, 8)).Select(i => new ExportedDocument("c", Id(random, i), Encoding.UTF8.GetBytes(Object(random, 0)), default, Expiry(random))).ToList();
             using var output = new MemoryStream();
-            ExportWriter.Write(output, Enum.Parse<ExportFormat>(format, ignoreCase: true), () => documents, [new("c", new Definition.Index("by-a", "a\\.b;=1.ö"))], namesCollections: false, Assert.Fail);
+            ExportWriter.Write(output, Enum.Parse<ExportFormat>(format, ignoreCase: true), () => documents, [], namesCollections: false, Assert.Fail);
             var entries = ImportReader.Entries("x." + format, output.ToArray());
             var context = $"SEED={seed}, round {round}:\n{Encoding.UTF8.GetString(output.ToArray())}";
             var read = entries.OfType<InputEntry.Document>().ToList();
             Assert.False(format != "xlsx" && Control.IsMatch(Encoding.UTF8.GetString(output.ToArray())), context);
             Assert.True(documents.Select(d => d.Id).SequenceEqual(read.Select(d => d.Id!)), context);
             Assert.True(documents.Zip(read).All(pair => AreEqual(pair.First.Body!, pair.Second.Body)), context);
-            Assert.Equal(("by-a", "a\\.b;=1.ö"), entries.OfType<InputEntry.Defined>().Select(d => (Definition.Index)d.Definition)
-                .Select(i => (i.Name, i.Paths.Single())).Single());
+            Assert.True(documents.Select(d => d.ExpiresAt).SequenceEqual(read.Select(d => d.ExpiresAt)), context);
         }
     }
 
@@ -118,6 +119,15 @@ public sealed class ExportRoundTripTests : FolderTest
     [InlineData("room 12", false)]
     public void Export_quotes_strings_that_a_spreadsheet_would_convert_to_dates(string text, bool isProtected) =>
         Assert.Equal(isProtected ? $"\"{text}\"" : text, ExportedCell.OfText(text));
+
+    [Theory]
+    [InlineData("17664244251", "17664244251")]
+    [InlineData("-59.91386881", "-59.91386881")]
+    [InlineData("1766424425123", "\t1766424425123")]
+    [InlineData("0.1234567891", "\t0.1234567891")]
+    [InlineData("1.2345e-8", "\t1.2345e-8")]
+    public void A_number_that_a_spreadsheet_would_shorten_gets_a_tab(string number, string cell) =>
+        Assert.Equal(cell, ExportedCell.Of(JsonElement.Parse(number)));
 
     [Fact]
     public void No_exported_cell_can_be_read_as_a_formula_with_any_separator()
@@ -199,7 +209,10 @@ public sealed class ExportRoundTripTests : FolderTest
         }
     }
 
-    private static string Id(Random random, int number) => (random.Next(4) switch { 0 => "-", 1 => "00", 2 => "2024-01-", _ => "x." }) + number;
+    private static string Id(Random random, int number) => random.GetItems(["-", "00", "2024-01-", "x.", "a@b", "_", "1766424425123"], 1)[0] + number;
+
+    private static DateTimeOffset? Expiry(Random random) =>
+        random.Next(4) == 0 ? DateTimeOffset.FromUnixTimeMilliseconds(random.NextInt64(4_000_000_000_000)) : null;
 
     /// <summary>A document with texts and numbers that are easily broken.</summary>
     internal static string Object(Random random, int depth)

@@ -17,8 +17,8 @@ public sealed class ColumnTests : FolderTest
         }
 
         var ids = ImportReader.Entries("x.csv", Encoding.UTF8.GetBytes(string.Join('\n', texts.Skip(1).Prepend("id"))), new() { Id = "id" })
-            .Select(e => Assert.IsType<InputEntry.Document>(e).Id);
-        Assert.Equal(texts.Count - 1, ids.Distinct().Count());
+            .Select(Assert.IsType<InputEntry.Document>).Where(document => document.Id != document.GivenId).Select(document => document.Id);
+        Assert.Equal(texts.Count(text => text.Contains('/', StringComparison.Ordinal)), ids.Distinct().Count());
     }
 
     /// <summary>They tell which documents were imported before.</summary>
@@ -26,7 +26,6 @@ public sealed class ColumnTests : FolderTest
     [InlineData("A/7", "A~2F7")]
     [InlineData("é 😀", "~C3~A9~20~F0~9F~98~80")]
     [InlineData("a~b%", "a~7Eb~25")]
-    [InlineData("_x", "~5Fx")]
     [InlineData("..", "~2E.")]
     [InlineData(".a_.-(!*')", "~2Ea_.-~28~21~2A~27~29")]
     public void Import_escapes_sample_id_values_to_the_expected_document_ids(string text, string id) =>
@@ -77,11 +76,11 @@ public sealed class ColumnTests : FolderTest
             ["""{"id":1,"a":"x"}""", """{"id":2,"a":"y"}""", """{"id":3}"""], ImportReader.Documents("x.csv", "id,a\n1,x\n2,y\n3,\n"));
 
     [Fact]
-    public void Times_with_any_offset_are_turned_into_UTC()
+    public void Times_keep_any_offset()
     {
         var times = Enumerable.Range(-14 * 4, (14 * 8) + 1).Select(quarters => new DateTimeOffset(2024, 3, 1, 0, 30, 0, TimeSpan.FromMinutes(15 * quarters))).ToList();
         Assert.Equal(
-            times.Select(t => $$"""{"t":"{{t.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)}}"}"""),
+            times.Select(t => JsonSerializer.Serialize(new { t }).Replace("+00:00", "Z", StringComparison.Ordinal)),
             ImportReader.Documents(
                 "x.csv", "t\n" + string.Concat(times.Select(t => t.ToString("yyyy-MM-dd HH:mm zzz\n", CultureInfo.InvariantCulture)))));
     }
@@ -101,17 +100,4 @@ public sealed class ColumnTests : FolderTest
     public void A_comma_or_a_minus_sign_shows_that_numbers_are_no_versions(string cells, params string[] values) => Assert.Equal(
         values.Select(value => $$"""{"n":{{value}},"s":"x"}"""),
         ImportReader.Documents("x.csv", "n;s\n" + string.Concat(cells.Split('|').Select(cell => $"{cell};x\n"))));
-
-    /// <summary>The ids are those of 1.0.2216, which stored these prices as strings.</summary>
-    [Fact]
-    public void Prices_that_became_numbers_keep_the_ids_of_their_records()
-    {
-        var ids = new ContentIds();
-
-        var documents = ImportReader.Entries("x.csv", [.. "item;amount\nrye;4,5\noats;12,90\nspelt;30\nbran;n/a"u8]);
-
-        Assert.Equal(
-            ["456f25282e93c51dd0c939e4", "b0a90c5ff12faebc0018bcb1", "fb17fb170930eb6098bbcca8", "b85802669a26588dcbf54cfb"],
-            documents.Cast<InputEntry.Document>().Select(document => ids.Next(document.ContentForId)));
-    }
 }

@@ -64,19 +64,15 @@ public sealed class ImportClusterTests(ServedCluster served) : FolderTest
     }
 
     [Fact]
-    public async Task An_import_of_a_MongoDB_export_first_says_how_to_keep_its_ids()
+    public async Task An_import_of_a_MongoDB_export_keeps_its_ids()
     {
-        const string Warning = "To keep their ids, import with --id _id --keep-ids.";
+        const string Id = "64b1f0a2c3d4e5f601234567";
         var file = Path.Combine(Folder, "users.json");
-        await File.WriteAllLinesAsync(file, ["""{"_id":{"$oid":"64b1"},"n":1}""", """{"_id":{"$oid":"64b2"},"n":2}"""], Cancelled);
+        await File.WriteAllLinesAsync(file, [$$"""{"_id":{"$oid":"{{Id}}"},"n":1}""", """{"_id":2,"n":2}"""], Cancelled);
 
-        var withNewIds = await Import(file, "mongo-new");
-        var withOwnIds = await Import(file, "mongo-own", "--id", "_id");
+        Assert.Equal(0, (await Import(file, "mongo")).Code);
 
-        Assert.Equal((0, 0), (withNewIds.Code, withOwnIds.Code));
-        Assert.EndsWith(Warning, withNewIds.Output.Split('\n')[1], StringComparison.Ordinal);
-        Assert.DoesNotContain(Warning, withOwnIds.Output, StringComparison.Ordinal);
-        Assert.Equal("""{"_id":"64b2","n":2}""", await Http.GetStringAsync("/v1/mongo-own/64b2?consistency=linearizable", Cancelled));
+        Assert.Equal($$"""{"_id":"{{Id}}","n":1}""", await Http.GetStringAsync($"/v1/mongo/{Id}?consistency=linearizable", Cancelled));
     }
 
     /// <summary>Its documents are removed, and named by the feed, only step by step.</summary>

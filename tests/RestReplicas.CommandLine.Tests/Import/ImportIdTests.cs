@@ -15,8 +15,8 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     {
         var ids = GeneratedIds.Create(300);
         var records = JsonSerializer.Serialize(ids.Select(own => new { own }));
-        await Import(records, "--id own --keep-ids");
-        Assert.Contains($"{ids.Count} were there already", await Import(records, "--id own --keep-ids"), StringComparison.Ordinal);
+        await Import(records, "--id own");
+        Assert.Contains($"{ids.Count} were there already", await Import(records, "--id own"), StringComparison.Ordinal);
 
         foreach (var format in (string[])["ndjson", "json", "csv", "xlsx"])
         {
@@ -29,65 +29,72 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
         }
     }
 
-    [Fact]
-    public async Task Escaped_ids_are_counted_and_are_not_stored_a_second_time_unescaped()
-    {
-        const string Summary = "2 ids are escaped: ann@example.org becomes ann~40example.org. --keep-ids .*\n1 ids .*A/7 becomes A~2F7";
-
-        Assert.Matches(Summary, await Import(People, "--id key --dry-run"));
-        Assert.Matches(Summary, await Import(People, "--id key"));
-        Assert.Matches("Leave --keep-ids out", await Import("key,n\nann@example.org,9\n", "--id key --keep-ids", code: 1));
-
-        Assert.Equal(["A~2F7", "ann~40example.org", "~5Fk7Rw2Zp"], await ReadIds());
-    }
-
-    [Fact]
-    public async Task A_second_copy_with_an_escaped_id_gets_a_warning()
-    {
-        await Import(People, "--id key --keep-ids");
-
-        Assert.Matches("Warning: 1 ids .* has both ann~40example.org and ann@example.org", await Import(People, "--id key"));
-    }
-
-    [Fact]
-    public async Task An_export_changes_and_deletes_the_documents_that_an_earlier_import_has_escaped()
-    {
-        await served.Put($"/v1/{_name}/a~40b", "{}");
-        await served.Put($"/v1/{_name}/e~40f", "{}");
-        const string Changes =
-            """[{"id":"a@b","document":{"n":1}},{"id":"c@d","document":{}},{"id":"e@f","document":null,"deleted":true}]""";
-
-        Assert.Matches("2 replaced.\nWarning: 2 ids .*keep that spelling", await Import(Changes, "--replace"));
-
-        Assert.Equal(["a~40b", "c@d"], await ReadIds());
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData("--keep-ids")]
-    public async Task An_id_whose_other_spelling_comes_later_in_the_input_is_not_changed(string option)
+    public async Task Valid_ids_are_kept_and_the_others_are_counted(string option)
     {
-        await served.Put($"/v1/{_name}/a~40b", "{}");
-        var between = Enumerable.Range(0, 3000).Select(n => $$"""{"id":"gone{{n}}","document":null,"deleted":true}""");
-        string[] changes = ["""{"id":"a@b","document":{}}""", .. between, """{"id":"a~40b","document":null,"deleted":true}"""];
+        Assert.Matches("1 ids are escaped: A/7 becomes A~2F7", await Import(People, $"--id key {option}"));
+        Assert.Matches("3 were there already", await Import(People, $"--id key {option}"));
 
-        var output = await Import(string.Join('\n', changes), $"--replace {option}");
+        Assert.Equal(["A~2F7", "_k7Rw2Zp", "ann@example.org"], await ReadIds());
+    }
 
-        Assert.DoesNotContain("Warning", output, StringComparison.Ordinal);
-        Assert.Equal(["a@b"], await ReadIds());
+    /// <summary>The stored ids are those of release 1.0.2555. In the first case, one of them has not changed.</summary>
+    [Theory]
+    [InlineData(People, "--id key", "A~2F7 ann~40example.org ~5Fk7Rw2Zp")]
+    [InlineData("day,n\n31.01.2024,1\n", "--id day", "2024-01-31")]
+    [InlineData("""{"_id":{"$oid":"64b1f0a2c3d4e5f601234567"}}""", "", "0123456789abcdef01234567")]
+    [InlineData("room,who\nRM-101,ann\n", "", "0123456789abcdef01234567")]
+    public async Task An_import_that_may_double_the_records_of_an_earlier_release_asks_first(string content, string options, string stored)
+    {
+        await Task.WhenAll(stored.Split(' ').Select(id => served.Put($"/v1/{_name}/{id}", """{"key":"A/7","n":5}""")));
+
+        Assert.Matches("(?s)line [12] .*Nothing was written.*--append.*DELETE", await Import(content, options, code: 1));
+        Assert.Equal(stored.Split(' '), await ReadIds());
+
+        await Import(content, $"{options} --append");
+        Assert.Matches("0 documents stored", await Import(content, options));
     }
 
     [Fact]
-    public async Task Records_with_dates_as_ids_are_not_stored_a_second_time_unconverted()
+    public async Task An_ordinary_file_is_added_to_other_documents_without_a_question()
     {
-        const string Days = "31.01.2024,1\n01.02.2024,2\n";
-        var newer = Enumerable.Range(0, 1200).Select(n => $"{new DateOnly(2025, 1, 1).AddDays(n):dd.MM.yyyy},{n}\n");
-        await Import($"day,n\n{Days}", "--id day");
+        await served.Put($"/v1/{_name}/a", "{}");
 
-        var refusal = await Import($"day,n\n{string.Concat(newer)}{Days}", "--id day --keep-ids", code: 1);
+        await Import("sku,price,at\nAB-17,\"12,50\",2024-01-31T10:00:00.250Z\n", "");
 
-        Assert.Matches("2024-01-31.*nothing was written. Leave --keep-ids out", refusal);
-        Assert.Equal(["2024-01-31", "2024-02-01"], await ReadIds());
+        Assert.Equal(2, (await Read(_name)).Count);
+    }
+
+    [Theory]
+    [InlineData("_id,n\na,2\n", "", true)]
+    [InlineData("key,n\na,2\n", "--id key", true)]
+    [InlineData("""[{"key":"a","n":2}]""", "--id key", true)]
+    [InlineData("_id,_expiresAt,n\na,2099-01-01T01:00:00+01:00,2\n", "", true)]
+    [InlineData("_id,_expiresAt,n\na,,2\n", "", false)]
+    [InlineData("""[{"id":"a","document":{"n":2}}]""", "", false)]
+    public async Task A_replaced_document_keeps_its_expiry_unless_the_input_states_expiries(string content, string options, bool expires)
+    {
+        await Import("""[{"id":"a","document":{"n":1},"expiresAt":"2099-01-01T00:00:00Z"}]""", "");
+
+        Assert.Matches("1 replaced", await Import(content, $"{options} --replace"));
+        Assert.Matches("1 were there already", await Import(content, options));
+
+        var item = Assert.Single(await Read(_name));
+        Assert.Equal(2, item.GetProperty("document").GetProperty("n").GetInt32());
+        Assert.Equal(expires, item.TryGetProperty("expiresAt", out var time) && time.GetDateTimeOffset().Year == 2099);
+    }
+
+    [Fact]
+    public async Task An_export_to_a_file_named_json_is_JSON()
+    {
+        await Import(People, "--id key");
+
+        await Run($"export --from {_node.Url} --collection {_name} --output {_name}.json");
+
+        var text = await File.ReadAllTextAsync(Path.Combine(served.Folder, $"{_name}.json"), Cancelled);
+        Assert.Equal(3, JsonElement.Parse(text).GetArrayLength());
     }
 
     [Theory]

@@ -61,7 +61,7 @@ public sealed class JsonTests
 
     public static TheoryData<string, string, string> Exports => new()
     {
-        { "MongoDB", "m.ndjson", """{"_id":{"$oid":"x"},"a":{"$numberDecimal":"1.50"},"b":[{"$date":"2024-01-31T12:30:00Z"},{"$date":{"$numberLong":"1706704200000"}}],"c":{"$numberDouble":"NaN"}}""" },
+        { "MongoDB", "m.ndjson", """{"_id":{"$symbol":"x"},"a":{"$numberDecimal":"1.50"},"b":[{"$date":"2024-01-31T12:30:00Z"},{"$date":{"$numberLong":"1706704200000"}}],"c":{"$numberDouble":"NaN"}}""" },
         { "CouchDB", "c.json", """{"total_rows":1,"offset":0,"rows":[{"id":"x","key":"x","value":{"rev":"1-a"},"doc":{"_id":"x","a":1.50,"b":["2024-01-31T12:30:00Z","2024-01-31T12:30:00Z"],"c":"NaN"}}]}""" },
         { "Elasticsearch", "e.ndjson", """{"_index":"i","_id":"x","_score":1,"_source":{"_id":"x","a":1.50,"b":["2024-01-31T12:30:00Z","2024-01-31T12:30:00Z"],"c":"NaN"}}""" },
         { "Firebase", "f.json", """{"things":{"x":{"_id":"x","a":1.50,"b":["2024-01-31T12:30:00Z","2024-01-31T12:30:00Z"],"c":"NaN"}}}""" },
@@ -77,7 +77,7 @@ public sealed class JsonTests
             var document = Assert.IsType<InputEntry.Document>(
                 Assert.Single(ImportReader.Entries(name, Encoding.UTF8.GetBytes(text), options)));
             Assert.Equal("""{"_id":"x","a":1.50,"b":["2024-01-31T12:30:00Z","2024-01-31T12:30:00Z"],"c":"NaN"}""", Encoding.UTF8.GetString(document.Body.Span));
-            Assert.True(document.Id == "x" || (database == "MongoDB" && options.Id is null));
+            Assert.Equal("x", document.Id);
         }
     }
 
@@ -170,7 +170,7 @@ public sealed class JsonTests
         var suggestion = new IdSuggestion();
         suggestion.Add(Encoding.UTF8.GetBytes(first));
         suggestion.Add(Encoding.UTF8.GetBytes(second));
-        Assert.Equal(id, suggestion.Show(toDelete: null).Split("--id ").ElementAtOrDefault(1)?.Split(" --keep-ids,")[0]);
+        Assert.Equal(id, suggestion.Show(toDelete: null).Split("--id ").ElementAtOrDefault(1)?.Split(", a corrected")[0]);
         suggestion.Add(Encoding.UTF8.GetBytes(first));
         Assert.Empty(suggestion.Show(toDelete: null));
     }
@@ -184,7 +184,7 @@ public sealed class JsonTests
             suggestion.Add(Encoding.UTF8.GetBytes($$"""{"name":"Language {{word}}","alpha":"{{word}}"}"""));
         }
 
-        Assert.Contains("--id alpha --keep-ids,", suggestion.Show(toDelete: null), StringComparison.Ordinal);
+        Assert.Contains("--id alpha,", suggestion.Show(toDelete: null), StringComparison.Ordinal);
     }
 
     [Fact]

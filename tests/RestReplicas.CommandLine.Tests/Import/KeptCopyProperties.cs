@@ -26,9 +26,9 @@ public sealed class KeptCopyProperties(ServedCluster served) : ClusterTest
             await Write([.. Enumerable.Range(0, People).SelectMany(person => Change(person, random))], random);
 
             var exported = await Run($"export --from {_url} --collection {_source} {since} --output {_source}{round}.ndjson");
-            var imported = await Run($"import {_source}{round}.ndjson --to {_url} --collection copy-{_source} --replace --keep-ids");
+            var imported = await Run($"import {_source}{round}.ndjson --to {_url} --collection copy-{_source} --replace");
 
-            Assert.All(imported.Split('\n').Where(line => line.StartsWith("Warning", StringComparison.Ordinal)), AssertIsTrue);
+            Assert.DoesNotContain("Warning", imported, StringComparison.Ordinal);
             Assert.Equal(_model.Select(document => $"{document.Key} {document.Value}"), await Read($"copy-{_source}"));
             since = $"--since {Regex.Match(exported, @"position (\d+\.\d+)").Groups[1]}";
         }
@@ -46,13 +46,6 @@ public sealed class KeptCopyProperties(ServedCluster served) : ClusterTest
             2 or 3 => [(ids[0], random.Next()), (ids[1], null)],
             _ => [],
         };
-    }
-
-    /// <summary>The only true warning is that both spellings of an id exist, as they do in the source.</summary>
-    private void AssertIsTrue(string warning)
-    {
-        var ids = Regex.Match(warning, @"has both (\S+) and (\S+)\. ");
-        Assert.True(_model.ContainsKey(ids.Groups[1].Value) && _model.ContainsKey(ids.Groups[2].Value), warning);
     }
 
     private async Task Write((string Id, int? Value)[] writes, Random random)

@@ -42,7 +42,7 @@ public sealed class TableTests
         Assert.Equal(Documents, ImportReader.Documents("stock.csv", text));
         Assert.Equal(Documents, ImportReader.Documents("stock.csv", [.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(text)]));
         Assert.Equal(Documents, ImportReader.Documents("stock.txt", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(text)]));
-        Assert.Equal(Documents, ImportReader.Documents("stock.csv", Encoding.BigEndianUnicode.GetBytes(text)));
+        Assert.Equal(Documents, ImportReader.Documents("stock.csv", Encoding.BigEndianUnicode.GetBytes(text), new() { Encoding = "utf-16be" }));
         Assert.Equal(Documents, ImportReader.Documents("stock.csv", Encoding.Latin1.GetBytes(text), new() { Encoding = "windows-1252" }));
     }
 
@@ -136,7 +136,7 @@ public sealed class TableTests
         { "31/01/2024 01:05 p. m.|15/02/2024 09:30 a. m.", ["\"2024-01-31T13:05:00\"", "\"2024-02-15T09:30:00\""] },
 
         // How spreadsheets are told that a cell is text.
-        { "'0012345|'0012346", ["\"0012345\"", "\"0012346\""] },
+        { "'0012345|'90s music", ["\"'0012345\"", "\"'90s music\""] },
         { "=\"007\"|=\"008\"", ["\"007\"", "\"008\""] },
         { "'tis|'twas", ["\"'tis\"", "\"'twas\""] },
     };
@@ -156,14 +156,12 @@ public sealed class TableTests
         Assert.Equal(["""{"a":1,"b":true}""", """{"a":2,"b":false}"""], ImportReader.Documents("some.csv", "a,b\n-,\n1,true\n2,false\n"));
 
     [Fact]
-    public void Quotes_in_a_CSV_cell_may_be_escaped_with_backslashes() => Assert.Equal(
-        ["""{"a":"<p class=\"x\">1, 2</p>","b":"y"}""", """{"a":"ends with \"","b":"z"}"""],
-        ImportReader.Documents("some.csv", """
-            a,b
-            "<p class=\"x\">1, 2</p>",y
-            "ends with \"",z
+    public void A_quote_that_is_escaped_with_a_backslash_breaks_its_line()
+    {
+        var entries = ImportReader.Entries("some.csv", [.. "a,b\nx,y\n\"<p class=\\\"x\\\">\",y\n"u8]);
 
-            """));
+        Assert.Contains("write a quote twice", Assert.IsType<InputEntry.Broken>(entries[1]).Reason, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_CSV_row_with_fewer_cells_than_the_header_is_imported_without_those_fields() =>
@@ -206,10 +204,12 @@ public sealed class TableTests
     [Fact]
     public void A_broken_CSV_line_is_reported_and_the_other_lines_are_read()
     {
-        var entries = ImportReader.Entries("some.csv", [.. "a,b\n1,\"x\n2,y\n3,z,4\n5\n6,5\" disk\n7,"u8, 0xff, .. "\n8,é\n9,é\n"u8]);
-        Assert.Equal([2L, 4, 5, 7], entries.OfType<InputEntry.Broken>().Select(b => b.Line));
-        Assert.Equal("3,z,4", Encoding.UTF8.GetString(entries.OfType<InputEntry.Broken>().ElementAt(1).Raw.Span));
-        Assert.Equal([3L, 6, 8, 9], entries.OfType<InputEntry.Document>().Select(d => d.Line));
+        var entries = ImportReader.Entries("some.csv", [.. "a,b\n0,w\n1,\"x\n2,\"y\"\n3,z,4\n5\n6,5\" disk\n8,é\n9,é\n"u8]);
+        var broken = entries.OfType<InputEntry.Broken>().ToList();
+        Assert.Equal([3L, 5, 6], broken.Select(b => b.Line));
+        Assert.Equal(["1,\"x\n2,\"y\"", "3,z,4", "5"], broken.Select(b => Encoding.UTF8.GetString(b.Raw.Span)));
+        Assert.Contains("lines up to 4", broken[0].Reason, StringComparison.Ordinal);
+        Assert.Equal([2L, 7, 8, 9], entries.OfType<InputEntry.Document>().Select(d => d.Line));
     }
 
     [Fact]

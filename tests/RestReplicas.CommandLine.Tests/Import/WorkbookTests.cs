@@ -126,6 +126,7 @@ public sealed class WorkbookTests
     /// <summary>An upper-case N, D or T marks cells that have such a type; an @, text on purpose. Others are text as programs write it.</summary>
     [Theory]
     [InlineData("N3.5|12,5|N1.234", "3.5", "12.5", "1.234")]
+    [InlineData("N1234567890123456|N1234567890123457|N0.30000000000000004", "1234567890123456", "1234567890123457", "0.3")]
     [InlineData("N3|12|N4", "3", "12", "4")]
     [InlineData("N3|n/a|N4", "3", "", "4")]
     [InlineData("D45322|1 Feb 2024|D45324.5", "\"2024-01-31\"", "\"2024-02-01\"", "\"2024-02-02T12:00:00\"")]
@@ -164,12 +165,22 @@ public sealed class WorkbookTests
     [InlineData("[Red]0.00\" days\"", 2.5, null)]
     [InlineData("#,##0\\ \\h", 2.5, null)]
     [InlineData("0.00E+00", 2.5, null)]
+    [InlineData("mm:ss.00", 9.58 / 86_400, "00:00:09.580")]
+    [InlineData("yyyy-mm-dd hh:mm:ss", 45322 + (86_399.7 / 86_400), "2024-01-31T23:59:59.700")]
     public void The_number_format_of_a_cell_decides_between_number_date_and_duration(
         string format, double number, string? text) => Assert.Equal(
         [$$"""{"name":"a","n":{{(text is null ? number : $"\"{text}\"")}}}"""],
         ImportReader.Documents(
             "some.xlsx",
             Sheet(Names + $"""<row r="2"><c r="A2" t="str"><v>a</v></c><c r="B2" s="3"><v>{number}</v></c></row>""", format: format)));
+
+    [Theory]
+    [InlineData("N3|N4.5|N1234567", false)]
+    [InlineData("N3|N1234567890123456", true)]
+    [InlineData("D45322.5|D45323", false)]
+    [InlineData("D45322.500001|D45323", true)]
+    public void Only_long_integers_and_milliseconds_have_changed_the_ids_of_rows(string cells, bool isChanged) =>
+        Assert.Equal(isChanged, ImportReader.MayHaveHadOtherIds("some.xlsx", Column(cells)));
 
     [Fact]
     public void Excel_column_letters_after_Z_map_to_the_right_column_numbers()

@@ -52,7 +52,7 @@ internal enum Caveats
 {
     None = 0,
 
-    /// <summary>The value loses information: <c>007</c>, <c>+49301234</c>, <c>3400-1-2</c>, or digits that programs do not keep.</summary>
+    /// <summary>The value loses information: <c>007</c>, <c>+49301234</c>, <c>RM-101</c>, or digits that programs do not keep.</summary>
     Loses = 1,
 
     /// <summary>
@@ -68,4 +68,7 @@ internal enum Caveats
 
     /// <summary>A year of two digits: <c>31.01.24</c>.</summary>
     ShortYear = 16,
+
+    /// <summary>Letters before the digits, as in an amount or a code: <c>RM 101</c>.</summary>
+    Lettered = 32,
 }

@@ -1,8 +1,8 @@
 namespace RestReplicas.Operations.Import.Cells;
 
 /// <summary>The time of day beside a date: <c>18:05:30.25</c>, <c>6:05 p. m.</c>, <c>18:05+02:00</c>.</summary>
-/// <param name="Time">The time since midnight, in UTC if the offset is known. In UTC, it may be on the day before or after.</param>
-/// <param name="Suffix">The text after the seconds in ISO 8601: the fraction with all its digits, and <c>Z</c>.</param>
+/// <param name="Time">The time since midnight.</param>
+/// <param name="Suffix">The text after the seconds in ISO 8601: the fraction with all its digits, and the offset or <c>Z</c>.</param>
 internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
 {
     /// <summary>The marks of times before noon, without the spaces and points that some countries write in them.</summary>
@@ -22,6 +22,7 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
         }
 
         var offset = match.Groups["offset"].Value.Replace(":", "", StringComparison.Ordinal);
+        var zone = offset.Length > 0 || word is "Z" or "UTC" or "GMT" ? "Z" : "";
         if (offset.Length > 0)
         {
             var hours = int.Parse(offset.AsSpan(1, 2), CultureInfo.InvariantCulture);
@@ -31,11 +32,10 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
                 return null;
             }
 
-            time -= new TimeSpan(hours, minutes, 0) * (offset[0] == '+' ? 1 : -1);
+            zone = hours + minutes == 0 ? zone : $"{(offset[0] == '+' ? '+' : '-')}{hours:00}:{minutes:00}";
         }
 
-        var isUtc = offset.Length > 0 || word is "Z" or "UTC" or "GMT";
-        return new(time, match.Groups["fraction"].Value + (isUtc ? "Z" : ""));
+        return new(time, match.Groups["fraction"].Value + zone);
     }
 
     /// <summary>Converts a time to 24 hours. Returns null if the word beside it is unknown, or does not fit its hour.</summary>

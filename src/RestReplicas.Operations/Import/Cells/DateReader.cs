@@ -1,6 +1,6 @@
 namespace RestReplicas.Operations.Import.Cells;
 
-/// <summary>Converts dates from usual formats to ISO 8601. Times with an offset become UTC, so that they can be compared as text.</summary>
+/// <summary>Converts dates from usual formats to ISO 8601. A time keeps its offset.</summary>
 /// <param name="dayFirst">Whether the day comes first in dates like 01/02/2024.</param>
 internal sealed class DateReader(bool dayFirst) : CellReader
 {
@@ -10,7 +10,6 @@ internal sealed class DateReader(bool dayFirst) : CellReader
     /// <summary>Numbers up to this one are years, not dates.</summary>
     private const int LastYear = 2100;
 
-    private const long MaxTicks = 3155378976000000000; // the end of the year 9999
     private static readonly SearchValues<byte> Decimal = SearchValues.Create("0123456789."u8);
 
     /// <summary>The numbers of the months, by their names and by abbreviations with at least three letters.</summary>
@@ -42,6 +41,9 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         return DateTime.TryParseExact(digits, "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) ? day : null;
     }
 
+    /// <summary>Returns the text after the seconds.</summary>
+    public static string FractionOf(int milliseconds) => milliseconds == 0 ? "" : $".{milliseconds:000}";
+
     public override Reading Read(ReadOnlySpan<byte> cell, Span<byte> json)
     {
         if (cell.Length is < 4 or > MaxLength || cell.IndexOfAnyInRange((byte)'0', (byte)'9') is < 0 or > 12)
@@ -67,8 +69,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
             return default;
         }
 
-        var ticks = day.Date.Ticks + time.Time.Ticks;
-        return ticks is >= 0 and < MaxTicks ? Write(new DateTime(ticks), json, time.Suffix) with { Caveats = day.Caveats } : default;
+        return Write(day.Date + time.Time, json, time.Suffix) with { Caveats = day.Caveats };
     }
 
     /// <param name="months">For each month, its names with spaces between them.</param>
@@ -98,7 +99,7 @@ internal sealed class DateReader(bool dayFirst) : CellReader
             return default;
         }
 
-        return Write(day, json, suffix: day.TimeOfDay > TimeSpan.Zero ? "" : null);
+        return Write(day, json, suffix: day.TimeOfDay > TimeSpan.Zero ? FractionOf(day.Millisecond) : null);
     }
 
     /// <param name="suffix">The text after the seconds; null if there is no time.</param>

@@ -8,10 +8,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
     public static readonly NumberReader Comma = new(',');
 
     /// <summary>The number of digits that a double keeps exactly.</summary>
-    private const int ExactDigits = 15;
-
-    /// <summary>Spreadsheets shorten whole numbers of at least this size to at most six digits: <c>1.23457E+11</c>.</summary>
-    private const double ShortenedFrom = 1e11;
+    public const int ExactDigits = 15;
 
     /// <summary>Stands for non-breaking spaces, which occur only between the digits of numbers.</summary>
     private const byte NonBreakingSpace = (byte)'_';
@@ -66,7 +63,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
             return default; // programs write 1.25E+01 or 1.25E1, but 1E01 may be the name of a room
         }
 
-        var caveats = beside.HasPlus || (whole is [(byte)'0', _, ..] && e < 0) ? Caveats.Loses : 0;
+        var caveats = beside.Caveats | (whole is [(byte)'0', _, ..] && e < 0 ? Caveats.Loses : 0);
         caveats |= separator >= 0 && whole[separator] == ' ' ? Caveats.Spaced : 0;
         caveats |= fraction is [_, .., (byte)'0'] && e < 0 ? Caveats.EndsWithZero : 0; // not for 1.0, which programs write for 1
         var length = 0;
@@ -88,15 +85,13 @@ internal sealed partial class NumberReader(char sign) : CellReader
 
         if (e > 0)
         {
-            exponent.CopyTo(json[length..]);
-            var number = json[..(length + exponent.Length)];
-            if (!double.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) || !double.IsFinite(value))
+            if (ExactNumber.Of(Encoding.ASCII.GetString(json[..length]), exponent[1..]) is not { Json.Length: < MaxLength } exact)
             {
                 return default;
             }
 
-            caveats |= value >= ShortenedFrom && length <= 7 ? Caveats.Shortened : 0;
-            length = Format(value, json);
+            caveats |= exact.MayBeShortened ? Caveats.Shortened : 0;
+            length = Encoding.ASCII.GetBytes(exact.Json, json);
         }
 
         if (beside.IsNegative && json[..length] is not [(byte)'0'])
@@ -107,22 +102,6 @@ internal sealed partial class NumberReader(char sign) : CellReader
         }
 
         return new(length, caveats, e > 0 ? 0 : fraction.Length, beside.Unit);
-    }
-
-    /// <summary>Writes a number, without an exponent if a decimal can hold it. Returns the length.</summary>
-    private static int Format(double value, Span<byte> json)
-    {
-        int length;
-        if (SpreadsheetNumber.IsInRange(value))
-        {
-            SpreadsheetNumber.Round(value).TryFormat(json, out length, default, CultureInfo.InvariantCulture);
-        }
-        else
-        {
-            value.TryFormat(json, out length, default, CultureInfo.InvariantCulture);
-        }
-
-        return length;
     }
 
     private bool HasGroups(ReadOnlySpan<byte> text, byte separator) =>

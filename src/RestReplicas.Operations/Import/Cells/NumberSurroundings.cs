@@ -1,8 +1,8 @@
 namespace RestReplicas.Operations.Import.Cells;
 
 /// <summary>The text before and after the digits of a number: signs, parentheses, a currency, another unit.</summary>
-/// <param name="HasPlus">Whether there is a plus before the digits, as in phone numbers.</param>
-internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus, string? Unit)
+/// <param name="Caveats">Says whether the cell may be a phone number or a code.</param>
+internal readonly partial record struct NumberSurroundings(bool IsNegative, Caveats Caveats, string? Unit)
 {
     private const int MaxLength = 12;
 
@@ -28,6 +28,7 @@ internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus
             .Replace('_', ' ')
             .Replace("#,-", "#", StringComparison.Ordinal)
             .Replace("#.-", "#", StringComparison.Ordinal);
+        var caveats = CaveatsOf(text);
         var isInParentheses = text.Contains('(', StringComparison.Ordinal) && text.EndsWith(')');
         var sign = isInParentheses ? text.IndexOf('(', StringComparison.Ordinal) : text.IndexOf('-', StringComparison.Ordinal);
         if (sign >= 0)
@@ -37,7 +38,7 @@ internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus
 
         text = text.TrimEnd(isInParentheses ? ')' : ' ').Trim();
         var unit = text.Trim('#').Trim();
-        result = new(IsNegative: sign >= 0, HasPlus: text == "+#", Unit: text is "#" or "+#" ? null : unit);
+        result = new(IsNegative: sign >= 0, caveats, Unit: text is "#" or "+#" ? null : unit);
         if (result.Unit is null || IsAmount(unit))
         {
             return true;
@@ -56,6 +57,21 @@ internal readonly record struct NumberSurroundings(bool IsNegative, bool HasPlus
     /// Whether a unit is a percent sign or a currency, which is dropped without asking the user: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.
     /// </summary>
     public static bool IsAmount(string unit) => unit == "%" || Currencies.Contains(unit) || IsCurrencySign(unit);
+
+    private static Caveats CaveatsOf(string text) => text switch
+    {
+        _ when text.Trim() == "+#" => Caveats.Loses,
+        _ when Code().IsMatch(text) => Caveats.Lettered | Caveats.Loses,
+        _ when LettersBefore().IsMatch(text) => Caveats.Lettered,
+        _ => Caveats.None,
+    };
+
+    /// <summary>Matches letters without a space between them and the digits: <c>CAD101</c>, <c>RM-101</c>, <c>101-RM</c>.</summary>
+    [GeneratedRegex(@"\p{L}[./]?-?#|#-\p{L}")]
+    private static partial Regex Code();
+
+    [GeneratedRegex(@"\p{L}[ ./(-]+#")]
+    private static partial Regex LettersBefore();
 
     private static bool IsCurrencySign(string unit) =>
         unit.Length <= 3

@@ -3,8 +3,8 @@ using RestReplicas.Api.Http.Parameters;
 namespace RestReplicas.Operations.Import.Input;
 
 /// <summary>
-/// Converts any text to an id. An escaped character is written as its UTF-8 bytes: <c>A/7</c> becomes <c>A~2F7</c>. The rule for escaping
-/// must never change with the cluster's rule for ids, because a repeated import would store its records a second time.
+/// Converts any text to an id. A valid id stays as it is. In any other, a special character is written as its UTF-8 bytes: <c>A/7</c>
+/// becomes <c>A~2F7</c>. The escapes must never change, because a repeated import would store its records a second time.
 /// </summary>
 internal static class DocumentId
 {
@@ -14,10 +14,9 @@ internal static class DocumentId
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._");
 
     /// <param name="document">The document, still with the text of the input as its id.</param>
-    /// <param name="keepsValid">Whether that text stays as it is if it is a valid id.</param>
     /// <param name="member">The member that has the ids, as named by the user; null if documents need no id.</param>
     /// <param name="raw">The text of the input.</param>
-    public static InputEntry Assign(InputEntry.Document document, bool keepsValid, string? member, ReadOnlySpan<byte> raw)
+    public static InputEntry Assign(InputEntry.Document document, string? member, ReadOnlySpan<byte> raw)
     {
         if (document.Id is not { Length: > 0 } given)
         {
@@ -26,14 +25,10 @@ internal static class DocumentId
                 : new InputEntry.Broken(document.Line, $"there is no id in {Printable.Of(member)}", raw.ToArray());
         }
 
-        var id = keepsValid && IsValid(given) ? given : Escape(given);
-        if (id.Length <= MaxLength)
-        {
-            return document with { Id = id, GivenId = given };
-        }
-
-        var advice = IsValid(given) ? " with its escapes (--keep-ids keeps it)" : "";
-        return new InputEntry.Broken(document.Line, $"the id '{Printable.Of(given)}' is too long{advice}", raw.ToArray());
+        var id = IsValid(given) ? given : Escape(given);
+        return id.Length <= MaxLength
+            ? document with { Id = id, GivenId = given }
+            : new InputEntry.Broken(document.Line, $"the id '{Printable.Of(given)}' is too long", raw.ToArray());
     }
 
     public static bool IsValid(string text) => NameRules.CheckId(text) is null;

@@ -16,13 +16,8 @@ internal abstract record InputEntry(long Line, string? Collection)
         /// <summary>The id as the input has it, before any escaping; null if the input has none.</summary>
         public string? GivenId { get; init; }
 
-        /// <summary>
-        /// The id that the record gets if <c>--keep-ids</c> is added or left out. Null unless its cell is converted, as a date is.
-        /// </summary>
-        public string? OtherId { get; init; }
-
-        /// <summary>The JSON from which an id is derived. It stays the same if a release reads a column in another way.</summary>
-        public ReadOnlyMemory<byte> ContentForId { get; init; } = Body;
+        /// <summary>Whether the input has a place for expiry times. If not, a stored document keeps its expiry.</summary>
+        public bool StatesExpiry { get; init; }
     }
 
     public sealed record Defined(long Line, string? Collection, Definition Definition) : InputEntry(Line, Collection);
@@ -43,9 +38,6 @@ internal interface IRecordSource
     /// <summary>The detected format, for the user.</summary>
     string Description { get; }
 
-    /// <summary>Sentences for the summary, about what may have been read otherwise than the user means.</summary>
-    IReadOnlyList<string> Warnings { get; }
-
     /// <summary>About how many entries <see cref="Read"/> returns.</summary>
     long Count { get; }
 
@@ -54,4 +46,7 @@ internal interface IRecordSource
 
     /// <summary>Reads from the beginning.</summary>
     IEnumerable<InputEntry> Read();
+
+    /// <summary>Whether one of its records is of a kind that <see cref="ChangedIds"/> describes.</summary>
+    bool MayHaveHadOtherId(InputEntry.Document document);
 }

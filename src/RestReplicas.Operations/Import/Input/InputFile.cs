@@ -42,11 +42,13 @@ internal sealed class InputFile(string path) : IDisposable
         }
     }
 
+    public FileStream OpenWhole() =>
+        new(_copy ?? path, new FileStreamOptions { BufferSize = 0, Share = FileShare.ReadWrite | FileShare.Delete });
+
     /// <summary>Opens the file after the byte-order mark of UTF-8, if it has one.</summary>
     public FileStream Open()
     {
-        var options = new FileStreamOptions { BufferSize = 0, Share = FileShare.ReadWrite | FileShare.Delete };
-        var stream = new FileStream(_copy ?? path, options);
+        var stream = OpenWhole();
         var start = new byte[System.Text.Encoding.UTF8.Preamble.Length];
         stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         stream.Position = System.Text.Encoding.UTF8.Preamble.SequenceEqual(start) ? start.Length : 0;
@@ -82,8 +84,7 @@ internal sealed class InputFile(string path) : IDisposable
     /// <summary>Returns the first bytes, including a byte-order mark, or all if there are fewer.</summary>
     public byte[] Start(int count)
     {
-        using var stream = Open();
-        stream.Position = 0;
+        using var stream = OpenWhole();
         var start = new byte[count];
         return start[..stream.ReadAtLeast(start, count, throwOnEndOfStream: false)];
     }

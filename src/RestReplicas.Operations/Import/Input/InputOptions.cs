@@ -32,7 +32,5 @@ internal sealed record InputOptions
 
     public string? Id { get; init; }
 
-    public bool KeepIds { get; init; }
-
     public string? Records { get; init; }
 }

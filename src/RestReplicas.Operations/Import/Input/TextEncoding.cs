@@ -2,40 +2,55 @@ using RestReplicas.Operations.Common;
 
 namespace RestReplicas.Operations.Import.Input;
 
-/// <summary>Converts text files from other encodings to UTF-8.</summary>
+/// <summary>Converts a text file to UTF-8. Its encoding is that of its byte order mark, or else the stated one, or else UTF-8.</summary>
 internal static class TextEncoding
 {
-    private const int SampleBytes = 64 * 1024;
+    private const int BufferSize = 64 * 1024;
 
-    /// <summary>Encodings with a byte order mark. UTF-32 is before UTF-16, because its mark begins with that of UTF-16.</summary>
-    private static readonly Encoding[] Marked = [Encoding.UTF8, Encoding.UTF32, Encoding.Unicode, Encoding.BigEndianUnicode];
+    /// <summary>Stands for invalid bytes while their line is searched.</summary>
+    private const char Invalid = '\uffff';
+
+    private const string Advice =
+        "Name its encoding, such as --encoding windows-1252 for a file of Excel in Western Europe or America, or --encoding utf-16.\n"
+        + "Import reads CSV, JSON and .xlsx, also with gzip. Save any other file as CSV first.";
 
     static TextEncoding() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
-    /// <param name="stated">The encoding that the user has named; null to detect it.</param>
-    /// <exception cref="UserErrorException">The file is not text, or its code page cannot be detected.</exception>
+    /// <param name="stated">The value of <c>--encoding</c>; null without it.</param>
+    /// <exception cref="UserErrorException">The file is no text in that encoding.</exception>
     public static void Convert(InputFile file, string? stated)
     {
-        var sample = file.Start(SampleBytes);
-        OtherFiles.Refuse(sample);
-        var encoding = Array.Find(Marked, e => sample.AsSpan().StartsWith(e.Preamble));
-        encoding ??= stated is null ? WithoutMark(sample) : Find(stated);
-        if (encoding is null && !IsUtf8(file))
+        var encoding = Choose(file, stated is null ? Encoding.UTF8 : Find(stated));
+        try
         {
-            OtherFiles.RefuseUnlessText(sample);
-            encoding = CodePages.Recognise(file);
-        }
-
-        if (encoding is not (null or UTF8Encoding))
-        {
-            file.Replace(copy =>
+            using var text = Open(file, encoding, DecoderFallback.ExceptionFallback);
+            if (encoding is UTF8Encoding)
             {
-                using var text = Encoding.CreateTranscodingStream(file.Open(), encoding, Encoding.UTF8);
-                text.CopyTo(copy);
-            });
+                Copy(text, Stream.Null);
+            }
+            else
+            {
+                file.Replace(copy => Copy(text, copy));
+            }
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new UserErrorException($"line {FindInvalidLine(file, encoding)} has bytes that are not {encoding.WebName}. {Advice}");
         }
 
-        file.Encoding = (encoding ?? Encoding.UTF8).WebName;
+        if (file.Start(BufferSize).TakeWhile(each => each != '\n').Contains((byte)0))
+        {
+            throw new UserErrorException($"line 1 has a NUL, so it is not text in {encoding.WebName}. {Advice}");
+        }
+
+        file.Encoding = encoding.WebName;
+    }
+
+    private static Encoding Choose(InputFile file, Encoding withoutMark)
+    {
+        using var text = new StreamReader(file.OpenWhole(), withoutMark, detectEncodingFromByteOrderMarks: true);
+        text.Peek();
+        return text.CurrentEncoding;
     }
 
     private static Encoding Find(string name)
@@ -44,49 +59,39 @@ internal static class TextEncoding
         {
             return Encoding.GetEncoding(name);
         }
-        catch (ArgumentException)
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
             throw new UserErrorException(
                 $"--encoding does not know '{name}'. It takes names like utf-8, utf-16, windows-1252, shift_jis or gb18030.");
         }
     }
 
-    /// <summary>Detects UTF-16 without a byte order mark: many pairs of bytes have a zero, always on the same side.</summary>
-    private static Encoding? WithoutMark(byte[] sample)
-    {
-        int[] zeros = [.. Enumerable.Range(0, 2).Select(side => sample.Where((b, i) => b == 0 && i % 2 == side).Count())];
-        if (zeros.Min() > 0 || zeros.Max() <= sample.Length / 5)
-        {
-            return null;
-        }
+    /// <summary>The encodings that a reader detects on its own never refuse a byte, so this reader gets its encoding.</summary>
+    private static StreamReader Open(InputFile file, Encoding encoding, DecoderFallback fallback) => new(
+        file.OpenWhole(),
+        Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ReplacementFallback, fallback),
+        detectEncodingFromByteOrderMarks: false,
+        BufferSize);
 
-        return zeros[0] == 0 ? Encoding.Unicode : Encoding.BigEndianUnicode;
-    }
-
-    /// <summary>Whether a file is UTF-8. A few invalid characters are tolerated, because only their lines are rejected.</summary>
-    private static bool IsUtf8(InputFile file)
+    private static void Copy(StreamReader text, Stream copy)
     {
-        const char invalid = '\uffff'; // occurs in no text
-        var utf8 = Encoding.GetEncoding("utf-8", EncoderFallback.ReplacementFallback, new DecoderReplacementFallback($"{invalid}"));
-        using var text = new StreamReader(file.Open(), utf8, detectEncodingFromByteOrderMarks: false, SampleBytes);
-        var others = 0L;
-        var faults = 0L;
-        var buffer = new char[SampleBytes];
+        using var utf8 = new StreamWriter(copy, bufferSize: BufferSize, leaveOpen: true);
+        var buffer = new char[BufferSize];
         while (text.Read(buffer) is > 0 and var length)
         {
-            var block = buffer.AsSpan(0, length);
-            if (Ascii.IsValid(block))
-            {
-                continue;
-            }
+            utf8.Write(buffer, 0, length);
+        }
+    }
 
-            foreach (var c in block)
-            {
-                others += c is > '\u007f' and not invalid ? 1 : 0;
-                faults += c == invalid ? 1 : 0;
-            }
+    private static long FindInvalidLine(InputFile file, Encoding encoding)
+    {
+        using var text = Open(file, encoding, new DecoderReplacementFallback($"{Invalid}"));
+        var line = 1L;
+        while (text.Read() is not (-1 or Invalid) and var character)
+        {
+            line += character == '\n' || (character == '\r' && text.Peek() != '\n') ? 1 : 0;
         }
 
-        return faults == 0 || faults < others;
+        return line;
     }
 }

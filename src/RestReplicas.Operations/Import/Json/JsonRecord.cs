@@ -1,4 +1,3 @@
-using System.Text.Unicode;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;
 
@@ -14,16 +13,16 @@ internal sealed class JsonRecord(InputOptions options, Envelope? envelope)
         CommentHandling = JsonCommentHandling.Skip,
     };
 
+    /// <summary>The field in which MongoDB and CouchDB keep a document's id.</summary>
+    private const string OwnId = "_id";
+
     private readonly IReadOnlyList<string>? _idPath = NestedField.Parse(options.Id);
+
+    private bool IsIdBeside => envelope is not null && (options.Id is null || options.Id == envelope.Id);
 
     /// <param name="name">The id of the record, if it is outside the record.</param>
     public InputEntry Read(long line, ReadOnlyMemory<byte> record, string? name = null)
     {
-        if (!Utf8.IsValid(record.Span))
-        {
-            return new InputEntry.Broken(line, "it has bytes that are not UTF-8", record);
-        }
-
         try
         {
             try
@@ -41,6 +40,19 @@ internal sealed class JsonRecord(InputOptions options, Envelope? envelope)
         {
             return new InputEntry.Broken(line, $"it is not valid JSON: {Reason(error)}", record);
         }
+    }
+
+    /// <inheritdoc cref="IRecordSource.MayHaveHadOtherId"/>
+    /// <param name="isNamed">Whether the ids are outside the records.</param>
+    public bool MayHaveHadOtherId(InputEntry.Document document, bool isNamed = false)
+    {
+        if (document.GivenId is not { } id)
+        {
+            return ChangedIds.HasInvalidExtendedJson(document.Body.Span);
+        }
+
+        var hasOwnId = !isNamed && envelope is null && options.Id is null;
+        return hasOwnId || (ChangedIds.WasEscaped(id) && !(envelope == Envelope.Export && IsIdBeside));
     }
 
     public static string Reason(JsonException error) => error.Message switch
@@ -69,26 +81,21 @@ internal sealed class JsonRecord(InputOptions options, Envelope? envelope)
             return new InputEntry.Broken(line, envelope is null ? "it is not a JSON object" : $"it has no {envelope.Document}", record);
         }
 
-        var isIdBeside = envelope is not null && (options.Id is null || options.Id == envelope.Id);
-        var id = name;
-        if (isIdBeside)
-        {
-            id = TextOf(Member(root, envelope!.Id));
-        }
-        else if (options.Id is not null)
-        {
-            id = TextOf(FindId(document, options.Id));
-        }
-
+        var id = IsIdBeside ? TextOf(Member(root, envelope!.Id)) : name ?? TextOf(FindId(document, options.Id ?? OwnId));
         var body = ReadOnlyMemory<byte>.Empty;
         if (!isDeleted)
         {
             body = envelope is null ? record : JsonMarshal.GetRawUtf8Value(document).ToArray();
         }
 
-        var expires = isExport ? TimeOf(Member(root, "expiresAt")) : null;
-        var keepsValid = options.KeepIds || (isIdBeside && isExport);
-        return DocumentId.Assign(new(line, collection, id, body, expires), keepsValid, options.Id, record.Span);
+        var expiry = isExport ? Member(root, "expiresAt") : default;
+        var stated = expiry.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null ? null : expiry.ToString();
+        if (!Expiry.TryRead(stated, out var expires))
+        {
+            return new InputEntry.Broken(line, Expiry.Explain("expiresAt", stated!), record);
+        }
+
+        return DocumentId.Assign(new(line, collection, id, body, expires) { StatesExpiry = isExport }, options.Id, record.Span);
     }
 
     /// <summary>A field that has the whole name wins over a path.</summary>
@@ -97,9 +104,6 @@ internal sealed class JsonRecord(InputOptions options, Envelope? envelope)
         var field = Member(document, name);
         return field.ValueKind == JsonValueKind.Undefined && _idPath is not null ? _idPath.Aggregate(document, Member) : field;
     }
-
-    private static DateTimeOffset? TimeOf(JsonElement value) =>
-        value.ValueKind == JsonValueKind.String && value.TryGetDateTimeOffset(out var time) ? time : null;
 
     private static JsonElement Member(JsonElement value, string name) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;

@@ -12,6 +12,7 @@ internal sealed class LineSource : IRecordSource
 
     public LineSource(InputFile file, InputOptions options)
     {
+        RecordsAdvice.RefuseOption(options);
         _file = file;
         var envelope = Envelope.Recognise(Lines().FirstOrDefault().Bytes);
         foreach (var (_, line) in Lines())
@@ -21,25 +22,23 @@ internal sealed class LineSource : IRecordSource
         }
 
         _record = new(options, envelope);
-        Warnings = RecordsAdvice.OfOtherForm(options);
         Description = $"JSON, one object a line{(envelope == Envelope.Export ? ", written by 'export'" : "")}, {Count} records";
     }
 
     public string Description { get; }
 
-    public IReadOnlyList<string> Warnings { get; }
-
     public long Count { get; }
 
     public IEnumerable<InputEntry> Read() => Lines().Select(line => _record.Read(line.Number, line.Bytes));
 
+    public bool MayHaveHadOtherId(InputEntry.Document document) => _record.MayHaveHadOtherId(document);
+
     private IEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> Lines()
     {
-        // Latin-1 has a character for each byte, so that lines keep bytes that are not valid UTF-8.
-        using var text = new StreamReader(_file.Open(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false, BufferBytes);
+        using var text = new StreamReader(_file.Open(), Encoding.UTF8, detectEncodingFromByteOrderMarks: false, BufferBytes);
         for (var number = 1L; text.ReadLine() is { } line; number++)
         {
-            var bytes = Encoding.Latin1.GetBytes(line).AsMemory();
+            var bytes = Encoding.UTF8.GetBytes(line).AsMemory();
             if (bytes.Span.ContainsAnyExcept((byte)' ', (byte)'\t'))
             {
                 // Joined files have byte-order marks in the middle.

@@ -1,4 +1,3 @@
-using RestReplicas.Configuration;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Input;
 
@@ -9,9 +8,6 @@ namespace RestReplicas.Operations.Import.Json;
 /// </summary>
 internal sealed class WholeSource : IRecordSource
 {
-    /// <summary>The value of <c>--records</c> for an object whose own members are the records.</summary>
-    private const string Itself = ".";
-
     /// <summary>The members that our nodes and CouchDB write beside the records of a page.</summary>
     private static readonly string[] BesideRecords =
         ["next", "count", "countIsExact", "hint", "total_rows", "offset", "update_seq", "bookmark", "warning"];
@@ -50,10 +46,8 @@ internal sealed class WholeSource : IRecordSource
             _ when walker.IsArray => new Form(1, records?.Count ?? 0, "a JSON array"),
             null when walker.Roots > 1 => new Form(0, walker.Roots, "JSON objects, one after the other"),
             not null when empty.Contains(member) => new Form(2, 0, "an empty JSON list"),
-            null when members.Count > 1 && members.Values.All(m => m.IsNamed) =>
-                new Form(0, 1, "a JSON object (--records . takes its fields as documents)"),
             null => new Form(0, 1, "a JSON object"),
-            Itself => new Form(1, members.Count, "a JSON object of documents by their ids"),
+            RecordsAdvice.Itself => new Form(1, members.Count, "a JSON object of documents by their ids"),
             _ when records is { IsOpened: true, IsNamed: true } =>
                 new Form(2, records.Count, $"'{Printable.Of(member)}' in a JSON object, documents by their ids"),
             _ when records is { IsOpened: true } => new Form(2, records.Count, $"'{Printable.Of(member)}' in a JSON object"),
@@ -62,7 +56,7 @@ internal sealed class WholeSource : IRecordSource
         };
         _depth = form.Depth;
         _member = _depth == 2 ? member : null;
-        _isNamed = options.Id is null && (member == Itself || records?.IsNamed == true);
+        _isNamed = options.Id is null && (member == RecordsAdvice.Itself || records?.IsNamed == true);
         var content = _depth == 0 ? SurveyRoots() : records;
         var envelope = _isNamed ? null : content?.Envelope;
         _record = new(options, envelope);
@@ -72,17 +66,15 @@ internal sealed class WholeSource : IRecordSource
             + (nulls > 0 ? $", and {nulls} null values that are left out" : "");
         if (walker.IsArray || walker.Roots > 1)
         {
-            Warnings = RecordsAdvice.OfOtherForm(options);
+            RecordsAdvice.RefuseOption(options);
         }
         else if (Count == 1 && options.Records is null && envelope is null)
         {
-            Warnings = RecordsAdvice.OfSingleDocument(file, _member);
+            RecordsAdvice.CheckSingleDocument(file, _member);
         }
     }
 
     public string Description { get; }
-
-    public IReadOnlyList<string> Warnings { get; } = [];
 
     public long Count { get; }
 
@@ -99,6 +91,8 @@ internal sealed class WholeSource : IRecordSource
             }
         }
     }
+
+    public bool MayHaveHadOtherId(InputEntry.Document document) => _record.MayHaveHadOtherId(document, _isNamed);
 
     /// <summary>Returns the path that <c>--records</c> names; null if the file lacks it, or has a field with the whole name.</summary>
     private IReadOnlyList<string>? FindNestedRecords(string? stated) =>
@@ -172,7 +166,7 @@ internal sealed class WholeSource : IRecordSource
 
         if (options.Records is { } stated)
         {
-            return stated;
+            return stated == RecordsAdvice.None ? null : stated;
         }
 
         var others = members.Keys.Except(empty).ToList();
@@ -196,8 +190,7 @@ internal sealed class WholeSource : IRecordSource
             return only.Key;
         }
 
-        throw new UserErrorException($"it is one JSON object with {members.Count} fields. Which of them has the records?"
-            + string.Concat(possible.Take(5).Select(m => $"\n  --records {ShellWord.Of(Printable.Of(m.Key))}  has {m.Value.Count}")));
+        throw RecordsAdvice.Ask(possible.Select(member => (member.Key, member.Value.Count)));
     }
 
     /// <summary>Where the records are in the text, how many there are, and how that is described to the user.</summary>

@@ -156,7 +156,7 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
         {
             if (!found.TryGetValue(document.Key, out var stored) && !document.Body.IsEmpty)
             {
-                remaining.Add(document with { Version = null });
+                remaining.Add(document.AsNew());
             }
             else if (stored is null || document.IsEqualTo(stored))
             {
@@ -164,7 +164,7 @@ internal sealed class BatchSender(ReplicaStore store, bool replaces, ImportRepor
             }
             else if (replaces)
             {
-                remaining.Add(document with { Version = stored.Version });
+                remaining.Add(document.Replacing(stored));
             }
             else
             {

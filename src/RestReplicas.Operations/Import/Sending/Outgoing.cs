@@ -19,18 +19,22 @@ internal sealed record Outgoing(
 {
     public (string Collection, string Id) Key => (Collection, Id);
 
-    /// <summary>The id as the input has it; null if the input has none.</summary>
-    public string? GivenId { get; init; }
-
-    /// <inheritdoc cref="Input.InputEntry.Document.OtherId"/>
-    public string? OtherId { get; init; }
+    /// <summary>Whether the input says nothing about expiry, so that a stored document keeps its own.</summary>
+    public bool KeepsExpiry { get; init; }
 
     /// <summary>Whether an earlier record of the input has the same id.</summary>
     public bool RepeatsId { get; init; }
 
+    /// <summary>Returns the write that replaces a stored document.</summary>
+    public Outgoing Replacing(Document<ReadOnlyMemory<byte>> stored) =>
+        this with { Version = stored.Version, ExpiresAt = KeepsExpiry ? stored.ExpiresAt : ExpiresAt };
+
+    /// <summary>Returns the write for an id that has no document.</summary>
+    public Outgoing AsNew() => this with { Version = null, ExpiresAt = KeepsExpiry ? null : ExpiresAt };
+
     public bool IsEqualTo(Document<ReadOnlyMemory<byte>> stored)
     {
-        if (Body.IsEmpty || stored.ExpiresAt?.ToUnixTimeMilliseconds() != ExpiresAt?.ToUnixTimeMilliseconds())
+        if (Body.IsEmpty || (!KeepsExpiry && stored.ExpiresAt?.ToUnixTimeMilliseconds() != ExpiresAt?.ToUnixTimeMilliseconds()))
         {
             return false;
         }

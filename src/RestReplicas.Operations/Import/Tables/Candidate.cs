@@ -34,6 +34,9 @@ internal sealed class Candidate(ColumnKind kind)
     /// <summary>The first cell that may mean something other than the value read from it.</summary>
     public (string Text, long Line) WithCaveat { get; private set; } = ("", 0);
 
+    /// <summary>The first cell that a spreadsheet may have shortened.</summary>
+    public (string Text, long Line) Shortened { get; private set; } = ("", 0);
+
     /// <summary>Whether a workbook marks some cells as this kind.</summary>
     public bool IsCertain { get; private set; }
 
@@ -50,6 +53,12 @@ internal sealed class Candidate(ColumnKind kind)
 
     /// <summary>Whether the decimals are those of version numbers: <c>1.10</c> beside <c>1.9</c>.</summary>
     public bool HasDecimalsOfVersions => _units == 0 && Caveats.HasFlag(Caveats.EndsWithZero) && BitOperations.PopCount(_decimals) > 1;
+
+    /// <summary>Whether the cells are whole numbers after letters, such as <c>RM 101</c>.</summary>
+    public bool MayBeCodes => Caveats.HasFlag(Caveats.Lettered) && _decimals == 0;
+
+    /// <summary>Whether no cell has a unit or a second decimal, so that <c>2,4</c> may be a list of two numbers.</summary>
+    public bool MayBeLists => _units == 0 && _decimals == 1u << 1;
 
     private bool HasDifferentUnits => Unit is null || _units < Count;
 
@@ -85,6 +94,11 @@ internal sealed class Candidate(ColumnKind kind)
         if (WithCaveat.Line == 0 && (reading.Caveats != Caveats.None || reading.Unit is not null))
         {
             WithCaveat = (Shorten(cell), line);
+        }
+
+        if (Shortened.Line == 0 && reading.Caveats.HasFlag(Caveats.Shortened))
+        {
+            Shortened = (Shorten(cell), line);
         }
 
         Caveats |= reading.Caveats;

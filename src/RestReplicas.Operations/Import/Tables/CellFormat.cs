@@ -1,3 +1,4 @@
+using System.Numerics;
 using RestReplicas.Operations.Import.Cells;
 
 namespace RestReplicas.Operations.Import.Tables;
@@ -53,28 +54,42 @@ internal static partial class CellFormat
     };
 
     /// <summary>Returns a number in the form that the cell shows, but without rounding it as the cell does.</summary>
+    /// <param name="stored">The number as the workbook has it.</param>
     /// <param name="is1904">Whether days are counted from 1904, as old versions for the Mac did.</param>
-    public static (ColumnKind Kind, string Text) Read(double number, NumberMeaning meaning, bool is1904)
+    public static (ColumnKind Kind, string Text) Read(string stored, double number, NumberMeaning meaning, bool is1904)
     {
         if (meaning <= NumberMeaning.Text || (meaning != NumberMeaning.Duration && number is < 0 or >= AfterYear9999))
         {
-            return (ColumnKind.Number, number.ToString("G15", CultureInfo.InvariantCulture)); // spreadsheets keep 15 digits
+            return (ColumnKind.Number, WriteNumber(stored, number));
         }
 
+        var time = TimeSpan.FromMilliseconds(Math.Round(Math.Abs(number) * TimeSpan.MillisecondsPerDay));
         if (meaning == NumberMeaning.Duration || number is > 0 and < 1 || (meaning == NumberMeaning.Time && number < MaxDaysOfHours))
         {
-            var time = TimeSpan.FromSeconds(Math.Round(Math.Abs(number) * TimeSpan.SecondsPerDay));
-            return (ColumnKind.Text, $"{(number < 0 ? "-" : "")}{(long)time.TotalHours:00}:{time:mm\\:ss}");
+            var fraction = DateReader.FractionOf(time.Milliseconds);
+            return (ColumnKind.Text, $"{(number < 0 ? "-" : "")}{(long)time.TotalHours:00}:{time:mm\\:ss}{fraction}");
         }
 
         // Excel counts a 29 February 1900, which did not exist, as day 60.
         var dayZero = new DateTime(1899, 12, number < 60 ? 31 : 30);
         var first = is1904 ? new DateTime(1904, 1, 1) : dayZero;
-        return (ColumnKind.Date, Write(first.AddSeconds(Math.Round(number * TimeSpan.SecondsPerDay))));
+        return (ColumnKind.Date, Write(first + time));
     }
 
     public static string Write(DateTime moment) =>
-        moment.ToString(moment.TimeOfDay == default ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture);
+        moment.ToString(moment.TimeOfDay == default ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture)
+        + DateReader.FractionOf(moment.Millisecond);
+
+    /// <summary>An integer keeps all its digits. A fraction gets the 15 that spreadsheets show, without the errors of rounding.</summary>
+    private static string WriteNumber(string stored, double number)
+    {
+        if (BigInteger.TryParse(stored, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer))
+        {
+            return integer.ToString(CultureInfo.InvariantCulture);
+        }
+
+        return number.ToString(double.IsInteger(number) ? "R" : "G15", CultureInfo.InvariantCulture);
+    }
 
     [GeneratedRegex(@"\[(h+|m+|s+)\]", RegexOptions.IgnoreCase)]
     private static partial Regex Elapsed();

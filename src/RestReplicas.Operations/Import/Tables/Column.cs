@@ -19,18 +19,10 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
 
     private readonly JsonEncodedText _member = JsonEncodedText.Encode(Name, ReadableJson.Encoder);
 
-    /// <summary>
-    /// Whether ids are derived from the text of the cells. Earlier releases stored such numbers as text, and a repeated import must reach
-    /// the same documents.
-    /// </summary>
-    public bool IsTextInIds { get; init; }
-
-    public Column ForIds => IsTextInIds ? new Column(Name, ColumnKind.Text, []) : this;
-
     public string? KindName => Kind?.ToString().ToLowerInvariant();
 
     /// <summary>Writes the member of a document.</summary>
-    /// <param name="cell">Without spaces around it, and not empty.</param>
+    /// <param name="cell">Only a text may have spaces around it.</param>
     /// <returns>False if the cell is not of this kind. True, though nothing is written, for a cell like <c>n/a</c>.</returns>
     public bool TryWrite(ReadOnlySpan<byte> cell, Utf8JsonWriter json)
     {
@@ -87,14 +79,11 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
         return 0;
     }
 
-    /// <summary>Removes the marks that make spreadsheets treat a cell as text: <c>'007</c>, <c>="007"</c>.</summary>
+    /// <summary>Returns the text of a formula with which programs keep a spreadsheet from changing it: <c>="007"</c>.</summary>
     private ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> cell) => cell switch
     {
         _ when Kind is null => cell,
         [(byte)'=', (byte)'"', .. var formula, (byte)'"'] when !formula.Contains((byte)'"') => formula,
-        [(byte)'\'', var first, ..] when BeginsNumberOrFormula(first) && !cell[1..].Contains((byte)'\'') => cell[1..],
         _ => cell,
     };
-
-    private static bool BeginsNumberOrFormula(byte first) => (char)first is (>= '0' and <= '9') or '=' or '+' or '-' or '@';
 }

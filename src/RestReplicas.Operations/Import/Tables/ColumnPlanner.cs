@@ -13,20 +13,19 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     private readonly List<string> _questions = [];
     private readonly List<(string Text, long Line)> _strays = [];
 
-    /// <param name="isExport">
-    /// Whether <c>export</c> wrote the table: each cell has its own kind, and a spreadsheet may have reformatted it.
-    /// </param>
+    /// <param name="isSeparatedByCommas">False for a workbook.</param>
     /// <exception cref="UserErrorException">Something is ambiguous.</exception>
-    public IReadOnlyList<Column> Plan(bool isExport)
+    public IReadOnlyList<Column> Plan(TableLayout layout, bool isSeparatedByCommas)
     {
         var stated = options.Types.ToDictionary(t => Find("--type", t.Key), t => t.Value);
         var columns = new List<Column>();
         for (var i = 0; i < surveys.Count; i++)
         {
             ColumnKind? statedKind = stated.TryGetValue(i, out var kind) ? kind : null;
-            columns.Add(isExport ? PlanExported(surveys[i]) : Plan(surveys[i], statedKind));
+            columns.Add(layout.IsExport && statedKind is null ? PlanExported(surveys[i]) : Plan(surveys[i], statedKind));
         }
 
+        _questions.AddRange(AskAboutCommas(columns, stated.Keys, isSeparatedByCommas));
         foreach (var line in _strays.GroupBy(s => s.Line).Where(g => g.Count() > 1 || _strays.Count == 1))
         {
             var cells = string.Join(", ", line.Take(3).Select(s => $"'{s.Text}'"));
@@ -59,34 +58,36 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         bool IsNamed(string column) => string.Equals(column.Trim(), name.Trim(), StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>
-    /// Returns a warning for each column that is read with a decimal comma, in a file that seems to use decimal points: <c>2,4</c> may be a
-    /// list of two numbers.
-    /// </summary>
-    public IEnumerable<string> FindStrayCommas(IReadOnlyList<Column> columns, bool isSeparatedByCommas)
+    /// <summary>Asks about the columns whose decimal commas do not fit the file: <c>2,4</c> may be a list of two numbers.</summary>
+    private IEnumerable<string> AskAboutCommas(List<Column> columns, IEnumerable<int> stated, bool isSeparatedByCommas)
     {
         var numbers = Enumerable.Range(0, columns.Count).Where(i => columns[i].Kind == ColumnKind.Number).ToList();
-        var expectsPoints = isSeparatedByCommas || numbers.Exists(i => IsOnlyReadBy(NumberReader.Point, i));
-        if (!expectsPoints || options.Decimal == NumberReader.Comma)
+        var hasPoints = numbers.Exists(i => IsOnlyReadBy(NumberReader.Point, i));
+        foreach (var i in numbers.Except(stated).Where(i => IsOnlyReadBy(NumberReader.Comma, i) && options.Decimal != NumberReader.Comma))
         {
-            yield break;
-        }
-
-        var stated = options.Types.Keys.Select(name => Find("--type", name));
-        foreach (var i in numbers.Except(stated).Where(i => IsOnlyReadBy(NumberReader.Comma, i)))
-        {
-            var name = Printable.Of(surveys[i].Name);
-            var (text, line) = surveys[i][ColumnKind.Number].Deciding!.Value;
-            var value = columns[i].Convert(Encoding.UTF8.GetBytes(text));
-            yield return $"{name}: '{Printable.Of(text)}' (line {line}) is read as {value}. "
-                + $"If it is no such number, pass {TypeOption(name, ColumnKind.Text)}.";
+            var cells = surveys[i][ColumnKind.Number];
+            if (hasPoints || (isSeparatedByCommas && cells.MayBeLists))
+            {
+                var (text, line) = cells.Deciding!.Value;
+                yield return Ask(
+                    Printable.Of(surveys[i].Name),
+                    $"'{Printable.Of(text)}' (line {line}) may be a number with a decimal comma, or a list.",
+                    (ColumnKind.Number, $"reads {columns[i].Convert(Encoding.UTF8.GetBytes(text))}"),
+                    (ColumnKind.Text, "keeps all as text"));
+            }
         }
     }
 
     private bool IsOnlyReadBy(NumberReader reader, int column) => surveys[column][ColumnKind.Number].Survivors.SequenceEqual([reader]);
 
+    /// <summary>In an export, each cell has its own kind, and a spreadsheet may have reformatted it.</summary>
     private Column PlanExported(ColumnSurvey survey)
     {
+        if (survey[ColumnKind.Number].Caveats.HasFlag(Caveats.Shortened))
+        {
+            _questions.Add(AskAboutShortened(Printable.Of(survey.Name), survey[ColumnKind.Number]));
+        }
+
         var readers = Enum.GetValues<ColumnKind>().SelectMany(kind => Readers(survey[kind], Printable.Of(survey.Name)));
         return new(survey.Name, Kind: null, [.. readers]);
     }
@@ -110,7 +111,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         note += stated is null && best.Kind == ColumnKind.Number ? DayNote(survey) : "";
         note += best.Unit is { } unit ? $"  (without '{unit}')" : "";
         note += stated == ColumnKind.Text ? "" : MissingNote(survey.Missing, best.Kind);
-        return new(survey.Name, best.Kind, Readers(best, name), note) { IsTextInIds = mayBeText && best.HasDecimalsOfVersions };
+        return new(survey.Name, best.Kind, Readers(best, name), note);
     }
 
     /// <summary>Says what becomes of placeholders such as <c>NULL</c>. Among texts they stay, because <c>NA</c> may be Namibia.</summary>
@@ -170,15 +171,12 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         var example = best.Example.Text;
         return best switch
         {
-            { Unit: { } unit } when !NumberSurroundings.IsAmount(unit) => Ask(
+            { Unit: { } unit } when !NumberSurroundings.IsAmount(unit) || best.MayBeCodes => Ask(
                 name,
                 $"there is '{Printable.Of(unit)}' beside every number.",
                 (kind, "leaves it out"),
                 (ColumnKind.Text, $"keeps '{example}'")),
-            _ when best.Caveats.HasFlag(Caveats.Shortened) => Ask(
-                name,
-                $"a spreadsheet has shortened long numbers, such as '{example}'. Save them as text in the spreadsheet, or:",
-                (kind, "reads the shortened numbers")),
+            _ when best.Caveats.HasFlag(Caveats.Shortened) => AskAboutShortened(name, best),
             { Kind: ColumnKind.Number, Survivors.Count: 0 } =>
                 Ask(name, "some numbers have a decimal point, others a decimal comma.", (kind, "reads each as it is written"), allAsText),
             _ when best.Caveats.HasFlag(Caveats.ShortYear) =>
@@ -229,6 +227,12 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
     private static string Ask(string name, string cause, params IEnumerable<(ColumnKind Kind, string Effect)> answers) =>
         $"{name}: {cause}" + string.Concat(answers.Select(a => $"{Indent}{TypeOption(name, a.Kind)}  {a.Effect}"));
+
+    private static string AskAboutShortened(string name, Candidate numbers) => Ask(
+        name,
+        $"a spreadsheet has shortened long numbers, such as '{numbers.Shortened.Text}' (line {numbers.Shortened.Line}). "
+        + "Take their digits from the original, and save them as text in the spreadsheet, or:",
+        (ColumnKind.Number, "reads the shortened numbers"));
 
     /// <summary>Quotes the kind with the name, because PowerShell ends an argument at its closing quote.</summary>
     private static string TypeOption(string name, ColumnKind kind) => $"--type {ShellWord.Of($"{name}={Word(kind)}")}";

@@ -1,5 +1,5 @@
+using RestReplicas.Model.Json;
 using RestReplicas.Operations.Common;
-using RestReplicas.Operations.Definitions;
 using RestReplicas.Operations.Import.Cells;
 
 namespace RestReplicas.Operations.Import.Tables;
@@ -14,7 +14,14 @@ internal static partial class ExportedCell
     /// <summary>The name of the first column.</summary>
     public const string IdColumn = "_id";
 
+    /// <summary>The name of the column with expiry times. A field with that name gets quotes.</summary>
+    public const string ExpiryColumn = "_expiresAt";
+
+    /// <summary>Begins the rows for indexes and schemas in the tables of releases up to 1.0.2555.</summary>
     private const string IndexMark = "_index ";
+
+    /// <summary>Excel shows this many characters of a number, and saves what it shows to a CSV file.</summary>
+    private const int ShownCharacters = 11;
 
     /// <summary>A text that begins with one of these is a formula.</summary>
     private const string FormulaStarts = "=+-@\t\r＝＋－＠";
@@ -22,8 +29,12 @@ internal static partial class ExportedCell
     private static readonly SearchValues<byte> EnglishValue = SearchValues.Create("0123456789/:.,- APM"u8);
 
     /// <param name="value">Any JSON value.</param>
-    public static string Of(JsonElement value) =>
-        value.ValueKind == JsonValueKind.String ? OfText(value.GetString()!) : EscapeFormulas(Raw(value));
+    public static string Of(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.String => OfText(value.GetString()!),
+        JsonValueKind.Number => OfNumber(value.GetRawText()),
+        _ => EscapeFormulas(Raw(value)),
+    };
 
     public static string OfText(string text)
     {
@@ -36,7 +47,7 @@ internal static partial class ExportedCell
     {
         var isSafe = text.Length > 0
             && text.Trim() == text
-            && !text.StartsWith(IndexMark, StringComparison.Ordinal)
+            && text != ExpiryColumn
             && !NotForXml().IsMatch(text)
             && !IsJson(Encoding.UTF8.GetBytes(text));
         return isSafe ? text : Quoted(text);
@@ -51,12 +62,15 @@ internal static partial class ExportedCell
         _ => Raw(value),
     };
 
-    public static string OfDefinition(Definition definition) =>
-        IndexMark + EscapeFormulas(NotForXml().Replace(Printable.Lines(definition.ToJson()), Printable.Escape));
+    /// <summary>Whether a cell is a long number that a tab has kept from a spreadsheet.</summary>
+    public static bool IsKeptNumber(TableRows rows, int column) =>
+        rows.BeginsWithTab(column) && rows[column] is [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..] && IsJson(rows[column]);
 
     /// <summary>Puts a cell into quotes where it needs them.</summary>
     public static string Quote(string cell, char separator = ',') =>
-        cell.AsSpan().IndexOfAny(['"', '\r', '\n', separator]) < 0 ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        cell.AsSpan().IndexOfAny(['"', '\r', '\n', '\t', separator]) < 0
+            ? cell
+            : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     /// <summary>Returns null if the cell defines no index and no schema.</summary>
     public static JsonElement? ReadDefinition(ReadOnlySpan<byte> cell)
@@ -102,6 +116,12 @@ internal static partial class ExportedCell
             return false;
         }
 
+        // Most texts that begin like JSON are dates or words. They are ruled out here, because an exception takes long.
+        if (cell[0] is not ((byte)'"' or (byte)'{' or (byte)'['))
+        {
+            return Literal().IsMatch(Encoding.UTF8.GetString(cell));
+        }
+
         var reader = new Utf8JsonReader(cell, new JsonReaderOptions { MaxDepth = 1024 });
         try
         {
@@ -115,15 +135,20 @@ internal static partial class ExportedCell
         }
     }
 
+    /// <summary>After a tab, spreadsheets take a number for text, and keep its digits. Other programs skip the tab.</summary>
+    private static string OfNumber(string json) =>
+        json.TrimStart('-').Length > ShownCharacters || json.AsSpan().ContainsAny('e', 'E') ? $"\t{json}" : json;
+
+    /// <summary>Whether the number has at most the 15 digits that spreadsheets keep.</summary>
     private static bool FitsIntoCell(JsonElement number)
     {
-        if (!number.TryGetDecimal(out var exact))
+        if (!number.TryGetDouble(out var value) || Math.Abs(value) >= 1e15)
         {
             return false;
         }
 
-        var inCell = Math.Abs(number.GetDouble());
-        return inCell == 0 || (inCell < 1e15 && SpreadsheetNumber.IsInRange(inCell) && SpreadsheetNumber.Round(inCell) == Math.Abs(exact));
+        var shown = Encoding.ASCII.GetBytes(value.ToString("G15", CultureInfo.InvariantCulture));
+        return JsonEquality.AreEqual(shown, JsonMarshal.GetRawUtf8Value(number));
     }
 
     /// <summary>
@@ -142,7 +167,7 @@ internal static partial class ExportedCell
         }
 
         var utf8 = Encoding.UTF8.GetBytes(text);
-        if (IsFormula(text) || IsJson(utf8) || text.StartsWith(IndexMark, StringComparison.Ordinal))
+        if (IsFormula(text) || IsJson(utf8) || text == ExpiryColumn)
         {
             return false;
         }
@@ -167,6 +192,9 @@ internal static partial class ExportedCell
         + @"\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex MayBecomeDate();
+
+    [GeneratedRegex(@"^(true|false|null|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?)[ \t\r\n]*\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Literal();
 
     [GeneratedRegex(@"[\p{Cc}\ufffe\uffff-[\n]]")]
     private static partial Regex NotForXml();

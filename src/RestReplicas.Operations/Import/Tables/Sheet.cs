@@ -9,6 +9,10 @@ namespace RestReplicas.Operations.Import.Tables;
 internal readonly record struct SheetCell(int Column, ColumnKind? Kind, string Text);
 
 /// <summary>Reads the rows of a sheet in order, with their properties.</summary>
+/// <remarks>
+/// ExcelDataReader 3.9 cannot replace this reader, because it does not tell a formula from a value. XlsxWriter, which pandas uses, stores 0
+/// as the result of each formula, and leaves the calculation to a spreadsheet. The library returns that 0 like a typed one.
+/// </remarks>
 internal sealed class Sheet(WorkbookParts workbook, string part)
 {
     /// <summary>Stands for the value of a formula that no program has calculated yet.</summary>
@@ -112,10 +116,11 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
         return column;
     }
 
-    /// <summary>Reads a date that is stored in ISO 8601 instead of as a number; null if the value is none.</summary>
+    /// <summary>Reads a date that is stored in ISO 8601 instead of as a number; null if the value is none, or has an offset.</summary>
     private static DateTime? ReadIsoDate(string value) =>
         value.Contains('-', StringComparison.Ordinal)
         && DateTime.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind, out var date)
+        && date.Kind != DateTimeKind.Local
             ? date
             : null;
 
@@ -168,8 +173,8 @@ internal sealed class Sheet(WorkbookParts workbook, string part)
             "e" => default, // an error has no value
             _ when value.Length == 0 => default,
             "d" when ReadIsoDate(value) is { } date => (ColumnKind.Date, CellFormat.Write(date)),
-            _ when double.TryParse(value, CultureInfo.InvariantCulture, out var number) =>
-                CellFormat.Read(number, meaning, workbook.Is1904),
+            _ when double.TryParse(value, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) =>
+                CellFormat.Read(value, number, meaning, workbook.Is1904),
             _ => (null, value),
         };
     }

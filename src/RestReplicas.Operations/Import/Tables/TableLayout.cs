@@ -15,32 +15,39 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
     /// <summary>Whether <c>export</c> wrote the table.</summary>
     public bool IsExport => Names is [ExportedCell.IdColumn, ..];
 
+    /// <summary>False if a spreadsheet of a country with decimal commas may have saved an export again.</summary>
+    public bool HasOwnValues { get; private init; }
+
     /// <exception cref="UserErrorException">There seems to be no header, or each of two lines may be the header.</exception>
     public static TableLayout Recognise(InputFile file, InputOptions options)
     {
         using var table = new TableRows(file, options.Separator);
         var separator = table.Separator;
-        var rows = new List<Row>();
+        var rows = new List<SampleRow>();
         while (rows.Count < SampleRows && table.Read())
         {
             if (options.Skip?.Contains(table.Line) != true)
             {
                 var cells = Enumerable.Range(0, table.Filled).Select(table.Text).ToList();
-                rows.Add(new Row(table.Line, cells, IsTorn: table.Count == 1 && file.Encoding is not null));
+                var row = new SampleRow(table.Line, cells);
+                rows.Add(table.IsSheet ? row : row with { Width = table.Count, Text = Encoding.UTF8.GetString(table.Raw) });
             }
         }
 
-        var header = ChooseHeader(rows, options);
+        var header = ChooseHeader(rows, options, separator);
         var above = rows.SkipWhile(r => r.Line <= header.Line).TakeWhile(r => IsAbove(r, header, options)).LastOrDefault();
-        return new(separator, header.Cells, header.Line, (above ?? header).Line);
+        return new(separator, header.Cells, header.Line, (above ?? header).Line)
+        {
+            HasOwnValues = separator == ',' && options.Decimal != NumberReader.Comma,
+        };
     }
 
     /// <summary>Returns the header that the options name, or else the one that is found in the rows.</summary>
-    private static Row ChooseHeader(List<Row> rows, InputOptions options)
+    private static SampleRow ChooseHeader(List<SampleRow> rows, InputOptions options, char separator)
     {
         if (options.Columns is { } names)
         {
-            return new Row(options.Header ?? 0, names, IsTorn: false);
+            return new SampleRow(options.Header ?? 0, names);
         }
 
         if (options.Header is { } line)
@@ -49,8 +56,8 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
                 ?? throw new UserErrorException($"--header {line}: there is no such line among the first ones, or it is empty.");
         }
 
-        var header = FindHeader(rows) ?? throw new UserErrorException("it contains nothing but empty lines.");
-        if (!header.IsExportHeader && header.Cells.FirstOrDefault(IsValue) is { } value)
+        var header = FindHeader(rows, separator) ?? throw new UserErrorException("it contains nothing but empty lines.");
+        if (!header.IsExportHeader && header.Cells.FirstOrDefault(SampleRow.IsValue) is { } value)
         {
             var letters = string.Join(',', header.Cells.Select((_, i) => (char)('a' + Math.Min(i, 25))));
             throw new UserErrorException(
@@ -66,7 +73,7 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
     /// Whether a row precedes the records: a line of dashes, as databases draw under the header, or a title with far fewer cells than
     /// --columns names.
     /// </summary>
-    private static bool IsAbove(Row row, Row header, InputOptions options)
+    private static bool IsAbove(SampleRow row, SampleRow header, InputOptions options)
     {
         if (!header.IsExportHeader && row.Cells.All(cell => cell.Length == 0 || IsDashes(cell)))
         {
@@ -79,19 +86,26 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
         }
 
         var isShort = row.IsTorn || row.Cells.Count * 2 < names.Count;
-        return isShort && !row.Cells.Any(IsValue);
+        return isShort && !row.HasValue;
     }
 
     private static bool IsDashes(string cell) => cell.TrimStart(':').StartsWith('-') && cell.AsSpan().IndexOfAnyExcept("-+:") < 0;
 
     /// <summary>Finds the row with the column names: the first one with as many cells as most rows. Rows above it are titles.</summary>
-    private static Row? FindHeader(List<Row> rows)
+    private static SampleRow? FindHeader(List<SampleRow> rows, char separator)
     {
+        if (rows is [{ IsExportHeader: true } first, ..])
+        {
+            return first;
+        }
+
         var usual = rows.GroupBy(r => r.Cells.Count).OrderByDescending(g => g.Count()).ThenByDescending(g => g.Key).FirstOrDefault()?.Key;
         if (rows.SkipWhile(r => r.Cells.Count < usual).ToList() is not [var header, .. var below])
         {
             return null;
         }
+
+        new TitleCheck(rows, header, separator).Run();
 
         // A row with gaps may have the names of column groups, each above the group's first column. Then the next row is the header.
         var hasGaps = header.Cells.Skip(1).Contains("");
@@ -100,34 +114,19 @@ internal sealed record TableLayout(char Separator, IReadOnlyList<string> Names, 
             return header;
         }
 
-        if (next.Cells.Count < header.Cells.Count || next.Cells.Any(c => c.Length == 0 || IsValue(c)))
+        if (next.Cells.Count < header.Cells.Count || next.Cells.Any(c => c.Length == 0 || SampleRow.IsValue(c)))
         {
             return header;
         }
 
-        if (rest.Exists(r => r.Cells.Any(IsValue)))
+        if (rest.Exists(r => r.HasValue))
         {
             return next;
         }
 
-        var cells = string.Join(", ", next.Cells.Take(3).Select(Printable.Of));
         throw new UserErrorException(
-            $"a column has no name in line {header.Line}. Does line {next.Line} ({cells}) have the names?\n"
+            $"a column has no name in line {header.Line}. Does line {next.Line} ({next.Beginning}) have the names?\n"
             + $"  --header {next.Line}  it does\n"
             + $"  --header {header.Line}  it is a record");
-    }
-
-    /// <summary>Whether a text is a value, and so unlikely to be a column name. Years may be names.</summary>
-    private static bool IsValue(string text)
-    {
-        Span<byte> json = stackalloc byte[CellReader.MaxLength];
-        var mayBeYear = text.Length == 4 && text[0] is '1' or '2';
-        return !mayBeYear && CellReader.ReadAny(Encoding.UTF8.GetBytes(text), json) is { Length: > 0, Unit: null };
-    }
-
-    /// <param name="IsTorn">Whether the line has no separator.</param>
-    private sealed record Row(long Line, IReadOnlyList<string> Cells, bool IsTorn)
-    {
-        public bool IsExportHeader => Cells is [ExportedCell.IdColumn, ..];
     }
 }

@@ -5,10 +5,7 @@ using RestReplicas.Operations.Import.Input;
 
 namespace RestReplicas.Operations.Import.Tables;
 
-/// <summary>
-/// Reads the rows of a table of separated values. A row with a misplaced quote is read again: first with backslashes that escape quotes, as
-/// some programs write them, then line by line, because an unclosed quote swallows all lines up to the next quote.
-/// </summary>
+/// <summary>Reads the rows of a table of separated values.</summary>
 internal sealed class TableRows : IDisposable
 {
     private const int MaxRowBytes = 64 * 1024 * 1024;
@@ -19,34 +16,43 @@ internal sealed class TableRows : IDisposable
     /// </summary>
     private const byte LastMark = 1 + (byte)ColumnKind.Date;
 
-    private readonly bool _isSheet;
-    private readonly CsvReader _all;
-    private CsvReader _rows;
-    private long _linesBefore;
+    private readonly CsvReader _rows;
     private CsvMalformedReason? _fault;
 
     /// <param name="separator">Null to detect it.</param>
     public TableRows(InputFile file, char? separator)
     {
-        _isSheet = file.Encoding is null;
-        _all = Create(file.Open(), separator);
-        _rows = _all;
+        IsSheet = file.Encoding is null;
+        var options = new CsvReaderOptions
+        {
+            HasHeader = false,
+            Separator = separator,
+            TrackLineNumbers = true,
+            TrimWhitespace = separator != '\t',
+            MaxRecordSize = MaxRowBytes,
+            OnMalformedRecord = NoteFault,
+        };
+        _rows = CsvReader.Create(file.Open(), options);
     }
 
-    public char Separator => _all.Separator;
+    /// <summary>Whether the table comes from a workbook.</summary>
+    public bool IsSheet { get; }
 
-    public long Line => _isSheet ? _rows.RowNumber : _linesBefore + _rows.LineNumber;
+    public char Separator => _rows.Separator;
+
+    public long Line => IsSheet ? _rows.RowNumber : _rows.LineNumber;
 
     public int Count => _rows.FieldCount;
 
     public ReadOnlySpan<byte> Raw => _rows.RawRecord;
 
     /// <summary>Why the row cannot be read; null if it can.</summary>
-    public string? Fault => _fault switch
+    public string? Fault => (_fault, Raw.Count((byte)'\n')) switch
     {
-        null => null,
-        CsvMalformedReason.TextAfterClosingQuote => "there is text after a closing quote",
-        _ => "a quote is opened and not closed",
+        (null, _) => null,
+        (CsvMalformedReason.TextAfterClosingQuote, 0) => "there is text after a closing quote. Inside quotes, write a quote twice",
+        (_, 0) => "a quote is opened and not closed",
+        (_, var breaks) => $"a quote is not closed at the end of a cell, so the lines up to {Line + breaks} count as one",
     };
 
     /// <summary>The number of cells up to the last that is not empty.</summary>
@@ -90,15 +96,18 @@ internal sealed class TableRows : IDisposable
         return $"\"{mark}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 
-    /// <summary>Returns a cell with the white space around it, but without its mark.</summary>
-    public ReadOnlySpan<byte> Exact(int column) => _rows.GetSpan(column)[(KindOf(column) is null ? 0 : 1)..];
+    /// <summary>Returns a cell with the white space inside its quotes. A workbook's cells all have quotes.</summary>
+    public ReadOnlySpan<byte> WithSpaces(int column) => RawCell(column).TrimStart(Blank) is [(byte)'"', ..] ? Exact(column) : this[column];
+
+    /// <summary>Whether a cell begins with a tab, with or without quotes.</summary>
+    public bool BeginsWithTab(int column) => RawCell(column) is [(byte)'\t', ..] || Exact(column) is [(byte)'\t', ..];
 
     /// <summary>Returns the kind that a workbook gives for a cell; null if there is none.</summary>
     public ColumnKind? KindOf(int column) =>
-        _isSheet && _rows.GetSpan(column) is [(> 0 and <= LastMark) and var mark, ..] ? (ColumnKind)(mark - 1) : null;
+        IsSheet && _rows.GetSpan(column) is [(> 0 and <= LastMark) and var mark, ..] ? (ColumnKind)(mark - 1) : null;
 
     public ReadOnlyMemory<byte> WithoutMarks(ReadOnlyMemory<byte> raw) =>
-        _isSheet ? raw.ToArray().Where(b => b is 0 or > LastMark).ToArray() : raw;
+        IsSheet ? raw.ToArray().Where(b => b is 0 or > LastMark).ToArray() : raw;
 
     public string Text(int column) => Encoding.UTF8.GetString(this[column]);
 
@@ -114,84 +123,33 @@ internal sealed class TableRows : IDisposable
         return isRow;
     }
 
-    public void Dispose()
-    {
-        _rows.Dispose();
-        _all.Dispose();
-    }
+    public void Dispose() => _rows.Dispose();
+
+    /// <summary>Returns a cell without its mark.</summary>
+    private ReadOnlySpan<byte> Exact(int column) => _rows.GetSpan(column)[(KindOf(column) is null ? 0 : 1)..];
+
+    private ReadOnlySpan<byte> RawCell(int column) => _rows.GetRawSpan(column);
 
     private bool ReadAny()
     {
         _fault = null;
-        if (_rows != _all)
-        {
-            if (_rows.Read())
-            {
-                return true;
-            }
-
-            _rows.Dispose();
-            _rows = _all;
-            _linesBefore = 0;
-        }
-
-        var line = _all.LineNumber;
+        var line = _rows.LineNumber;
         try
         {
-            if (!_all.Read() || _fault is null)
-            {
-                return _all.FieldCount > 0;
-            }
+            return _rows.Read();
         }
         catch (CsvFormatException)
         {
             throw new UserErrorException(
                 $"In line {line + 1} or after it, a quote is opened and not closed for {MaxRowBytes >> 20} MiB. Correct that line.");
         }
-
-        var raw = _all.RawRecord.ToArray();
-        var unescaped = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(raw).Replace("\\\"", "\"\"", StringComparison.Ordinal));
-        if (IsCorrect(unescaped) || raw.AsSpan().IndexOfAny((byte)'\n', (byte)'\r') >= 0)
-        {
-            _linesBefore = _all.LineNumber - 1;
-            _rows = _fault is null
-                ? Create(new MemoryStream(unescaped), Separator)
-                : Create(new MemoryStream(raw), Separator, allowLineBreaks: false);
-            _fault = null;
-            return _rows.Read();
-        }
-
-        return true;
     }
 
-    private bool IsCorrect(byte[] text)
+    private void NoteFault(CsvMalformedRecord malformed)
     {
-        _fault = null;
-        using var rows = Create(new MemoryStream(text), Separator);
-        while (_fault is null && rows.Read())
+        if (malformed.Reason != CsvMalformedReason.StrayQuote) // 5" is text
         {
-            // The loop only looks for a fault.
+            _fault = malformed.Reason;
         }
-
-        return _fault is null;
     }
-
-    private CsvReader Create(Stream text, char? separator, bool allowLineBreaks = true) => CsvReader.Create(
-        text,
-        new CsvReaderOptions
-        {
-            HasHeader = false,
-            Separator = separator,
-            TrackLineNumbers = true,
-            TrimWhitespace = separator != '\t',
-            AllowLineBreaksInQuotes = allowLineBreaks,
-            MaxRecordSize = MaxRowBytes,
-            OnMalformedRecord = malformed =>
-            {
-                if (malformed.Reason != CsvMalformedReason.StrayQuote) // 5" is text
-                {
-                    _fault = malformed.Reason;
-                }
-            },
-        });
 }

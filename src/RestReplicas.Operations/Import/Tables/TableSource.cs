@@ -1,4 +1,3 @@
-using System.Text.Unicode;
 using RestReplicas.Operations.Common;
 using RestReplicas.Operations.Import.Cells;
 using RestReplicas.Operations.Import.Input;
@@ -17,12 +16,13 @@ internal sealed class TableSource : IRecordSource
     private readonly Sheet? _sheet;
     private readonly bool _isExport;
     private readonly IReadOnlyList<Column> _columns;
-
-    /// <summary>The columns as they are read for ids; the same list as <see cref="_columns"/> if none differs.</summary>
-    private readonly IReadOnlyList<Column> _columnsForIds;
-
-    private readonly int _idColumn;
+    private readonly SpecialColumns _special;
     private readonly Utf8Words _missing;
+
+    /// <summary>Whether a column has numbers such as 4,5 and 12,90, from whose text release 1.0.2555 derived the ids.</summary>
+    private readonly bool _hasMixedDecimals;
+
+    private bool _hasMongoIds;
     private long _shortLines;
     private long _lastLine;
 
@@ -39,6 +39,7 @@ internal sealed class TableSource : IRecordSource
         _layout = TableLayout.Recognise(file, options);
         _isExport = _layout.IsExport;
         var names = _isExport ? [.. _layout.Names.Select(ExportedCell.ReadText)] : _layout.Names;
+        _special = new(Id: _isExport ? 0 : -1, Expiry: _isExport ? _layout.Names.ToList().IndexOf(ExportedCell.ExpiryColumn) : -1);
 
         // Step 4: every reader tries every cell.
         var surveys = Survey(names);
@@ -47,19 +48,17 @@ internal sealed class TableSource : IRecordSource
 
         // Step 5: the readers that fit all cells of a column decide its kind. If they disagree about a value, the user must decide.
         var planner = new ColumnPlanner(surveys, options);
-        _columns = planner.Plan(_isExport);
-        _columnsForIds = _columns.Any(column => column.IsTextInIds) ? [.. _columns.Select(column => column.ForIds)] : _columns;
-        _idColumn = FindIdColumn(planner);
+        _columns = planner.Plan(_layout, isSeparatedByCommas: sheet is null && _layout.Separator == ',');
+        _special = options.Id is { } id ? _special with { Id = planner.Find("--id", id) } : _special;
+        _hasMixedDecimals = surveys.Zip(_columns)
+            .Any(each => each.Second.Kind == ColumnKind.Number && each.First[ColumnKind.Number].HasDecimalsOfVersions);
 
-        var heading = string.Join(_layout.Separator, surveys.Select(s => ExportedCell.Quote(s.Name, _layout.Separator)));
-        Heading = Encoding.UTF8.GetBytes(heading + "\n");
-        Warnings = [.. planner.FindStrayCommas(_columns, isSeparatedByCommas: sheet is null && _layout.Separator == ',')];
+        var headings = _isExport ? _layout.Names : surveys.Select(survey => survey.Name);
+        Heading = Encoding.UTF8.GetBytes(string.Join(_layout.Separator, headings.Select(Quote)) + "\n");
         Description = new TableDescription(surveys, _layout, options, sheet).Write(_columns, Count, _shortLines);
     }
 
     public string Description { get; }
-
-    public IReadOnlyList<string> Warnings { get; }
 
     public long Count { get; private set; }
 
@@ -69,8 +68,7 @@ internal sealed class TableSource : IRecordSource
     {
         // Step 6 of "The life of an import" (docs/contribute/client-and-tool-internals.md): each row becomes a document.
         using var rows = new TableRows(_file, _options.Separator);
-        var buffer = new ArrayBufferWriter<byte>(4096);
-        using var json = new Utf8JsonWriter(buffer, ReadableJson.Options);
+        using var reader = new RowReader(rows, _layout, _columns, _special, _missing);
         while (rows.Read())
         {
             if (!IsRecord(rows))
@@ -78,7 +76,7 @@ internal sealed class TableSource : IRecordSource
                 continue;
             }
 
-            var entry = ReadRow(rows, json, buffer);
+            var entry = FaultOf(rows) is { } fault ? new InputEntry.Broken(rows.Line, fault, rows.Raw.ToArray()) : reader.Read();
             if (entry is InputEntry.Broken broken)
             {
                 entry = broken with { Raw = rows.WithoutMarks(broken.Raw) };
@@ -91,122 +89,25 @@ internal sealed class TableSource : IRecordSource
         }
     }
 
-    /// <summary>Returns -1 if no column has the ids.</summary>
-    private int FindIdColumn(ColumnPlanner planner)
+    public bool MayHaveHadOtherId(InputEntry.Document document)
     {
-        if (_isExport)
+        if (document.GivenId is not { } id)
         {
-            return 0;
-        }
-
-        return _options.Id is { } id ? planner.Find("--id", id) : -1;
-    }
-
-    private InputEntry ReadRow(TableRows rows, Utf8JsonWriter json, ArrayBufferWriter<byte> buffer)
-    {
-        if (FaultOf(rows) is { } fault)
-        {
-            return new InputEntry.Broken(rows.Line, fault, rows.Raw.ToArray());
-        }
-
-        if (_isExport && ExportedCell.ReadDefinition(rows[0]) is { } definition)
-        {
-            return InputEntry.OfDefinition(rows.Line, collection: null, definition, rows.Raw);
-        }
-
-        if (WriteRow(rows, _columns, json, buffer) is { } unfit)
-        {
-            return new InputEntry.Broken(rows.Line, unfit, rows.Raw.ToArray());
-        }
-
-        var (id, otherId) = ReadIds(rows);
-        var document = new InputEntry.Document(rows.Line, Collection: null, id, buffer.WrittenSpan.ToArray()) { OtherId = otherId };
-        if (_columnsForIds != _columns)
-        {
-            WriteRow(rows, _columnsForIds, json, buffer);
-            document = document with { ContentForId = buffer.WrittenSpan.ToArray() };
-        }
-
-        var idName = _idColumn < 0 || _isExport ? null : _layout.Names[_idColumn];
-        return DocumentId.Assign(document, _isExport || _options.KeepIds, idName, rows.Raw);
-    }
-
-    /// <summary>Replaces the content of the buffer with the row's document. Returns why a cell does not fit; null if all do.</summary>
-    private string? WriteRow(TableRows rows, IReadOnlyList<Column> columns, Utf8JsonWriter json, ArrayBufferWriter<byte> buffer)
-    {
-        buffer.ResetWrittenCount();
-        json.Reset();
-        json.WriteStartObject();
-        for (var i = _isExport ? 1 : 0; i < columns.Count; i++)
-        {
-            if (!TryWriteCell(rows, i, columns[i], json))
-            {
-                return $"{Printable.Of(columns[i].Name)}: '{Printable.Of(rows.Text(i))}' is not a {columns[i].KindName}";
-            }
-        }
-
-        json.WriteEndObject();
-        json.Flush();
-        return null;
-    }
-
-    /// <summary>Writes a cell as a member, unless it has no value. Returns false if the cell is not of its column's kind.</summary>
-    private bool TryWriteCell(TableRows rows, int index, Column column, Utf8JsonWriter json)
-    {
-        var cell = rows[index];
-        if (cell.IsEmpty || _missing.Contains(cell) || (column.Name.Length == 0 && !_isExport))
-        {
-            return true;
-        }
-
-        var marked = rows.KindOf(index);
-        var kind = column.Kind ?? marked.GetValueOrDefault(ColumnKind.Text);
-        if (_sheet is not null && (kind == ColumnKind.Text || kind == marked))
-        {
-            // In an exported workbook, a text cell can contain the JSON of any value.
-            cell = kind == ColumnKind.Text ? rows.Exact(index) : cell;
-            var isJson = kind is ColumnKind.Number or ColumnKind.Boolean || (column.Kind is null && ExportedCell.IsJson(cell));
-            column.Write(cell, isJson, json);
-            return true;
-        }
-
-        if (column.Kind is null)
-        {
-            ExportedCell.Write(cell, column, isAsWritten: _layout.Separator == ',', json);
-            return true;
-        }
-
-        return column.TryWrite(cell, json);
-    }
-
-    /// <summary>Returns the text of the row's id, and its <see cref="InputEntry.Document.OtherId"/>.</summary>
-    private (string? Id, string? OtherId) ReadIds(TableRows rows)
-    {
-        if (_idColumn < 0)
-        {
-            return default;
+            return _hasMixedDecimals || ChangedIds.HasConvertedCell(document.Body.Span, isOfWorkbook: _sheet is not null);
         }
 
         if (_isExport)
         {
-            return (ExportedCell.ReadText(rows.Text(_idColumn)), null);
+            return _special.Id != 0 || _hasMongoIds;
         }
 
-        var column = _columnsForIds[_idColumn];
-        if (_sheet is not null && (column.Kind == ColumnKind.Text || column.Kind == rows.KindOf(_idColumn)))
-        {
-            return (Encoding.UTF8.GetString(rows.Exact(_idColumn)), null);
-        }
-
-        var converted = column.Convert(rows[_idColumn]);
-        var cell = rows.Text(_idColumn);
-        if (column.Kind == ColumnKind.Text || converted is null || converted == cell || !DocumentId.IsValid(cell))
-        {
-            return (converted, null);
-        }
-
-        return _options.KeepIds ? (cell, DocumentId.Escape(converted)) : (converted, cell);
+        var converted = _columns[_special.Id].Convert(Encoding.UTF8.GetBytes(id));
+        var asCell = JsonSerializer.SerializeToUtf8Bytes(id);
+        var isLongNumber = _sheet is not null && _columns[_special.Id].Kind == ColumnKind.Number && id.Length > NumberReader.ExactDigits;
+        return converted != id || isLongNumber || ChangedIds.WasEscaped(id) || ChangedIds.HasConvertedCell(asCell, _sheet is not null);
     }
+
+    private string Quote(string cell) => ExportedCell.Quote(cell, _layout.Separator);
 
     private bool IsRecord(TableRows rows) => rows.Line > _layout.LastAbove && _options.Skip?.Contains(rows.Line) != true;
 
@@ -217,7 +118,6 @@ internal sealed class TableSource : IRecordSource
     private string? FaultOf(TableRows rows) => rows switch
     {
         { Fault: { } fault } => fault,
-        _ when _sheet is null && !Utf8.IsValid(rows.Raw) => "it has bytes that are not UTF-8",
         _ when rows.Filled > _layout.Names.Count => $"it has {rows.Filled} cells, but there are {_layout.Names.Count} columns",
         { Count: 1 } when _sheet is null && _layout.Names.Count > 1 && !_options.AllowShortLines =>
             $"it has one cell, but there are {_layout.Names.Count} columns (--short-lines allows that)",
@@ -240,6 +140,7 @@ internal sealed class TableSource : IRecordSource
             if (FaultOf(rows) is null)
             {
                 _lastLine = rows.Line;
+                _hasMongoIds |= _isExport && rows[0].StartsWith("ObjectId("u8);
                 SurveyRow(rows, surveys);
             }
         }
@@ -263,12 +164,22 @@ internal sealed class TableSource : IRecordSource
                 throw NotCalculated(surveys[i].Name, _lastLine);
             }
 
-            var needsNoReader = _isExport && (i == 0 || _sheet is not null || (_layout.Separator == ',' && ExportedCell.IsJson(cell)));
-            if (!needsNoReader)
+            if (!_isExport || MayBeReformatted(rows, i))
             {
                 surveys[i].Add(cell, _lastLine, kind);
             }
         }
+    }
+
+    /// <summary>Whether a spreadsheet may have written a cell of an export, so that it needs a reader.</summary>
+    private bool MayBeReformatted(TableRows rows, int column)
+    {
+        if (column == 0 || column == _special.Expiry || _sheet is not null || ExportedCell.IsKeptNumber(rows, column))
+        {
+            return false;
+        }
+
+        return !_layout.HasOwnValues || rows[column].IndexOf("E+"u8) > 0 || !ExportedCell.IsJson(rows[column]);
     }
 
     private static UserErrorException NotCalculated(string column, long line) => new(
@@ -288,7 +199,8 @@ internal sealed class TableSource : IRecordSource
             }
         }
 
-        var named = surveys.Skip(_isExport ? 1 : 0).Where(s => s.Name.Length > 0);
+        var first = _isExport && _options.Id is (null or ExportedCell.IdColumn) ? 1 : 0;
+        var named = surveys.Where((s, i) => s.Name.Length > 0 && i >= first && i != _special.Expiry);
         if (named.GroupBy(s => s.Name).FirstOrDefault(g => g.Count() > 1) is { } twice)
         {
             var skip = _layout.HeaderLine > 0 ? $", and --skip {_layout.HeaderLine}" : "";

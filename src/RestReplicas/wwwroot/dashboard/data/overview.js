@@ -39,7 +39,7 @@ export async function showOverview(root, page) {
 }
 
 function firstSteps() {
-  const example = `import http/books.csv --to ${here} --collection books --id id --keep-ids`;
+  const example = `import http/books.csv --to ${here} --collection books --id id`;
   return make('div', { class: 'panel empty' },
     make('h3', {}, 'There are no documents yet.'),
     make('p', {}, 'Create one here, or import a file. In a clone of the repository, which has a small example:'),
