@@ -1,17 +1,19 @@
-using System.Buffers.Binary;
+using MongoDB.Bson;
+using MongoDB.Driver;
 using RestReplicas.Tests.ReferenceModel.Generated;
 
 namespace RestReplicas.Tests.Harness;
 
-/// <summary>A process of MongoDB with one collection, and as much of its wire protocol as these tests need.</summary>
-internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
+/// <summary>A process of MongoDB with one collection.</summary>
+internal sealed class MongoDbServer(ChildProcess process, int port) : IAsyncDisposable
 {
-    private const int OpMsg = 2013;
+    private const string Name = "things";
 
-    /// <summary>Four numbers, the flags, and the kind of the only section.</summary>
-    private const int HeaderBytes = 21;
+    private readonly MongoClient _client = new($"mongodb://127.0.0.1:{port}/?directConnection=true");
 
-    private readonly TcpClient _client = new() { NoDelay = true };
+    private IMongoDatabase Database => _client.GetDatabase("test");
+
+    private IMongoCollection<BsonDocument> Things => Database.GetCollection<BsonDocument>(Name);
 
     public static async Task<MongoDbServer> Start(string folder)
     {
@@ -19,11 +21,10 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
         var port = Ports.Free();
         var data = Directory.CreateDirectory(Path.Combine(folder, "mongodb")).FullName;
         var process = new ChildProcess("mongod", ["--bind_ip", "127.0.0.1", "--port", $"{port}", "--nounixsocket", "--dbpath", data]);
-        var server = new MongoDbServer(process);
+        var server = new MongoDbServer(process, port);
         try
         {
             await process.WaitForLine("Waiting for connections");
-            await server._client.ConnectAsync(IPAddress.Loopback, port, Cancelled);
             return server;
         }
         catch
@@ -36,31 +37,46 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
     /// <summary>Replaces all documents.</summary>
     public async Task Store(IEnumerable<SampleDocument> documents)
     {
-        var withIds = documents.Select(document => $$"""{"_id":"{{document.Id}}",{{document.Json.GetRawText()[1..]}}""");
-        await Run("""{"drop":"things","$db":"test"}""");
-        await Run($$"""{"insert":"things","documents":{{Dice.ArrayOf(withIds)}},"$db":"test"}""");
+        await Database.DropCollectionAsync(Name, Cancelled);
+        var withIds = documents.Select(document => ToBson(document.Json).AsBsonDocument.Add("_id", document.Id));
+        await Things.InsertManyAsync(withIds, cancellationToken: Cancelled);
     }
 
     public async Task<List<string>> Find(string filter)
     {
-        var reply = await Run($$"""{"find":"things","filter":{{filter}},"projection":{"_id":1},"batchSize":10000,"$db":"test"}""");
-        return [.. reply["cursor"]!["firstBatch"]!.AsArray().Select(found => (string)found!["_id"]!)];
+        var found = await Things.Find(Parse(filter).AsBsonDocument).Project("{ _id: 1 }").ToListAsync(Cancelled);
+        return found.ConvertAll(document => document["_id"].AsString);
     }
 
     /// <summary>Updates a document that matches, or upserts if there is none. Returns the new document; null if MongoDB refuses.</summary>
     public async Task<JsonObject?> Update(UpdateCase sample)
     {
-        await Run("""{"delete":"things","deletes":[{"q":{},"limit":0}],"$db":"test"}""");
+        await Things.DeleteManyAsync(FilterDefinition<BsonDocument>.Empty, Cancelled);
         if (sample.Document is not null)
         {
-            await Run($$"""{"insert":"things","documents":[{{sample.Document}}],"$db":"test"}""");
+            await Things.InsertOneAsync(Parse(sample.Document).AsBsonDocument, cancellationToken: Cancelled);
         }
 
-        var reply = await Send($$"""
-            {"findAndModify":"things","query":{{sample.Where}},"update":{{sample.Update}},"arrayFilters":{{sample.ArrayFilters}},
-             "upsert":true,"new":true,"fields":{"_id":0},"$db":"test"}
-            """);
-        return reply["value"]?.AsObject();
+        // The command leaves all checks to the server, whose decisions are compared.
+        var command = new BsonDocument
+        {
+            ["findAndModify"] = Name,
+            ["query"] = Parse(sample.Where),
+            ["update"] = Parse(sample.Update),
+            ["arrayFilters"] = Parse(sample.ArrayFilters),
+            ["upsert"] = true,
+            ["new"] = true,
+            ["fields"] = new BsonDocument("_id", 0),
+        };
+        try
+        {
+            var reply = await Database.RunCommandAsync<BsonDocument>(command, cancellationToken: Cancelled);
+            return JsonSerializer.SerializeToNode(BsonTypeMapper.MapToDotNetValue(reply["value"]))?.AsObject();
+        }
+        catch (MongoCommandException)
+        {
+            return null;
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -69,24 +85,22 @@ internal sealed class MongoDbServer(ChildProcess process) : IAsyncDisposable
         await process.DisposeAsync();
     }
 
-    private async Task<JsonObject> Run(string command)
-    {
-        var reply = await Send(command);
-        Assert.True(reply["errmsg"] is null && reply["writeErrors"] is null, $"MongoDB answers {reply.ToJsonString()} to {command}");
-        return reply;
-    }
+    private static BsonValue Parse(string json) => ToBson(JsonElement.Parse(json));
 
-    private async Task<JsonObject> Send(string command)
+    /// <summary>
+    /// Sorts the fields of objects by name, because their order matters only to MongoDB. The driver's parser would also take operators such
+    /// as <c>$regex</c> for Extended JSON.
+    /// </summary>
+    private static BsonValue ToBson(JsonElement value) => value.ValueKind switch
     {
-        byte[] message = [.. new byte[HeaderBytes], .. Bson.Encode(JsonElement.Parse(command))];
-        BinaryPrimitives.WriteInt32LittleEndian(message, message.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(message.AsSpan(12), OpMsg);
-        await _client.GetStream().WriteAsync(message, Cancelled);
-
-        var header = new byte[HeaderBytes];
-        await _client.GetStream().ReadExactlyAsync(header, Cancelled);
-        var body = new byte[BinaryPrimitives.ReadInt32LittleEndian(header) - HeaderBytes];
-        await _client.GetStream().ReadExactlyAsync(body, Cancelled);
-        return Bson.Decode(body);
-    }
+        JsonValueKind.Object => new BsonDocument(value.EnumerateObject()
+            .OrderBy(field => field.Name, StringComparer.Ordinal)
+            .Select(field => new BsonElement(field.Name, ToBson(field.Value)))),
+        JsonValueKind.Array => new BsonArray(value.EnumerateArray().Select(ToBson)),
+        JsonValueKind.String => value.GetString(),
+        JsonValueKind.Number when value.TryGetInt64(out var whole) => whole,
+        JsonValueKind.Number => value.GetDouble(),
+        JsonValueKind.Null => BsonNull.Value,
+        _ => value.GetBoolean(),
+    };
 }
