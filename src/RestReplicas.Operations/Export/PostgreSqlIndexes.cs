@@ -10,7 +10,7 @@ internal static class PostgreSqlIndexes
     public static string? Plain(string table, Definition.Index index) =>
         ExpressionsOf(index) is { } expressions ? $"CREATE INDEX ON \"{table}\" ({string.Join(", ", expressions)});" : null;
 
-    public static string? Unique(string table, Definition.Index index)
+    public static string? Unique(string table, string name, Definition.Index index)
     {
         var filter = index.Filter is null ? "true" : ConditionOf(JsonElement.Parse(index.Filter));
         if (ExpressionsOf(index) is not { } expressions || filter is null || index.Where is not null)
@@ -21,7 +21,8 @@ internal static class PostgreSqlIndexes
         // The collation C changes only the letters A to Z. A unique index ignores missing fields, nulls and objects.
         var keys = expressions.Select(value => index.IgnoresCase ? $"(lower({value}::text COLLATE \"C\")::jsonb)" : value);
         var conditions = expressions.Select(value => $"jsonb_typeof{value} IN ('string', 'number', 'boolean')").Append(filter);
-        return $"CREATE UNIQUE INDEX ON \"{table}\" ({string.Join(", ", keys)}) WHERE {string.Join(" AND ", conditions)};";
+        return $"CREATE UNIQUE INDEX IF NOT EXISTS \"{name}\" ON \"{table}\" ({string.Join(", ", keys)}) "
+            + $"WHERE {string.Join(" AND ", conditions)};";
     }
 
     private static List<string>? ExpressionsOf(Definition.Index index)

@@ -122,17 +122,15 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
 
     private void WriteIndexes(string collection, IEnumerable<Definition> definitions)
     {
-        // A table from an earlier export already has its indexes.
+        // A table from an earlier export already has its plain indexes. Unique ones have names, so that a new one is added.
         var name = NameOf(collection);
         script.WriteLine(areChanges
             ? $"SELECT count(*) = 1 AS is_new FROM pg_index WHERE indrelid = to_regclass('\"{name}\"') \\gset\n\\if :is_new"
             : "");
-        foreach (var statement in definitions.SelectMany(definition => Translate(collection, definition)).OfType<string>())
-        {
-            script.WriteLine(statement);
-        }
-
+        var statements = definitions.Select(definition => Translate(collection, definition)).ToList();
+        script.WriteLine(string.Join('\n', statements.Select(each => each.Plain).OfType<string>()));
         script.WriteLine(areChanges ? "\\endif" : "");
+        script.WriteLine(string.Join('\n', statements.Select(each => each.Unique).OfType<string>()));
     }
 
     private string Row(ExportedDocument document)
@@ -204,11 +202,12 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
     }
 
     /// <summary>Returns the statements for a definition, with null for each that PostgreSQL lacks.</summary>
-    private string?[] Translate(string collection, Definition definition)
+    private (string? Plain, string? Unique) Translate(string collection, Definition definition)
     {
         var index = definition as Definition.Index;
         var plain = index is null ? null : PostgreSqlIndexes.Plain(NameOf(collection), index);
-        var unique = index is { IsUnique: true } ? PostgreSqlIndexes.Unique(NameOf(collection), index) : null;
+        var name = NameOf($"{collection}.{definition.Name}");
+        var unique = index is { IsUnique: true } ? PostgreSqlIndexes.Unique(NameOf(collection), name, index) : null;
         if (definition.IsConstraint && unique is null)
         {
             warn($"The {definition.Title} of {collection} is not carried over: PostgreSQL will accept documents that break it.");
@@ -218,6 +217,6 @@ internal sealed class PostgreSqlScript(TextWriter script, bool areChanges, Actio
             warn($"The index of {collection} on {string.Join(", ", index.Paths)} is not carried over.");
         }
 
-        return [plain, unique];
+        return (plain, unique);
     }
 }

@@ -45,14 +45,14 @@ internal sealed class EarlierImport(ReplicaCollection<ReadOnlyMemory<byte>> targ
         }
     }
 
-    private async Task<bool> HasAny(IEnumerable<string> ids) =>
-        await target.GetManyAsync(ids, ReadConsistency.Linearizable, stop) is [_, ..];
+    private async Task<HashSet<string>> FindStored(IEnumerable<string> ids) =>
+        [.. (await target.GetManyAsync(ids, ReadConsistency.Linearizable, stop)).Select(document => document.Id)];
 
     private async Task RefuseContentIds(IEnumerable<InputEntry.Document> documents)
     {
         var ids = new ContentIds();
         var first = documents.Where(document => !document.Body.IsEmpty).Take(ComparedRecords);
-        if (await HasAny(first.Select(document => ids.Next(document.Body))))
+        if (await FindStored(first.Select(document => ids.Next(document.Body))) is { Count: > 0 })
         {
             throw new UserErrorException(
                 $"{target.Name} has these records already, from an import without --id. With --id, they would be there twice. "
@@ -60,26 +60,35 @@ internal sealed class EarlierImport(ReplicaCollection<ReadOnlyMemory<byte>> targ
         }
     }
 
-    /// <summary>Only the records with changed ids count, because the others are found also after an import of that release.</summary>
+    /// <summary>
+    /// Asks if a record is missing whose id may have changed. One stored id that has certainly changed shows that the earlier import was
+    /// by a later release. A value cannot show that, because its column may have been text anyway.
+    /// </summary>
     private async Task AskAboutChangedIds(IEnumerable<(ImportInput Input, InputEntry.Document Document)> changed)
     {
-        var ids = new ContentIds();
+        var contentIds = new ContentIds();
         string? place = null;
         foreach (var some in changed.Chunk(IdsPerRequest))
         {
-            place ??= $"line {some[0].Document.Line} of {some[0].Input.Name}";
-            if (await HasAny(some.Select(each => each.Document.Id ?? ids.Next(each.Document.Body))))
+            var ids = Array.ConvertAll(some, each => each.Document.Id ?? contentIds.Next(each.Document.Body));
+            var stored = await FindStored(ids);
+            if (some.Any(each => each.Document.Id is { } id && stored.Contains(id) && !ChangedIds.WasConverted(id)))
             {
                 return;
+            }
+
+            if (Array.FindIndex(ids, id => !stored.Contains(id)) is >= 0 and var missing)
+            {
+                place ??= $"line {some[missing].Document.Line} of {some[missing].Input.Name}";
             }
         }
 
         if (place is not null)
         {
             throw new UserErrorException(
-                $"Releases up to 1.0.2555 gave other ids to records such as that in {place}, and {target.Name} has documents, but none "
-                + "with their present ids. Nothing was written. Has such a release imported these records?\n"
-                + "  If not, add --append to the command.\n"
+                $"Releases up to 1.0.2555 gave other ids to records such as that in {place}, and {target.Name} has documents, but not "
+                + "that one. Nothing was written. Has such a release imported these records?\n"
+                + "  If not, add --append to the command. That also finishes an interrupted import.\n"
                 + $"  If it has, they would be there twice. Delete them first. This deletes all documents of {target.Name}:\n  {deletion}");
         }
     }

@@ -129,6 +129,14 @@ public sealed class ExportRoundTripTests : FolderTest
     public void A_number_that_a_spreadsheet_would_shorten_gets_a_tab(string number, string cell) =>
         Assert.Equal(cell, ExportedCell.Of(JsonElement.Parse(number)));
 
+    [Theory]
+    [InlineData("12,50")]
+    [InlineData("31.01.2024")]
+    [InlineData("TRUE")]
+    [InlineData("007")]
+    public void A_string_of_a_workbook_survives_if_a_spreadsheet_saves_that_as_CSV(string text) => Assert.Equal(
+        [$$"""{"a":"{{text}}"}"""], ImportReader.Documents("x.csv", $"_id,a\nx,{ExportedCell.Quote(ExportedCell.OfWorkbookText(text))}\n"));
+
     [Fact]
     public void No_exported_cell_can_be_read_as_a_formula_with_any_separator()
     {
@@ -209,7 +217,8 @@ public sealed class ExportRoundTripTests : FolderTest
         }
     }
 
-    private static string Id(Random random, int number) => random.GetItems(["-", "00", "2024-01-", "x.", "a@b", "_", "1766424425123"], 1)[0] + number;
+    private static string Id(Random random, int number) =>
+        random.GetItems(["-", "00", "2024-01-", "x.", "a@b", "_", "1766424425123"], 1)[0] + number;
 
     private static DateTimeOffset? Expiry(Random random) =>
         random.Next(4) == 0 ? DateTimeOffset.FromUnixTimeMilliseconds(random.NextInt64(4_000_000_000_000)) : null;

@@ -127,7 +127,7 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
             _warnings.Select(warning => warning.Split(" is not carried over")[0]["The ".Length..]));
     }
 
-    /// <summary>The collection is empty when it is exported.</summary>
+    /// <summary>The collection is empty, and gets the index between two exports.</summary>
     [Theory]
     [InlineData(null, """{"e":"a"}""", """{"e":"A"}""", true)]
     [InlineData(null, """{"e":10}""", """{"e":10.0}""", true)]
@@ -145,14 +145,20 @@ public sealed class PostgreSqlTests(PostgreSqlProcess database) : IClassFixture<
     {
         var table = $"u{Guid.NewGuid():N}";
         var index = new Definition.Index("e", "e") { IsUnique = true, IgnoresCase = true, Filter = filter };
-        using var script = new MemoryStream();
-        ExportWriter.Write(script, ExportFormat.PostgreSql, () => [], [new(table, index)], namesCollections: false, Assert.Fail);
-        await database.Execute(Encoding.UTF8.GetString(script.ToArray()));
+        await Load(new Definition.Index("plain", "e"), areChanges: false);
+        await Load(index, areChanges: true);
 
         await database.Execute($"INSERT INTO {table} VALUES ('a', now(), null, $${first}$$)");
         await database.Execute($"INSERT INTO {table} VALUES ('b', now(), null, $${second}$$)");
 
         Assert.Equal([isDuplicate ? "1" : "2"], (await database.Execute($"SELECT count(*) FROM {table}")).Output);
+
+        async Task Load(Definition definition, bool areChanges)
+        {
+            using var script = new MemoryStream();
+            ExportWriter.Write(script, ExportFormat.PostgreSql, () => [], [new(table, definition)], false, Assert.Fail, areChanges);
+            await database.Execute(Encoding.UTF8.GetString(script.ToArray()));
+        }
     }
 
     private Task ExportAndLoad(IReadOnlyList<ExportedDocument> documents, params (string Name, string Path)[] indexes) =>

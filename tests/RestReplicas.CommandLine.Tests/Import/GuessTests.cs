@@ -56,6 +56,9 @@ public sealed class GuessTests
     [InlineData("name,city\nr1,Ann,Oslo\nr2,Bo,Bergen\n", "column1,name,city")]
     [InlineData("name,age\nr1,Ann,NA\nr2,Bo,30\nr3,Cy,31\n", "column1,name,age")]
     [InlineData("name,age\nr1,Ann,29\nr2,Bo,30\n", "column1,name,age")]
+    [InlineData("score\nann,NA\nbob,4\ncy,5\n", "column1,score")]
+    [InlineData("name\nr1\tAnn\nr2\tBo\nr3\tCy\n", "column1,name")]
+    [InlineData("\"total sales\"\nnorth,low\nsouth,high\n", "column1,total sales")]
     [InlineData("name,city,\nAnn,Oslo,x\nBo,Bergen,y\n", "name,city,column3")]
     public void A_header_that_lacks_a_name_gets_a_question_whose_answer_keeps_all_records(string table, string names)
     {
@@ -67,7 +70,9 @@ public sealed class GuessTests
     [InlineData("name\nAnn\nSmith, John\nDoe, Jane\nLee, Kim\n")]
     [InlineData("Full name\nSmith, John\nDoe, Jane\n")]
     [InlineData("Full name\nSmith,John\nDoe,Jane\nAnn\nLee,Kim\n")]
-    [InlineData("address\nMain St,Oslo,Norway\nHigh St,Bath,England\n")]
+    [InlineData("address\nMain St, Oslo, Norway\nHigh St, Bath, England\n")]
+    [InlineData("address\nRome, Italy\nMain St, 12\nHigh St, 14\n")]
+    [InlineData("Full name\nAnn Lee\nDoe,Jane\nRoe,Rick\nPoe,Ed\n")]
     public void A_list_of_texts_with_commas_gets_a_question_whose_answer_keeps_all_records(string list)
     {
         Assert.Contains("--header 1 --separator tab", ImportReader.ErrorMessage("x.csv", list), StringComparison.Ordinal);
@@ -136,6 +141,32 @@ public sealed class GuessTests
         Assert.Matches(@"(?s)shortened.*76642E\+12' \(line 3\).*--type x=number", ImportReader.ErrorMessage("x.csv", table));
         Assert.Equal(["""{"x":null}""", """{"x":1766420000000}"""], ImportReader.Documents("x.csv", table, As(ColumnKind.Number)));
     }
+
+    [Fact]
+    public void Accepting_shortened_numbers_leaves_the_other_values_of_an_export() => Assert.Equal(
+        ["""{"x":1766420000000}""", """{"x":"007"}""", """{"x":[1]}"""],
+        ImportReader.Documents("x.csv", "_id,x\na,1.76642E+12\nb,\"\"\"007\"\"\"\nc,[1]\n", As(ColumnKind.Number)));
+
+    [Theory]
+    [InlineData("_id,x\n1.76642E+12,1\n", "shortened")]
+    [InlineData("_id,x\na,12.5\nb,\"2,4\"\n", "--decimal comma")]
+    public void A_table_with_the_id_column_gets_the_same_questions(string table, string question) =>
+        Assert.Contains(question, ImportReader.ErrorMessage("x.csv", table), StringComparison.Ordinal);
+
+    [Fact]
+    public void The_column_of_expiries_is_a_field_only_with_a_stated_type()
+    {
+        const string Table = "n,_expiresAt\n1,2030-01-01T00:00:00Z\n";
+        var asField = new InputOptions { Types = new Dictionary<string, ColumnKind> { ["_expiresAt"] = ColumnKind.Text } };
+
+        Assert.Equal(2030, ImportReader.Records("x.csv", Table)[0].ExpiresAt?.Year);
+        Assert.Equal(["""{"n":1}"""], ImportReader.Documents("x.csv", Table));
+        Assert.Equal(["""{"n":1,"_expiresAt":"2030-01-01T00:00:00Z"}"""], ImportReader.Documents("x.csv", Table, asField));
+    }
+
+    [Fact]
+    public void A_number_of_days_with_milliseconds_had_another_id() =>
+        Assert.True(ImportReader.MayHaveHadOtherIds("x.csv", [.. "n,x\n1,45322.123456\n"u8], As(ColumnKind.Date)));
 
     [Theory]
     [InlineData("x.csv", "_id,_expiresAt\na,2030-01-31 18:00\n")]

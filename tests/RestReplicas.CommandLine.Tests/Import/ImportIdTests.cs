@@ -43,6 +43,7 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     /// <summary>The stored ids are those of release 1.0.2555. In the first case, one of them has not changed.</summary>
     [Theory]
     [InlineData(People, "--id key", "A~2F7 ann~40example.org ~5Fk7Rw2Zp")]
+    [InlineData("key,n\nCAD101,1\na@b,2\n", "--id key", "CAD101 a~40b")]
     [InlineData("day,n\n31.01.2024,1\n", "--id day", "2024-01-31")]
     [InlineData("""{"_id":{"$oid":"64b1f0a2c3d4e5f601234567"}}""", "", "0123456789abcdef01234567")]
     [InlineData("room,who\nRM-101,ann\n", "", "0123456789abcdef01234567")]
@@ -50,10 +51,10 @@ public sealed class ImportIdTests(ServedCluster served) : ClusterTest
     {
         await Task.WhenAll(stored.Split(' ').Select(id => served.Put($"/v1/{_name}/{id}", """{"key":"A/7","n":5}""")));
 
-        Assert.Matches("(?s)line [12] .*Nothing was written.*--append.*DELETE", await Import(content, options, code: 1));
+        Assert.Matches("(?s)line [123] .*Nothing was written.*--append.*DELETE", await Import(content, options, code: 1));
         Assert.Equal(stored.Split(' '), await ReadIds());
 
-        await Import(content, $"{options} --append");
+        await Import(content, $"{options} --append --replace");
         Assert.Matches("0 documents stored", await Import(content, options));
     }
 

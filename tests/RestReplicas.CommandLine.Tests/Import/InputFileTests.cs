@@ -51,7 +51,7 @@ public sealed class InputFileTests
     [Theory]
     [InlineData("EFBBBF610A620AFF", "line 3 .*not utf-8")]
     [InlineData("FFFE61000A0000D86200", "line 2 .*not utf-16")]
-    [InlineData("61000A006200", "line 1 has a NUL.*--encoding utf-16")]
+    [InlineData("61000A006200", "line 1 has a NUL.*--encoding.* utf-16be")]
     public void Invalid_bytes_after_a_byte_order_mark_and_UTF_16_without_one_are_refused(string hex, string message) =>
         Assert.Matches(message, ImportReader.ErrorMessage("some.csv", Convert.FromHexString(hex)));
 

@@ -44,7 +44,11 @@ internal abstract class CellReader
 /// <param name="Length">The length of the JSON; 0 if this reader cannot read the cell.</param>
 /// <param name="Decimals">The number of digits after the decimal separator.</param>
 /// <param name="Unit">The text beside the digits, such as <c>kg</c> or <c>$</c>.</param>
-internal readonly record struct Reading(int Length, Caveats Caveats = Caveats.None, int Decimals = 0, string? Unit = null);
+internal readonly record struct Reading(int Length, Caveats Caveats = Caveats.None, int Decimals = 0, string? Unit = null)
+{
+    /// <summary>Whether the value says all that the cell says, without a look at its column.</summary>
+    public bool IsPlain => (Caveats & (Caveats.Loses | Caveats.Spaced)) == 0 && Unit is null;
+}
 
 /// <summary>The reasons why a cell may mean something other than the value read from it.</summary>
 [Flags]

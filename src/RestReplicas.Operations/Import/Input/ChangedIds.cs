@@ -20,7 +20,8 @@ internal static partial class ChangedIds
     }
 
     /// <summary>Whether a row has a value that was read in another way.</summary>
-    public static bool HasConvertedCell(ReadOnlySpan<byte> document, bool isOfWorkbook)
+    /// <param name="hasDayNumbers">Whether times may be stored as numbers of days.</param>
+    public static bool HasConvertedCell(ReadOnlySpan<byte> document, bool isOfWorkbook, bool hasDayNumbers)
     {
         var reader = new Utf8JsonReader(document, new JsonReaderOptions { MaxDepth = 1024 });
         while (reader.Read())
@@ -28,7 +29,7 @@ internal static partial class ChangedIds
             var isChanged = reader.TokenType switch
             {
                 JsonTokenType.String when reader.GetString() is { } text =>
-                    WasConverted(text) || (isOfWorkbook ? Milliseconds().IsMatch(text) : text.Trim() != text),
+                    WasConverted(text) || (hasDayNumbers && Milliseconds().IsMatch(text)) || (!isOfWorkbook && text.Trim() != text),
                 JsonTokenType.Number => LongNumber().IsMatch(Encoding.ASCII.GetString(reader.ValueSpan)),
                 _ => false,
             };

@@ -11,7 +11,7 @@ internal static class TextEncoding
     private const char Invalid = '\uffff';
 
     private const string Advice =
-        "Name its encoding, such as --encoding windows-1252 for a file of Excel in Western Europe or America, or --encoding utf-16.\n"
+        "Name its encoding, such as --encoding windows-1252 for a file of Excel in Western Europe or America, utf-16 or utf-16be.\n"
         + "Import reads CSV, JSON and .xlsx, also with gzip. Save any other file as CSV first.";
 
     static TextEncoding() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);

@@ -69,8 +69,7 @@ internal sealed record Column(string Name, ColumnKind? Kind, IReadOnlyList<CellR
         foreach (var reader in Kind == ColumnKind.Boolean ? BooleanReader.All : Readers)
         {
             var reading = reader.Read(cell, json);
-            var isPlain = (reading.Caveats & (Caveats.Loses | Caveats.Spaced)) == 0 && reading.Unit is null;
-            if (reading.Length > 0 && (Kind is not null || isPlain))
+            if (reading.Length > 0 && (Kind is not null || reading.IsPlain))
             {
                 return reading.Length;
             }

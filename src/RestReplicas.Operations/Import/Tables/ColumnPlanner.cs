@@ -22,7 +22,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
         for (var i = 0; i < surveys.Count; i++)
         {
             ColumnKind? statedKind = stated.TryGetValue(i, out var kind) ? kind : null;
-            columns.Add(layout.IsExport && statedKind is null ? PlanExported(surveys[i]) : Plan(surveys[i], statedKind));
+            columns.Add(layout.IsExport && statedKind is null ? PlanExported(surveys[i], layout) : Plan(surveys[i], statedKind));
         }
 
         _questions.AddRange(AskAboutCommas(columns, stated.Keys, isSeparatedByCommas));
@@ -81,11 +81,19 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
     private bool IsOnlyReadBy(NumberReader reader, int column) => surveys[column][ColumnKind.Number].Survivors.SequenceEqual([reader]);
 
     /// <summary>In an export, each cell has its own kind, and a spreadsheet may have reformatted it.</summary>
-    private Column PlanExported(ColumnSurvey survey)
+    private Column PlanExported(ColumnSurvey survey, TableLayout layout)
     {
         if (survey[ColumnKind.Number].Caveats.HasFlag(Caveats.Shortened))
         {
             _questions.Add(AskAboutShortened(Printable.Of(survey.Name), survey[ColumnKind.Number]));
+        }
+
+        if (layout.HasOwnValues && survey[ColumnKind.Number] is { Deciding: var (text, line) } numbers
+            && !numbers.Survivors.Contains(NumberReader.Point))
+        {
+            var name = Printable.Of(survey.Name);
+            var cause = $"'{Printable.Of(text)}' (line {line}) may be a number with a decimal comma, or a list.";
+            _questions.Add(Ask(name, cause, (ColumnKind.Text, "keeps all as text")) + $"{Indent}--decimal comma  reads such numbers");
         }
 
         var readers = Enum.GetValues<ColumnKind>().SelectMany(kind => Readers(survey[kind], Printable.Of(survey.Name)));
@@ -230,7 +238,7 @@ internal sealed class ColumnPlanner(IReadOnlyList<ColumnSurvey> surveys, InputOp
 
     private static string AskAboutShortened(string name, Candidate numbers) => Ask(
         name,
-        $"a spreadsheet has shortened long numbers, such as '{numbers.Shortened.Text}' (line {numbers.Shortened.Line}). "
+        $"a spreadsheet seems to have shortened long numbers, such as '{numbers.Shortened.Text}' (line {numbers.Shortened.Line}). "
         + "Take their digits from the original, and save them as text in the spreadsheet, or:",
         (ColumnKind.Number, "reads the shortened numbers"));
 

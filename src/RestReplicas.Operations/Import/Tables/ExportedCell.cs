@@ -49,7 +49,8 @@ internal static partial class ExportedCell
             && text.Trim() == text
             && text != ExpiryColumn
             && !NotForXml().IsMatch(text)
-            && !IsJson(Encoding.UTF8.GetBytes(text));
+            && !IsJson(Encoding.UTF8.GetBytes(text))
+            && !IsReadAsValue(text);
         return isSafe ? text : Quoted(text);
     }
 
@@ -175,6 +176,15 @@ internal static partial class ExportedCell
         Span<byte> json = stackalloc byte[CellReader.MaxLength];
         var length = CellReader.ReadAny(utf8, json).Length;
         return length == 0 || json[..length].Trim((byte)'"').SequenceEqual(utf8);
+    }
+
+    /// <summary>Whether import would change the text, if a spreadsheet saved the workbook as CSV: <c>12,50</c>, <c>TRUE</c>.</summary>
+    private static bool IsReadAsValue(string text)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(text);
+        Span<byte> json = stackalloc byte[CellReader.MaxLength];
+        var reading = CellReader.ReadAny(utf8, json);
+        return reading is { Length: > 0, IsPlain: true } && !json[..reading.Length].Trim((byte)'"').SequenceEqual(utf8);
     }
 
     private static string Raw(JsonElement value) =>

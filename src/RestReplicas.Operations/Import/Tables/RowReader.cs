@@ -48,6 +48,9 @@ internal sealed partial class RowReader(
 
     public void Dispose() => Json.Dispose();
 
+    private static bool IsOtherJson(ReadOnlySpan<byte> cell) =>
+        ExportedCell.IsJson(cell) && cell[0] is not ((byte)'-' or (>= (byte)'0' and <= (byte)'9'));
+
     /// <summary>Replaces the content of the buffer with the row's document. Returns why a cell does not fit; null if all do.</summary>
     private string? WriteFields()
     {
@@ -102,7 +105,10 @@ internal sealed partial class RowReader(
     {
         var cell = rows[index];
         var isKept = ExportedCell.IsKeptNumber(rows, index);
-        if (column.Kind is not null && !cell.SequenceEqual("null"u8) && !(isKept && column.Kind == ColumnKind.Number))
+
+        // A number that the user has accepted leaves the JSON of the column's other cells as it is.
+        var isValue = column.Kind == ColumnKind.Number ? isKept || IsOtherJson(cell) : cell.SequenceEqual("null"u8);
+        if (column.Kind is not null && !isValue)
         {
             return column.TryWrite(Encoding.UTF8.GetBytes(ExportedCell.ReadText(rows.Text(index))), Json);
         }

@@ -39,7 +39,7 @@ internal sealed class TableSource : IRecordSource
         _layout = TableLayout.Recognise(file, options);
         _isExport = _layout.IsExport;
         var names = _isExport ? [.. _layout.Names.Select(ExportedCell.ReadText)] : _layout.Names;
-        _special = new(Id: _isExport ? 0 : -1, Expiry: _isExport ? _layout.Names.ToList().IndexOf(ExportedCell.ExpiryColumn) : -1);
+        _special = new(Id: _isExport ? 0 : -1, Expiry: FindExpiryColumn());
 
         // Step 4: every reader tries every cell.
         var surveys = Survey(names);
@@ -93,7 +93,7 @@ internal sealed class TableSource : IRecordSource
     {
         if (document.GivenId is not { } id)
         {
-            return _hasMixedDecimals || ChangedIds.HasConvertedCell(document.Body.Span, isOfWorkbook: _sheet is not null);
+            return _hasMixedDecimals || HasConvertedCell(document.Body.Span);
         }
 
         if (_isExport)
@@ -104,8 +104,16 @@ internal sealed class TableSource : IRecordSource
         var converted = _columns[_special.Id].Convert(Encoding.UTF8.GetBytes(id));
         var asCell = JsonSerializer.SerializeToUtf8Bytes(id);
         var isLongNumber = _sheet is not null && _columns[_special.Id].Kind == ColumnKind.Number && id.Length > NumberReader.ExactDigits;
-        return converted != id || isLongNumber || ChangedIds.WasEscaped(id) || ChangedIds.HasConvertedCell(asCell, _sheet is not null);
+        return converted != id || isLongNumber || ChangedIds.WasEscaped(id) || HasConvertedCell(asCell);
     }
+
+    private bool HasConvertedCell(ReadOnlySpan<byte> json) => ChangedIds.HasConvertedCell(
+        json, isOfWorkbook: _sheet is not null, hasDayNumbers: _sheet is not null || _options.Types.Values.Contains(ColumnKind.Date));
+
+    /// <summary>Returns -1 if there is none. With a stated type, the column is a field.</summary>
+    private int FindExpiryColumn() => _options.Types.Keys.Contains(ExportedCell.ExpiryColumn, StringComparer.OrdinalIgnoreCase)
+        ? -1
+        : _layout.Names.ToList().IndexOf(ExportedCell.ExpiryColumn);
 
     private string Quote(string cell) => ExportedCell.Quote(cell, _layout.Separator);
 
@@ -118,6 +126,8 @@ internal sealed class TableSource : IRecordSource
     private string? FaultOf(TableRows rows) => rows switch
     {
         { Fault: { } fault } => fault,
+        { Filled: > 1 } when _sheet is null && _layout.Names.Count == 1 =>
+            $"it has {rows.Filled} cells, but there is one column (--separator tab reads each line as one cell)",
         _ when rows.Filled > _layout.Names.Count => $"it has {rows.Filled} cells, but there are {_layout.Names.Count} columns",
         { Count: 1 } when _sheet is null && _layout.Names.Count > 1 && !_options.AllowShortLines =>
             $"it has one cell, but there are {_layout.Names.Count} columns (--short-lines allows that)",
@@ -164,7 +174,7 @@ internal sealed class TableSource : IRecordSource
                 throw NotCalculated(surveys[i].Name, _lastLine);
             }
 
-            if (!_isExport || MayBeReformatted(rows, i))
+            if (i != _special.Expiry && (!_isExport || MayBeReformatted(rows, i)))
             {
                 surveys[i].Add(cell, _lastLine, kind);
             }
@@ -174,12 +184,13 @@ internal sealed class TableSource : IRecordSource
     /// <summary>Whether a spreadsheet may have written a cell of an export, so that it needs a reader.</summary>
     private bool MayBeReformatted(TableRows rows, int column)
     {
-        if (column == 0 || column == _special.Expiry || _sheet is not null || ExportedCell.IsKeptNumber(rows, column))
+        if (_sheet is not null || ExportedCell.IsKeptNumber(rows, column))
         {
             return false;
         }
 
-        return !_layout.HasOwnValues || rows[column].IndexOf("E+"u8) > 0 || !ExportedCell.IsJson(rows[column]);
+        var mayBeShortened = rows[column].IndexOf("E+"u8) > 0;
+        return mayBeShortened || (column > 0 && !(_layout.HasOwnValues && ExportedCell.IsJson(rows[column])));
     }
 
     private static UserErrorException NotCalculated(string column, long line) => new(

@@ -24,14 +24,18 @@ internal sealed class TitleCheck(IReadOnlyList<SampleRow> rows, SampleRow header
 
         if (_above.Find(MayBeShortHeader) is { } shorter)
         {
-            throw Ask(shorter, $"--columns {ShellWord.Of(Printable.Of(string.Join(',', Complete(shorter))))}  it does, but lacks a name");
+            throw Ask(shorter, LacksName(shorter));
         }
 
-        if (MayBeList())
+        if (_above.TrueForAll(row => row.IsTorn) && MayHaveOneName())
         {
-            throw Ask(_above[0], "--separator tab  it does, and the table has one column");
+            string[] ofList = separator == '\t' ? [] : ["--separator tab  it does, and the table has one column"];
+            throw Ask(_above[0], header.Cells.Count == 2 ? [.. ofList, LacksName(_above[0])] : ofList);
         }
     }
+
+    private string LacksName(SampleRow row) =>
+        $"--columns {ShellWord.Of(Printable.Of(string.Join(',', Complete(row))))}  it does, but lacks a name";
 
     private bool MayBeShortHeader(SampleRow row) => !row.HasValue && row.Cells.Count(cell => cell.Length > 0) * 2 > header.Cells.Count;
 
@@ -43,22 +47,28 @@ internal sealed class TitleCheck(IReadOnlyList<SampleRow> rows, SampleRow header
         return shorter.Width < names.Count ? names.Take(missing).Concat(shorter.Cells) : shorter.Cells.Concat(names.TakeLast(missing));
     }
 
-    /// <summary>Whether the file may be a list of texts with commas, such as <c>Smith, John</c>. Numbers or dates show a table.</summary>
-    private bool MayBeList()
+    /// <summary>
+    /// Whether the file may be a list of texts with commas, such as <c>Smith, John</c>, or R's table with one column. Words above numbers
+    /// or dates are names of columns, unless one of them stands for a missing value.
+    /// </summary>
+    private bool MayHaveOneName()
     {
-        var hasValues = _below.Count(row => row.HasValue) * 2 > _below.Count;
-        if (hasValues || separator == '\t' || !_above.TrueForAll(row => row.IsTorn))
+        var namesValues = _below.Count(row => row.HasValue) * 2 > _below.Count
+            && !header.Cells.Any(cell => Column.NoValue.Contains(Encoding.UTF8.GetBytes(cell)));
+        var isProse = header.Text.Contains($"{separator} ", StringComparison.Ordinal);
+        var hasPlainLines = _below.Exists(row => row.IsTorn);
+        if (header.Cells.Count > 2)
         {
-            return false;
+            return !namesValues && separator != '\t' && (isProse || hasPlainLines);
         }
 
-        var isOneWord = !_above[0].Cells[0].Contains(' ', StringComparison.Ordinal);
-        return isOneWord || header.Text.Contains($"{separator} ", StringComparison.Ordinal) || _below.Exists(row => row.IsTorn);
+        var isHeading = _above is [{ Text: not ['"', ..] } only] && only.Cells[0].Contains(' ', StringComparison.Ordinal);
+        return isProse || (!namesValues && (hasPlainLines || !isHeading));
     }
 
-    private UserErrorException Ask(SampleRow row, string answer) => new(
+    private UserErrorException Ask(SampleRow row, params string[] answers) => new(
         $"line {row.Line} ({row.Beginning}) has fewer cells than line {header.Line} ({header.Beginning}). "
         + "Does it have the names of the columns?\n"
-        + $"  --header {row.Line} {answer}\n"
+        + string.Concat(answers.Select(answer => $"  --header {row.Line} {answer}\n"))
         + $"  --header {header.Line}  no, it is a title, and line {header.Line} has the names");
 }
