@@ -47,6 +47,21 @@ public sealed class SwaggerUiTests(ServedCluster cluster) : BrowserTest
     }
 
     [Fact]
+    public async Task The_help_for_filters_shows_what_the_field_takes_and_a_shared_error_is_documented()
+    {
+        var (_, follower) = await cluster.Roles();
+        await Open(follower.Url);
+        var list = await TryOut("Queries-listDocuments");
+        var filters = list.Locator("tr[data-param-name=filters]");
+        await Expect(filters).ToContainTextAsync("""as a JSON object: {"pages[gte]":"100"}""");
+
+        await filters.Locator("textarea").FillAsync("""{"pages[about]":"100"}""");
+        await list.Locator("button.execute").ClickAsync();
+
+        await Expect(list.Locator(".live-responses-table .response .response-col_status").First).ToHaveTextAsync("400");
+    }
+
+    [Fact]
     public async Task In_dark_mode_the_rare_cases_are_as_bright_as_the_description()
     {
         await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });

@@ -26,6 +26,7 @@ internal static class PageDocument
         {
             Place(operation);
             AddRareCases(operation);
+            ExplainFilters(operation);
             shared.RemoveFrom(operation);
         }
     }
@@ -40,6 +41,16 @@ internal static class PageDocument
         {
             string[] blocks = [$"{operation["description"]}", "<details><summary>Rare cases</summary>", .. cases, "</details>"];
             operation["description"] = string.Join("\n\n", blocks);
+        }
+    }
+
+    /// <summary>Swagger UI takes the parameters with free names only as one JSON object.</summary>
+    private static void ExplainFilters(JsonNode operation)
+    {
+        const string Help = """On this page, write the filters as a JSON object: `{"pages[gte]":"100"}` sends `pages[gte]=100`.""";
+        foreach (var parameter in (operation["parameters"]?.AsArray() ?? []).Where(each => (string?)each!["name"] == "filters"))
+        {
+            parameter!["description"] = $"{Help}\n\n{parameter["description"]}";
         }
     }
 

@@ -13,7 +13,8 @@ internal static class PageOutline
            has `replica-role: leader`.
         2. **[Read the staleness](#getDocument).** The follower responds from its own copy: `replica-role: follower`.
            `replica-staleness` says how many seconds the copy may be behind.
-        3. **[Query](#listDocuments).** `pages[gte]=100` finds your book, without an index or a schema.
+        3. **[Query](#listDocuments).** The filter `{"pages[gte]":"100"}` finds your book, without an index or a schema.
+           The page sends it as `?pages[gte]=100`.
         """;
 
     public const string KeyNeeded = "This cluster needs an API key: click **Authorize** first.";

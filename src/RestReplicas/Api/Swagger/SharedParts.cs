@@ -72,6 +72,8 @@ internal sealed class SharedParts
             responses[sameStatus.Key] = new JsonObject { ["description"] = string.Join("\n\n", lines) };
         }
 
+        // Without a default, Swagger UI calls each other status undocumented.
+        responses["default"] = new JsonObject { ["description"] = "An error that the routes share. The introduction lists them." };
         operation["responses"] = responses;
         operation["parameters"]?.AsArray().RemoveAll(parameter => Compression.Any(header => header.Name == (string?)parameter!["name"]));
     }
