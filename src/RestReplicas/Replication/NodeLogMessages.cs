@@ -83,7 +83,7 @@ internal static partial class NodeLogMessages
     public static partial void Serves(this ILogger log, NodeName node, Term term);
 
     [LoggerMessage(12, LogLevel.Warning, "{Node} no longer leads (term {Term}): {Reason}")]
-    public static partial void SteppedDown(this ILogger log, NodeName node, Term term, string? reason);
+    public static partial void SteppedDown(this ILogger log, NodeName node, Term term, string reason);
 
     [LoggerMessage(37, LogLevel.Warning, "{Node} hands leadership over to {Successor}. {Why}")]
     public static partial void HandsOver(this ILogger log, NodeName node, NodeName successor, string why);

@@ -37,7 +37,8 @@ internal sealed class ViewLog(NodeName name, ILogger log)
         }
         else if (before.Role == Role.Leader && view.Role != Role.Leader)
         {
-            log.SteppedDown(name, before.Term, view.Refusal);
+            var otherwise = view.Term == before.Term ? "it has stepped down" : $"term {view.Term} has begun";
+            log.SteppedDown(name, before.Term, view.Refusal ?? otherwise);
         }
         else if (hasReplica && view.Refusal is { } refusal && refusal != before.Refusal && TryAddReason(refusal))
         {
