@@ -76,7 +76,14 @@ public sealed class DashboardConstraintTests(ServedCluster served) : DashboardTe
         await Expect(row).ToContainTextAsync("failed");
         await Expect(row.GetByRole(AriaRole.Link)).ToHaveCountAsync(2);
         await Expect(Button("Create the index")).ToBeEnabledAsync();
+        await Expect(row).ToContainTextAsync("a and b both have email “x@y”.");
+        await Expect(Field("Index on")).ToHaveValueAsync("email");
         await Browser.SaveScreenshot(Page, "indexes");
+        await Button("Create the index").ClickAsync();
+        await Expect(Button("Create the index")).ToBeEnabledAsync();
+        await Served.Put("/v1/mailed/b", """{"email":"z@y"}""");
+        await Button("Check again").ClickAsync();
+        await Expect(row).ToHaveTextAsync([new Regex("unique-email.*ready")]);
 
         await Button("Delete the index unique-email").ClickAsync();
         await Confirm("Delete");

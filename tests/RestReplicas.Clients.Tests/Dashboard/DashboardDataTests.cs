@@ -134,9 +134,9 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await Page.GetByRole(AriaRole.Link, new() { Name = "Filter by name contains N C" }).ClickAsync();
         await Expect(Ids).ToHaveTextAsync(["c"]);
         await Button("Remove the filter name contains N C").ClickAsync();
-        await Filter("name", comparison: null, "ánn");
+        await Filter("name", "like", "ánn");
         await Expect(Ids).ToHaveCountAsync(3);
-        await Filter("[name,.id]", comparison: null, "B");
+        await Filter("[name,.id]", "like", "B");
         await Expect(Ids).ToHaveTextAsync(["b"]);
     }
 
@@ -266,13 +266,13 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
         await StaysAt("#/data", release);
     }
 
-    /// <summary>Holds the POST requests of a path back until the returned source is completed.</summary>
+    /// <summary>Holds the writes of a path back until the returned source is completed.</summary>
     private async Task<(Task Began, TaskCompletionSource Release)> Delay(string path)
     {
         TaskCompletionSource began = new(TaskCreationOptions.RunContinuationsAsynchronously), release = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await Page.RouteAsync(new Regex(path), async route =>
         {
-            if (route.Request.Method == "POST")
+            if (route.Request.Method is "POST" or "PUT")
             {
                 began.TrySetResult();
                 await release.Task;
@@ -286,7 +286,7 @@ public sealed class DashboardDataTests(ServedCluster served) : DashboardTest(ser
     private async Task StaysAt(string hash, TaskCompletionSource release)
     {
         await Page.WaitForFunctionAsync("hash => location.hash === hash", hash);
-        await Page.RunAndWaitForResponseAsync(() => Task.FromResult(release.TrySetResult()), response => response.Request.Method == "POST" && response.Ok);
+        await Page.RunAndWaitForResponseAsync(() => Task.FromResult(release.TrySetResult()), response => response.Request.Method is "POST" or "PUT" && response.Ok);
         await Page.EvaluateAsync("() => new Promise(resolve => setTimeout(resolve, 200))"); // for what the page does with the answer
         Assert.EndsWith(hash, Page.Url, StringComparison.Ordinal);
     }

@@ -28,7 +28,7 @@ public sealed class DashboardInputTests(ServedCluster served) : DashboardShopTes
         await Expect(Page.Locator(".question button")).ToHaveTextAsync(["1000", "1 (decimal)"]);
         await Button("1000").ClickAsync();
         await Save();
-        Assert.Equal(Order(1, """{"lines":[{"sku":"tea-1","price":0.125,"quantity":1000}],"total":1234.50}"""), await Read(path));
+        Assert.Equal(Order(1, """{"lines":[{"sku":"tea-1","quantity":1000,"price":0.125}],"total":1234.50}"""), await Read(path));
     }
 
     [Theory]
@@ -92,6 +92,8 @@ public sealed class DashboardInputTests(ServedCluster served) : DashboardShopTes
         await Button("Edit").ClickAsync();
 
         await Field("note").ClearAsync();
+        await Field("tags").FillAsync("gift");
+        await Field("tags").ClearAsync();
         await Button("Add a row to lines").ClickAsync();
         await Save();
 

@@ -66,7 +66,7 @@ public sealed class DashboardTaskTests(ServedCluster served) : DashboardTest(ser
 
         await Expect(Button("Edit")).ToBeVisibleAsync();
         Assert.Equal(
-            """{"guest":"Ida","nights":3,"price":90.50,"own":1e2,"arrival":"2027-08-02","status":"paid"}""", await Read("corrected/b1"));
+            """{"guest":"Ida","arrival":"2027-08-02","nights":3,"price":90.50,"own":1e2,"status":"paid"}""", await Read("corrected/b1"));
     }
 
     [Fact]

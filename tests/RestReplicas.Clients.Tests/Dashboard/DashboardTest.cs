@@ -68,7 +68,7 @@ public abstract class DashboardTest(ServedCluster served) : BrowserTest
     private protected Task Confirm(string action) =>
         Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = action, Exact = true }).ClickAsync();
 
-    /// <summary>Adds a filter. Without a comparison, the page chooses one for the field.</summary>
+    /// <summary>Adds a filter. Without a comparison, it is "is".</summary>
     private protected async Task Filter(string path, string? comparison, string? value)
     {
         if (!await Field("Field").IsVisibleAsync())

@@ -3,12 +3,14 @@
 
 import { asRefusal, call, isAbort, pathTo } from '../data/api.js';
 import { showFrame } from '../data/frame.js';
-import { loadMembers, memberOptions } from '../data/fields.js';
-import { attempt, busy, confirmChange, documentLink, failure, notice } from '../data/parts.js';
+import { knownMembers, loadMembers, memberOptions, nameOf } from '../data/fields.js';
+import { attempt, busy, confirmChange, failure, notice } from '../data/parts.js';
 import { button, fill, input, make, pause, replace, whenVisible } from '../shared/dom.js';
-import { createIndex, INDEX_POLL, isInProgress, percentOf, readIndexes } from './indexing.js';
+import { explainFailure } from './duplicates.js';
+import { createIndex, INDEX_POLL, isInProgress, percentOf, readIndexes, waitForIndex } from './indexing.js';
 
 /** @import { Page } from '../data/address.js' */
+/** @import { Content } from '../shared/dom.js' */
 /** @import { Definition, Index } from './indexing.js' */
 
 const IDLE_POLL = 5_000; // milliseconds
@@ -30,7 +32,8 @@ export async function showIndexes(root, page) {
   const load = () => attempt(list, async () => {
     const indexes = await readIndexes(page);
     isBusy = indexes.some(isInProgress);
-    fill(list, indexes.length ? tableOf(page, indexes, remove) : noIndexes(page));
+    const states = await Promise.all(indexes.map(index => stateOf(page, index, () => create(index))));
+    fill(list, indexes.length ? tableOf(indexes, states, remove) : noIndexes(page));
   });
 
   /** @param {() => Promise<HTMLElement | undefined>} work returns what the user has to know */
@@ -38,18 +41,26 @@ export async function showIndexes(root, page) {
     try {
       replace(answer, await work());
     } catch (error) {
-      replace(answer, !isAbort(error) && refusalOf(page, error));
+      replace(answer, !isAbort(error) && refusalOf(error));
     }
 
     wake.abort();
   }
 
-  const form = new IndexForm(page, definition => change(async () => {
+  /** @param {Definition} definition */
+  const create = definition => change(async () => {
     replace(answer, busy(definition.unique ? 'Checking the documents …' : 'Creating the index …'));
-    await createIndex(page, definition);
-    form.reset();
+    const { name } = await createIndex(page, definition);
+    wake.abort();
+    if (definition.unique && (await waitForIndex(page, name, () => {})).state === 'failed') {
+      return notUniqueYet();
+    }
+
+    form.resetIfItHas(definition);
     return undefined;
-  }));
+  });
+
+  const form = new IndexForm(page, create);
   replace(showFrame(root, page).content,
     list, make('section', { class: 'panel rules' }, make('h3', {}, 'New index'), answer, form.element));
   attempt(answer, () => form.suggestMembers());
@@ -65,26 +76,13 @@ export async function showIndexes(root, page) {
   }
 }
 
-/**
- * @param {Page} page
- * @param {unknown} error
- */
-function refusalOf({ collection }, error) {
+const notUniqueYet = () => notice('These values are not unique yet.', 'The list above names the documents to correct.');
+
+/** @param {unknown} error */
+function refusalOf(error) {
   const refusal = asRefusal(error);
-  const { ids } = refusal.problem;
-  if (!ids) {
-    return failure(refusal);
-  }
-
-  return notice('These values are not unique yet.', make('p', {},
-    'Correct ', linksTo(collection, ids), '. Then delete the failed index, and create it again.'));
+  return refusal.problem.ids ? notUniqueYet() : failure(refusal);
 }
-
-/**
- * @param {string} collection
- * @param {string[]} ids
- */
-const linksTo = (collection, ids) => ids.flatMap(id => [' and ', documentLink(collection, id)]).slice(1);
 
 /** @param {Page} page */
 function noIndexes({ collection }) {
@@ -94,15 +92,15 @@ function noIndexes({ collection }) {
 }
 
 /**
- * @param {Page} page
  * @param {Index[]} indexes
+ * @param {Content[]} states
  * @param {(index: Index) => unknown} remove
  */
-function tableOf({ collection }, indexes, remove) {
-  const rows = indexes.map(index => make('tr', {},
-    make('th', { scope: 'row' }, index.paths.join(', '), make('div', { class: 'quiet' }, index.name)),
+function tableOf(indexes, states, remove) {
+  const rows = indexes.map((index, at) => make('tr', {},
+    make('th', { scope: 'row' }, nameOf(index.paths.join(', ')), make('div', { class: 'quiet' }, index.name)),
     make('td', {}, index.unique ? 'Unique' : 'For speed', make('div', { class: 'quiet' }, conditionsOf(index))),
-    make('td', {}, stateOf(collection, index)),
+    make('td', {}, states[at]),
     make('td', { class: 'number' }, button('Delete …', () => remove(index), {
       class: 'plain delete',
       'aria-label': `Delete the index ${index.name}`,
@@ -118,13 +116,14 @@ function conditionsOf({ ignoreCase, where }) {
 }
 
 /**
- * @param {string} collection
+ * @param {Page} page
  * @param {Index} index
+ * @param {() => unknown} repeat
  */
-function stateOf(collection, index) {
+async function stateOf({ collection }, index, repeat) {
   if (index.state === 'failed') {
-    const reason = make('div', { class: 'quiet' }, 'Not enforced. See ', linksTo(collection, index.ids ?? []), '.');
-    return [make('span', { class: 'badge bad' }, 'failed'), reason];
+    const again = button('Check again', repeat, { 'data-key': `again ${index.name}` });
+    return [make('span', { class: 'badge bad' }, 'failed'), await explainFailure(collection, index), again];
   }
 
   return isInProgress(index)
@@ -195,9 +194,12 @@ class IndexForm {
     replace(this.#members, memberOptions(this.#page.collection, 'index'));
   }
 
-  reset() {
-    this.element.reset();
-    this.#reveal();
+  /** @param {Definition} created */
+  resetIfItHas(created) {
+    if (String(this.#definition().paths) === String(created.paths)) {
+      this.element.reset();
+      this.#reveal();
+    }
   }
 
   /** Shows one empty field for a further member, and the options of a unique index. */
@@ -207,9 +209,19 @@ class IndexForm {
     this.#rule.hidden = !this.#unique.checked;
   }
 
+  /**
+   * Escapes a known field's name, if it would otherwise be read as a path.
+   * @param {string} typed
+   */
+  #pathOf(typed) {
+    const paths = [...knownMembers(this.#page.collection).values()].map(({ indexPath }) => indexPath);
+    const needsEscapes = !paths.includes(typed) && /[\\.[\],]|^-/.test(typed);
+    return (needsEscapes ? paths.find(path => nameOf(path) === typed) : undefined) ?? typed;
+  }
+
   /** @returns {Definition} */
   #definition() {
-    const paths = this.#paths.map(path => path.value.trim()).filter(Boolean);
+    const paths = this.#paths.map(path => path.value.trim()).filter(Boolean).map(typed => this.#pathOf(typed));
     if (!this.#unique.checked) {
       return { paths };
     }

@@ -6,7 +6,9 @@ import { pause } from '../shared/dom.js';
 
 /** @import { Page } from '../data/address.js' */
 
-/** @typedef {{ paths: string[], unique?: boolean, ignoreCase?: boolean, where?: string }} Definition */
+/**
+ * @typedef {{ paths: string[], unique?: boolean, ignoreCase?: boolean, where?: string, filter?: object }} Definition
+ */
 
 /**
  * @typedef {object} IndexState
@@ -38,17 +40,23 @@ export async function readIndexes({ collection, signal }) {
 }
 
 /**
- * Creates an index under a name that is free, so that it replaces no other one.
+ * Creates an index under a name that is free, so that it replaces no other one. The same definition keeps its name.
  * @param {Page} page
  * @param {Definition} definition
  * @returns {Promise<{ name: string }>}
  */
 export async function createIndex(page, definition) {
-  const name = freeName(definition, await readIndexes(page));
-  const { paths, ...rule } = definition;
-  const body = JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : definition);
+  const indexes = await readIndexes(page);
+  const body = bodyOf(definition);
+  const name = indexes.find(index => bodyOf(index) === body)?.name ?? freeName(definition, indexes);
   await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
   return { name };
+}
+
+/** @param {Definition} definition */
+function bodyOf({ paths, unique, ignoreCase, where, filter }) {
+  const rule = Object.fromEntries(Object.entries({ unique, ignoreCase, where, filter }).filter(([, value]) => value));
+  return JSON.stringify(paths.length === 1 ? { path: paths[0], ...rule } : { paths, ...rule });
 }
 
 /**
@@ -68,6 +76,7 @@ function freeName({ paths, unique }, indexes) {
 }
 
 /**
+ * Returns the index when it is ready, or has failed.
  * @param {Page} page
  * @param {string} name
  * @param {(percent: number) => void} showProgress
@@ -77,7 +86,7 @@ export async function waitForIndex({ collection, signal }, name, showProgress) {
     /** @type {Index} */
     const index = await (await call(pathTo(collection, '_indexes', name), { signal })).json();
     if (!isInProgress(index)) {
-      return;
+      return index;
     }
 
     showProgress(percentOf(index));

@@ -4,6 +4,8 @@
 import { expiryOf, problemOf, request, sourceOf, versionOf } from '../shared/nodes.js';
 import { parse } from './json.js';
 
+/** @import { Action } from '../shared/action.js' */
+
 /**
  * A document in a list.
  * @typedef {object} Item
@@ -34,7 +36,14 @@ import { parse } from './json.js';
  * @property {{ pointer: string, detail: string }[]} [errors] the places that do not fit the schema
  */
 
-/** @typedef {{ method?: string, headers?: Record<string, string>, body?: string, signal?: AbortSignal }} Options */
+/**
+ * @typedef {object} Options
+ * @property {string} [method]
+ * @property {Record<string, string>} [headers]
+ * @property {string} [body]
+ * @property {AbortSignal} [signal]
+ * @property {Action} [action] to which a write belongs, so that the user can repeat it safely
+ */
 
 /** The number of pages that are read without asking the user. */
 export const MAX_PAGES = 10;

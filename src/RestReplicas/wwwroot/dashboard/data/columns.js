@@ -6,6 +6,7 @@ import { isTable } from '../values/display.js';
 import { isInstant } from '../values/times.js';
 import { isGeneratedId, SHORT_ID_LENGTH, titleFieldOf } from '../values/titles.js';
 import { isTop, isUsable, knownMembers, nameOf, pathOf, sampleOf, valueAt, withoutId } from './fields.js';
+import { otherFieldForm } from './finding.js';
 import { allFiltersOf, filtersOf, pathsIn, splitPaths } from './query.js';
 
 /** @import { Page } from './address.js' */
@@ -130,6 +131,7 @@ export class ColumnChooser {
     make('button', { popovertarget: 'columns', class: 'icon table' }, 'Columns', this.#more),
     make('div', { id: 'columns', popover: true, beforetoggle: () => this.#listMembers() },
       this.#boxes,
+      otherFieldForm(() => this.#page, path => this.#add(path)),
       button('Default columns', () => this.#reset())));
 
   /**
@@ -161,8 +163,19 @@ export class ColumnChooser {
       nameOf(path))));
   }
 
+  /** @param {string} path */
+  #add(path) {
+    this.#store([...new Set([...columnsOf(this.#page), path])]);
+    this.#listMembers();
+  }
+
   #choose() {
     const paths = [...this.#boxes.querySelectorAll('input')].filter(box => box.checked).map(box => box.value);
+    this.#store(paths);
+  }
+
+  /** @param {string[]} paths */
+  #store(paths) {
     localStorage.setItem(storageKey(this.#page.collection), JSON.stringify(paths));
     this.onChoice();
     this.#afterChoice();

@@ -55,7 +55,7 @@ export const isTop = path => /^(?:\\.|[^\\.])+$/s.test(path);
  * Returns a path as people read it.
  * @param {string} path
  */
-export const nameOf = path => isTop(path) ? namesOf(path)[0] : path;
+export const nameOf = path => path.replace(/\\(.)/gs, '$1');
 
 /**
  * Whether requests can name the path.
@@ -162,6 +162,26 @@ export function learnMembers(collection, items) {
 }
 
 /**
+ * Learns fields that the user has asked for, also if many others are known.
+ * @param {string} collection
+ * @param {Item} item
+ * @param {string[]} paths
+ */
+export function learnFieldsOf(collection, { document }, paths) {
+  const known = knownMembers(collection);
+  membersByCollection.set(collection, known);
+  /** @type {Map<string, Member>} */
+  const found = new Map();
+  const names = paths.map(path => namesOf(path)[0]);
+  learnObject(found, Object.fromEntries(Object.entries(document).filter(([name]) => names.includes(name))), '');
+  for (const [path, member] of found) {
+    if ((known.get(path)?.example ?? null) === null) {
+      known.set(path, member);
+    }
+  }
+}
+
+/**
  * @param {Map<string, Member>} known
  * @param {Record<string, any>} object a document, or an element of an array
  * @param {string} prefix the path to the element
@@ -207,6 +227,6 @@ export async function loadMembers(page) {
 export function memberOptions(collection, purpose) {
   const paths = [...knownMembers(collection)]
     .filter(([path]) => isUsable(path) && path === visible(path))
-    .map(([path, { indexPath }]) => purpose === 'index' ? indexPath : path);
+    .map(([path, { indexPath }]) => nameOf(purpose === 'index' ? indexPath : path));
   return [...paths, '.id', '.updatedAt', '.updatedBy'].map(value => make('option', { value }));
 }

@@ -4,11 +4,13 @@
 import { button, input, make, replace } from '../shared/dom.js';
 import { Question } from '../values/question.js';
 import { linkWith } from './address.js';
-import { isDay } from './days.js';
-import { knownMembers, memberOptions, plainPath, shownPathOf } from './fields.js';
+import { asRefusal, isAbort } from './api.js';
+import { knownMembers, memberOptions, nameOf, plainPath, shownPathOf } from './fields.js';
+import { findField } from './finding.js';
 import { readOperand } from './operands.js';
+import { failure } from './parts.js';
 import {
-  describeFilter, filterGroupsOf, filtersOf, isSchemaFilter, matchesAny, OPERATORS, pathsIn, withFilter, without,
+  describeFilter, filterGroupsOf, filtersOf, isSchemaFilter, matchesAny, OPERATORS, withFilter, without,
 } from './query.js';
 
 /** @import { Page } from './address.js' */
@@ -24,7 +26,6 @@ const PLACEHOLDERS = { in: 'open, paid', nin: 'open, paid', exists: 'true or fal
 
 export class FilterBar {
   #page;
-  #isOperatorChosen = false;
   #members = make('datalist', { id: 'members' });
   #chips = make('ul', { 'aria-label': 'Filters' });
   #value = input({ required: true, placeholder: 'Value', 'aria-label': 'Value' });
@@ -44,7 +45,7 @@ export class FilterBar {
   #form = make('form', {
     class: 'filter',
     hidden: true,
-    input: event => this.#adapt(event.target),
+    input: () => this.#adaptValue(),
     submit: event => {
       event.preventDefault();
       this.#apply();
@@ -88,7 +89,6 @@ export class FilterBar {
     this.#form.hidden = !isOpen;
     this.#form.reset();
     this.#adaptValue();
-    this.#isOperatorChosen = false;
     this.toggle.ariaExpanded = String(isOpen);
     (isOpen ? this.#path : this.toggle).focus();
   }
@@ -104,7 +104,7 @@ export class FilterBar {
       this.toggle.focus();
     };
     const comparison = [
-      make('bdi', {}, filter.path),
+      make('bdi', {}, nameOf(filter.path)),
       ` ${OPERATORS[filter.operator] ?? filter.operator} `,
       make('bdi', {}, filter.value),
     ];
@@ -115,29 +115,10 @@ export class FilterBar {
       button('✕', remove, { class: 'plain', 'aria-label': `Remove the filter ${describeFilter(filter)}` }));
   }
 
-  #comparedPath() {
-    return shownPathOf(this.#page.collection, this.#path.value.trim());
-  }
-
   /** @param {string} path */
   #exampleOf(path) {
     const plain = plainPath(path.trim());
     return METADATA_EXAMPLES.get(plain) ?? [knownMembers(this.#page.collection).get(plain)?.example].flat()[0];
-  }
-
-  /**
-   * Chooses a comparison until the user does: people look for a part of a text, and for a whole number or day.
-   * @param {EventTarget} changed
-   */
-  #adapt(changed) {
-    if (changed === this.#path && !this.#isOperatorChosen) {
-      const examples = pathsIn(this.#comparedPath()).map(path => this.#exampleOf(path));
-      const isText = examples.every(example => typeof example === 'string' && !isDay(example));
-      this.#operator.value = isText ? 'like' : 'eq';
-    }
-
-    this.#isOperatorChosen ||= changed === this.#operator;
-    this.#adaptValue();
   }
 
   #adaptValue() {
@@ -147,9 +128,23 @@ export class FilterBar {
     this.#question.clear();
   }
 
-  #apply() {
+  /** The value is read by the field's kind, so a filter is added only when the cluster has answered. */
+  async #apply() {
+    const typed = this.#path.value.trim();
+    try {
+      const path = await findField(this.#page, typed);
+      if (typed === this.#path.value.trim()) {
+        this.#applyTo(path ?? typed);
+      }
+    } catch (error) {
+      replace(this.#question.element, !isAbort(error) && failure(asRefusal(error)));
+    }
+  }
+
+  /** @param {string} field */
+  #applyTo(field) {
     const operator = this.#operator.value;
-    const path = operator in EMPTINESS || operator === 'exists' ? this.#path.value.trim() : this.#comparedPath();
+    const path = operator in EMPTINESS || operator === 'exists' ? field : shownPathOf(this.#page.collection, field);
     if (operator in EMPTINESS) {
       this.#add(path, 'empty', String(operator === 'empty'));
       return;

@@ -5,7 +5,7 @@
 import { numbersIn, readNumber } from '../values/numbers.js';
 import { isInstant, readLocalTime, readPeriod } from '../values/times.js';
 import { isDay, toIso } from './days.js';
-import { isNumber, isObject, pathOf } from './fields.js';
+import { isNumber, isObject, nameOf } from './fields.js';
 import { splitValues, withPlainQuotes } from './query.js';
 
 /** @import { Reading } from '../values/question.js' */
@@ -29,7 +29,7 @@ const expected = kind => ({ problem: `Write ${kind}, or put a string in double q
 export function readOperand(input, operator, { path, example }) {
   if (isObject(example) && operator !== 'exists') {
     const [name = 'name'] = Object.keys(example);
-    return { problem: `Choose a field inside ${path}, such as ${path}.${pathOf(name)}.` };
+    return { problem: `Choose a field inside ${nameOf(path)}, such as ${nameOf(path)}.${name}.` };
   }
 
   const typed = input.replace(QUOTED_VALUE, withPlainQuotes);

@@ -2,6 +2,7 @@
 // The filters and the search in the query of a page. Functions that change a query return a copy for its first page.
 
 import { toIso } from './days.js';
+import { nameOf } from './fields.js';
 
 /**
  * @typedef {object} Filter
@@ -92,10 +93,10 @@ export function describeFilter({ name, path, operator, value }) {
   }
 
   if (operator === 'empty') {
-    return `${path} is ${value === 'true' ? 'empty' : 'not empty'}`;
+    return `${nameOf(path)} is ${value === 'true' ? 'empty' : 'not empty'}`;
   }
 
-  return `${path} ${OPERATORS[operator] ?? operator} ${value}`;
+  return `${nameOf(path)} ${OPERATORS[operator] ?? operator} ${value}`;
 }
 
 /**

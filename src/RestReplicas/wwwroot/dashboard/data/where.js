@@ -65,7 +65,7 @@ export function selectionOf(query) {
  * Returns the paths of a filter as `where` names them. An unescaped $ would begin an operator.
  * @param {string} paths
  */
-function keysOf(paths) {
+export function keysOf(paths) {
   return pathsIn(paths).map(path => plainPath(path).replace(/\\.|\$/gs, match => match === '$' ? '\\$' : match));
 }
 

@@ -8,7 +8,7 @@ import { choicesOf, itemsOf, typeOf } from '../constraints/schemas.js';
 import { input, make, visible } from '../shared/dom.js';
 import { numbersIn, readNumber } from '../values/numbers.js';
 import { Question } from '../values/question.js';
-import { isDate, isInstant } from '../values/times.js';
+import { hasUsualYear, isDate, isInstant } from '../values/times.js';
 import { timeControl } from './time.js';
 
 /** @import { Property } from '../constraints/schemas.js' */
@@ -163,13 +163,30 @@ function text({ schema }, value, change) {
     return timeControl(schema, value, change);
   }
 
+  if (schema.format === 'date' && (value === '' || isDate(value))) {
+    return day(value, change);
+  }
+
   /** @param {{ target: { value: string } }} event */
   const read = ({ target }) => change(quoted(target.value));
-  const isDay = schema.format === 'date' && (value === '' || isDate(value));
   const control = value.length > LONG_TEXT || value.includes('\n')
     ? make('textarea', { input: read })
-    : input({ type: isDay ? 'date' : 'text', inputmode: schema.format === 'email' && 'email', input: read });
+    : input({ type: 'text', inputmode: schema.format === 'email' && 'email', input: read });
   control.value = value;
+  return { control };
+}
+
+/**
+ * @param {string} stored empty if there is none
+ * @param {Change} change
+ */
+function day(stored, change) {
+  const control = input({ type: 'date', value: stored });
+  control.addEventListener('input', () => {
+    const isMistyped = control.value !== '' && control.value !== stored && !hasUsualYear(control.value);
+    control.setCustomValidity(isMistyped ? 'The year has four digits.' : '');
+    change(quoted(isMistyped ? stored : control.value));
+  });
   return { control };
 }
 

@@ -7,6 +7,7 @@ import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
 import { periodOf } from '../list/bulk.js';
 import { offerUndo } from '../list/undo.js';
+import { Action } from '../shared/action.js';
 import { shortId } from '../values/titles.js';
 
 /** @import { Page } from '../data/address.js' */
@@ -17,11 +18,12 @@ import { shortId } from '../values/titles.js';
  * Deletes a version in a batch: a busy cluster keeps the state before a batch, but not that before a single DELETE.
  * @param {Page} page
  * @param {Stored} stored
+ * @param {Action} action
  */
-export async function deleteWithUndo(page, stored) {
+export async function deleteWithUndo(page, stored, action) {
   const operations = [{ op: 'delete', collection: page.collection, id: page.id, ifMatch: stored.version }];
   const body = JSON.stringify({ operations });
-  const response = await find(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
+  const response = await find(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body, action });
   if (response) {
     offerToPutBack(page, stored, periodOf(response));
   }
@@ -36,6 +38,7 @@ function offerToPutBack(page, stored, deletion) {
   const name = `${page.collection}/${shortId(page.id)}`;
   const deleted = `Deleted ${name}.`;
   const message = new Message();
+  const action = new Action();
   const undo = async () => {
     if (hasExpired(stored)) {
       message.show(notice(`${name} cannot be restored.`, 'Its expiry time has passed.'));
@@ -44,7 +47,7 @@ function offerToPutBack(page, stored, deletion) {
 
     message.show(busy('Restoring …'));
     try {
-      await putBack(page, stored, deletion);
+      await putBack(page, stored, deletion, action);
       message.finish(`${name} is back.`);
       announceChange('own');
     } catch (error) {
@@ -61,14 +64,15 @@ function offerToPutBack(page, stored, deletion) {
  * @param {Page} page
  * @param {Stored} stored
  * @param {Period} deletion
+ * @param {Action} action
  */
-async function putBack(page, { text, expires }, deletion) {
+async function putBack(page, { text, expires }, deletion, action) {
   const path = `${pathTo(page.collection, page.id)}?${new URLSearchParams(expires ? { expires } : {})}`;
   try {
-    await call(path, { method: 'PUT', headers: { ...JSON_BODY, 'If-None-Match': '*' }, body: text });
+    await call(path, { method: 'PUT', headers: { ...JSON_BODY, 'If-None-Match': '*' }, body: text, action });
   } catch (error) {
     const isUnfit = [400, 422].includes(asRefusal(error).status);
-    if (!isUnfit || !await restore(page, deletion)) {
+    if (!isUnfit || !await restore(page, deletion, action)) {
       throw error;
     }
   }
@@ -78,14 +82,15 @@ async function putBack(page, { text, expires }, deletion) {
  * Returns whether the document is back.
  * @param {Page} page
  * @param {Period} deletion
+ * @param {Action} action
  */
-async function restore({ collection, id }, { request }) {
+async function restore({ collection, id }, { request }, action) {
   if (!request) {
     return false;
   }
 
   const query = new URLSearchParams({ '.request': request, '.id': id });
-  const response = await call(`${pathTo(collection, '_restore')}?${query}`, { method: 'POST' });
+  const response = await call(`${pathTo(collection, '_restore')}?${query}`, { method: 'POST', action });
   const { restored } = await response.json();
   return restored === 1;
 }

@@ -10,6 +10,7 @@ import { attempt, busy, confirmChange, failure, heading, momentButton, notice } 
 import { mayLeave } from '../data/unsaved.js';
 import { authorOf, count, exactTime } from '../data/formatting.js';
 import { schemaForForm } from '../constraints/schemas.js';
+import { Action, isUnsettled } from '../shared/action.js';
 import { button, clock, make, partOf, pause, replace, whenVisible, write } from '../shared/dom.js';
 import { sourceOf } from '../shared/nodes.js';
 import { valueList } from '../values/display.js';
@@ -238,7 +239,7 @@ class DocumentView {
   }
 
   async #deleteDocument() {
-    const { collection, signal } = this.#page;
+    const { collection } = this.#page;
     const stored = this.#shown; // as the user saw it before the question
     const title = partOf(this.#heading, 'h2').textContent;
     const words = { question: `Delete ${collection}/${title}?`, explanation: 'You can undo this right afterwards.' };
@@ -246,18 +247,31 @@ class DocumentView {
       return;
     }
 
+    await this.#sendDeletion(stored, new Action());
+  }
+
+  /**
+   * @param {Stored} stored
+   * @param {Action} action
+   */
+  async #sendDeletion(stored, action) {
+    const { collection, signal } = this.#page;
     this.#setDeleting(true);
     try {
-      await deleteWithUndo(this.#page, stored);
+      await deleteWithUndo(this.#page, stored, action);
       if (!signal.aborted) {
         location.hash = linkTo([collection]);
       }
     } catch (error) {
       this.#setDeleting(false);
       const refusal = asRefusal(error);
-      new Message(refusal.status === 412
+      const retry = () => {
+        message.close();
+        return this.#sendDeletion(stored, action);
+      };
+      const message = new Message(refusal.status === 412
         ? notice('Nothing was deleted.', 'Somebody has just changed this document. Look at it before you delete it.')
-        : failure(refusal));
+        : failure(refusal, isUnsettled(refusal.status) ? retry : undefined));
       await this.#poll();
     }
   }

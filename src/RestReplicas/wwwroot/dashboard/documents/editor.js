@@ -11,12 +11,14 @@ import { isJson, readSpan, spanAt } from '../data/spans.js';
 import { guardChanges, lockInput, mayLeave, releaseChanges } from '../data/unsaved.js';
 import { shorten } from '../data/formatting.js';
 import { propertiesOf } from '../constraints/schemas.js';
+import { Action } from '../shared/action.js';
 import { button, make, replace, visible } from '../shared/dom.js';
 import { shortId } from '../values/titles.js';
 import { clashNotice, ConflictChooser, describePath } from './conflict.js';
 import { Form } from './form.js';
 import { mistakesIn, placeOf } from './mistakes.js';
 import { formatLike, saveDocument } from './saving.js';
+import { withSpellingOf } from './spelling.js';
 
 /** @import { Refusal, Stored } from '../data/api.js' */
 /** @import { Schema } from '../constraints/schemas.js' */
@@ -34,14 +36,23 @@ import { formatLike, saveDocument } from './saving.js';
 
 const MAX_NAMES_LENGTH = 200;
 
+/** A node stops checking a document when it has found this many. */
+const MAX_NAMED_MISTAKES = 10;
+const MORE_MISTAKES = 'There may be more mistakes: only the first ten are named. Correct these, and save again.';
+
 export class Editor {
   #options;
 
   /** The document that a save replaces. */
   #base;
 
-  /** Whether a save has ended without a response, and may have been stored. */
-  #isInDoubt = false;
+  #action = new Action();
+
+  /**
+   * The texts of the saves that have ended without a response, and may have been stored.
+   * @type {string[]}
+   */
+  #doubtful = [];
 
   /** @type {ConflictChooser | undefined} */
   #conflicts;
@@ -147,7 +158,7 @@ export class Editor {
   }
 
   /**
-   * Returns the text to save. An unedited document is sent unchanged, and a document that had no line breaks gets none.
+   * Returns the text to save, with the stored bytes of all that the user has not changed.
    * Invalid JSON is sent as it is, so that the node can report the position of the mistake.
    */
   #body() {
@@ -157,8 +168,15 @@ export class Editor {
       return source;
     }
 
-    const hadLineBreaks = source.includes('\n') && compact(source) !== '{}'; // a new document begins as an empty one
-    return isJson(text) && !hadLineBreaks ? compact(text) : text;
+    if (!isJson(text)) {
+      return text;
+    }
+
+    if (compact(source) === '{}') { // a new document begins as an empty one
+      return compact(text);
+    }
+
+    return source === shown || !isJson(source) ? text : withSpellingOf(source, text);
   }
 
   #updateConflicts() {
@@ -191,15 +209,20 @@ export class Editor {
     this.#form?.mark([]);
     replace(this.#answer, busy('Saving …'));
     lockInput(this.element, true);
+    const body = this.#body();
     try {
-      const outcome = await saveDocument(target, base, this.#body()).finally(() => lockInput(this.element, false));
+      const saving = saveDocument(target, base, body, { action: this.#action, doubtful: this.#doubtful });
+      const outcome = await saving.finally(() => lockInput(this.element, false));
       if ('id' in outcome) {
         this.#finish(target.collection, outcome);
       } else {
         this.#showConflict(target, outcome.stored);
       }
     } catch (error) {
-      this.#isInDoubt ||= asRefusal(error).status === 504;
+      if ([502, 504].includes(asRefusal(error).status)) {
+        this.#doubtful.push(body);
+      }
+
       await this.#showRefusal(asRefusal(error), target);
     } finally {
       this.#save.disabled = false;
@@ -227,7 +250,7 @@ export class Editor {
    */
   #showConflict(target, stored) {
     if (stored && this.#base.version) {
-      this.#conflicts = new ConflictChooser(this.#base, stored, this.#isInDoubt);
+      this.#conflicts = new ConflictChooser(this.#base, stored, this.#doubtful.length > 0);
       this.#updateConflicts();
       this.#showAnswer(this.#conflicts.element);
       this.#conflicts.element.focus();
@@ -264,7 +287,8 @@ export class Editor {
     const lines = [...Map.groupBy(mistakes, ({ explain }) => explain)].map(([explain, [first]]) => make('li', {},
       first.names.length > 0 && [button(placeOf(first), () => this.#goTo(first), { class: 'word' }), ': '],
       explain()));
-    this.#showAnswer(notice('This was not saved.', make('ul', {}, lines)));
+    const more = mistakes.length >= MAX_NAMED_MISTAKES && make('li', {}, MORE_MISTAKES);
+    this.#showAnswer(notice('This was not saved.', make('ul', {}, lines, more)));
     this.#form?.mark(mistakes);
     this.#goTo(mistakes[0]);
   }

@@ -1,6 +1,7 @@
 // @ts-check
 // A form for the fields of a document. The JSON beside it is the document: fields change its text.
 
+import { compact } from '../data/json.js';
 import { isJson, readSpan, spanAt, withDefault, withElement, withMember, withoutMember } from '../data/spans.js';
 import { describeDocument } from '../constraints/proposal.js';
 import { itemsOf, labelOf, propertiesOf } from '../constraints/schemas.js';
@@ -18,7 +19,7 @@ import { linesTable, withoutEmptyRows } from './lines.js';
  * @property {string[]} names
  * @property {Control['control']} control
  * @property {HTMLElement} error
- * @property {string} [fallback] the JSON to save if a required field is missing, because the user has left it empty
+ * @property {string} [fallback] the JSON to save if the user leaves a required field of a new object empty
  */
 
 /** Deeper objects are edited as JSON. A schema may refer to itself. */
@@ -39,11 +40,20 @@ export class Form {
   /** The document's text when the fields were made. */
   #shown = '{}';
 
+  /** The text as it was stored, or as the user has last typed it. */
+  #origin = '{}';
+
   /**
-   * The arrays to which the user has added rows.
-   * @type {string[][]}
+   * The change of each edited field. All are applied to the shown text again, so a retyped field keeps its place.
+   * @type {Map<Field, (text: string) => string>}
    */
-  #extended = [];
+  #changes = new Map();
+
+  /**
+   * The number of rows that the user has added to each array, by the JSON of the array's names.
+   * @type {Map<string, number>}
+   */
+  #added = new Map();
 
   /**
    * @param {Schema | undefined} schema without one, the form has the fields that the document has
@@ -64,6 +74,8 @@ export class Form {
     this.#note.hidden = isObject;
     if (isObject) {
       this.#schema = this.#hasOwnSchema ? this.#schema : describeDocument(JSON.parse(text), this.#others);
+      this.#origin = text;
+      this.#added.clear();
       this.#render(text);
     }
   }
@@ -71,8 +83,9 @@ export class Form {
   /** @param {string} text */
   #render(text) {
     this.#fields = [];
+    this.#changes.clear();
     this.#shown = text;
-    replace(this.#fieldset, this.#fieldsFor(this.#schema, [], readSpan(text)));
+    replace(this.#fieldset, this.#fieldsFor(this.#schema, [], readSpan(text), compact(this.#origin) === '{}'));
   }
 
   /**
@@ -85,21 +98,41 @@ export class Form {
     return field !== undefined;
   }
 
-  /** Prepares a save: removes the new rows that are still empty, and writes [] or null for required fields. */
+  /** Prepares a save: removes the new rows that are still empty, and gives new objects their required [] or null. */
   complete() {
     if (this.#fieldset.disabled) {
       return;
     }
 
-    for (const names of this.#extended.splice(0)) {
-      this.#render(this.#edit(text => withoutEmptyRows(text, names)));
+    for (const key of [...this.#added.keys()]) {
+      this.#render(this.#edit(text => this.#withoutEmptyRows(text, key)));
     }
 
-    for (const { names, fallback } of this.#fields) {
-      if (fallback) {
-        this.#edit(text => withDefault(text, names, fallback));
-      }
+    const fields = this.#fields.filter(({ fallback }) => fallback);
+    if (fields.length) {
+      this.#render(this.#edit(text => fields.reduce(withFallback, text)));
     }
+  }
+
+  /**
+   * An array that was missing or null is so again if no row is left.
+   * @param {string} text
+   * @param {string} key of the array
+   */
+  #withoutEmptyRows(text, key) {
+    const names = JSON.parse(key);
+    const added = this.#added.get(key) ?? 0;
+    const rest = withoutEmptyRows(text, names, added);
+    const [before, after] = [text, rest].map(json => spanAt(readSpan(json), names)?.children.size ?? 0);
+    this.#added.set(key, added - (before - after));
+    const stored = spanAt(readSpan(this.#origin), names);
+    const json = stored && this.#origin.slice(stored.start, stored.end);
+    if (after > 0 || stored?.children.size) {
+      return rest;
+    }
+
+    const isNewDocument = compact(this.#origin) === '{}';
+    return json || isNewDocument ? withMember(rest, names, json ?? '[]') : withoutMember(rest, names);
   }
 
   /** @param {Mistake[]} mistakes */
@@ -121,9 +154,10 @@ export class Form {
    * @param {Schema} schema of an object
    * @param {string[]} parent the names that lead to the object
    * @param {Span} root
+   * @param {boolean} isNew whether the form creates the object
    * @returns {HTMLElement[]}
    */
-  #fieldsFor(schema, parent, root) {
+  #fieldsFor(schema, parent, root, isNew) {
     return propertiesOf(schema, this.#schema).flatMap(property => {
       if (this.#fields.length >= MAX_FIELDS) {
         return [];
@@ -135,10 +169,11 @@ export class Form {
       const isGroup = names.length < MAX_DEPTH && propertiesOf(property.schema, this.#schema).length > 0;
       if (isGroup && (json === undefined || json === 'null' || json.startsWith('{'))) {
         const legend = make('legend', {}, labelOf(property));
-        return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, root));
+        const isNewGroup = this.#origin[spanAt(readSpan(this.#origin), names)?.start ?? -1] !== '{';
+        return make('fieldset', { class: 'form' }, legend, this.#fieldsFor(property.schema, names, root, isNewGroup));
       }
 
-      return this.#lines(property, names, span) ?? this.#field(property, names, json);
+      return this.#lines(property, names, span) ?? this.#field(property, { names, json, isNew });
     });
   }
 
@@ -164,17 +199,28 @@ export class Form {
 
     /** @param {number} index */
     const rowAt = index => [...names, String(index)];
+    const key = JSON.stringify(names);
+    const added = this.#added.get(key) ?? 0;
+    /** @param {number} index */
+    const isAdded = index => index >= rows.length - added;
     return linesTable({
       title: labelOf(property),
       length: rows.length,
       columns,
-      fieldFor: (index, column, label) =>
-        this.#field(column, [...rowAt(index), column.name], this.#jsonAt(rows[index].children.get(column.name)), label),
-      add: () => {
-        this.#extended.push(names);
-        this.#changeRow(rowAt(rows.length), text => withElement(text, names, '{}'));
-      },
-      remove: index => this.#changeRow(rowAt(index), text => withoutMember(text, rowAt(index))),
+      fieldFor: (index, column, label) => this.#field(column, {
+        names: [...rowAt(index), column.name],
+        json: this.#jsonAt(rows[index].children.get(column.name)),
+        isNew: isAdded(index),
+        label,
+      }),
+      add: () => this.#changeRow(rowAt(rows.length), text => {
+        this.#added.set(key, added + 1);
+        return withElement(text, names, '{}');
+      }),
+      remove: index => this.#changeRow(rowAt(index), text => {
+        this.#added.set(key, added - Number(isAdded(index)));
+        return withoutMember(text, rowAt(index));
+      }),
     });
   }
 
@@ -197,18 +243,23 @@ export class Form {
 
   /**
    * @param {Property} property
-   * @param {string[]} names
-   * @param {string | undefined} json the present value
-   * @param {string} [label] for a cell, whose column does not tell its row
+   * @param {object} place
+   * @param {string[]} place.names
+   * @param {string | undefined} place.json the present value
+   * @param {boolean} place.isNew whether the form creates the field's object
+   * @param {string} [place.label] for a cell, whose column does not tell its row
    */
-  #field(property, names, json, label) {
+  #field(property, { names, json, isNew, label }) {
     const id = `field-${this.#fields.length}`;
     const { control, question, tip, cleared } = controlFor(property, json, changed => {
       setErrors(field, []);
-      this.#edit(text => changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
+      this.#changes.delete(field); // the last change decides whether a new object is empty
+      this.#changes.set(field, text =>
+        changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
+      this.#edit(() => [...this.#changes.values()].reduce((text, change) => change(text), this.#shown));
     });
     const isRequired = property.isRequired && this.#hasOwnSchema;
-    const fallback = isRequired && cleared !== '""' ? cleared : undefined; // a missing string is rather forgotten
+    const fallback = isNew && isRequired && cleared !== '""' ? cleared : undefined; // a string is rather forgotten
     const field = { names, control, fallback, error: make('div', { class: 'mistake' }) };
     this.#fields.push(field);
     control.id = id;
@@ -245,6 +296,12 @@ export class Form {
     return this.#clear(rest, parent, shown && 'null');
   }
 }
+
+/**
+ * @param {string} text
+ * @param {Field} field
+ */
+const withFallback = (text, { names, fallback = '' }) => withDefault(text, names, fallback);
 
 /**
  * Whether a field is in the value to which the names lead, or has that value in it.

@@ -37,10 +37,11 @@ export function linesTable({ title, length, columns, fieldFor, add, remove }) {
 /**
  * @param {string} text of a document
  * @param {string[]} names that lead to an array
+ * @param {number} added the number of its last rows that the user has added. Stored rows stay
  */
-export function withoutEmptyRows(text, names) {
+export function withoutEmptyRows(text, names, added) {
   let rest = text;
-  for (const [index, row] of [...spanAt(readSpan(text), names)?.children ?? []].reverse()) {
+  for (const [index, row] of [...spanAt(readSpan(text), names)?.children ?? []].reverse().slice(0, added)) {
     const cells = [...row.children.values()].map(({ start, end }) => text.slice(start, end));
     if (text[row.start] === '{' && cells.every(looksEmpty)) {
       rest = withoutMember(rest, [...names, index]);

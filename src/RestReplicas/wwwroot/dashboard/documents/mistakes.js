@@ -1,7 +1,7 @@
 // @ts-check
 // Finds the members for which a schema or a unique index has refused a document.
 
-import { namesOf } from '../data/fields.js';
+import { nameOf, namesOf } from '../data/fields.js';
 import { linkInNewTab } from '../data/parts.js';
 import { pathsOfIndex } from '../constraints/indexing.js';
 import { namesInPointer } from '../constraints/schemas.js';
@@ -35,7 +35,8 @@ export async function mistakesIn({ type, errors = [], index, holder }, collectio
   }
 
   const paths = await pathsOfIndex(collection, index);
-  const rule = paths.length > 1 ? `The combination of ${paths.join(' and ')} must be unique.` : 'This must be unique.';
+  const fields = nameOf(paths.join(' and '));
+  const rule = paths.length > 1 ? `The combination of ${fields} must be unique.` : 'This must be unique.';
   const explain = () => make('span', {}, rule,
     holder && [' The document ', linkInNewTab(collection, holder), ' has it.']);
   const members = paths.length ? paths.map(path => namesOf(path.split('[]')[0])) : [[]];

@@ -4,6 +4,7 @@
 import { linkTo } from '../data/address.js';
 import { busy, heading } from '../data/parts.js';
 import { schemaForForm } from '../constraints/schemas.js';
+import { generateId } from '../shared/action.js';
 import { input, make, replace } from '../shared/dom.js';
 import { COLLECTION, ID } from '../shared/names.js';
 import { Editor } from './editor.js';
@@ -30,8 +31,9 @@ export async function showNew(root, { query, signal }) {
   const panel = make('section', { class: 'panel' }, busy('Loading …'));
   replace(root, heading(collection.validity.valid ? [collection.value, 'New document'] : ['New document']), panel);
 
+  const generatedId = generateId(); // the same for each save, so that a repeated one stores no second document
   const editor = new Editor({
-    target: () => ({ collection: collection.value, id: id.value }),
+    target: () => ({ collection: collection.value, id: id.value || generatedId }),
     original: { text: `${START}\n}` },
     saved: target => location.assign(linkTo([target.collection, target.id])),
     cancelled: () => location.assign(linkTo(collection.validity.valid ? [collection.value] : [])),

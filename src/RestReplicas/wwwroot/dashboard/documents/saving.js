@@ -5,15 +5,13 @@ import { asRefusal, call, find, JSON_BODY, pathTo, Refusal, storedIn } from '../
 import { indent } from '../data/json.js';
 import { isJson } from '../data/spans.js';
 import { Merge } from './merge.js';
+import { withSpellingOf } from './spelling.js';
 
 /** @import { Stored } from '../data/api.js' */
+/** @import { Action } from '../shared/action.js' */
 /** @import { Path } from './merge.js' */
 
-/**
- * Where a document is stored. Without an id, the cluster generates one.
- * @typedef {{ collection: string, id: string }} Target
- */
-
+/** @typedef {{ collection: string, id: string }} Target where a document is stored */
 /** @typedef {{ id: string, taken: Path[] }} Saved taken: the changes of others that were merged */
 /** @typedef {{ stored: Stored | undefined }} Contested the user has to decide; nothing was saved */
 
@@ -25,19 +23,24 @@ const TOO_BUSY = { title: 'Others are changing this document all the time.', det
  * @param {Target} target
  * @param {Stored} base from which the user began
  * @param {string} text
+ * @param {{ action: Action, doubtful: string[] }} earlier doubtful: the texts of saves whose outcome is unknown
  * @returns {Promise<Saved | Contested>}
  */
-export async function saveDocument(target, base, text) {
+export async function saveDocument(target, base, text, { action, doubtful }) {
   let next = { ...base, text };
   /** @type {Path[]} */
   let taken = [];
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    const id = await write(target, next);
-    if (id !== undefined) {
-      return { id, taken };
+    if (await write(target, next, action)) {
+      return { id: target.id, taken };
     }
 
     const stored = await readLatest(target);
+    if (stored && doubtful.includes(stored.text)) { // the user's own earlier save
+      next = { ...stored, text };
+      continue;
+    }
+
     if (!stored || !base.version) {
       return { stored };
     }
@@ -58,29 +61,24 @@ export async function saveDocument(target, base, text) {
  * @param {Stored} stored
  * @param {string} json without line breaks
  */
-export const formatLike = (stored, json) => stored.text.includes('\n') ? indent(json) : json;
+export const formatLike = (stored, json) => withSpellingOf(stored.text, indent(json));
 
 /**
- * Returns the id; undefined if the stored version is another one.
+ * Returns false if the stored version is another one.
  * @param {Target} target
  * @param {Stored} document with the version that it replaces
- * @returns {Promise<string | undefined>}
+ * @param {Action} action
  */
-async function write({ collection, id }, { text, version, expires }) {
-  if (!id) {
-    const response = await call(pathTo(collection), { method: 'POST', headers: JSON_BODY, body: text });
-    return (await response.json()).id;
-  }
-
+async function write({ collection, id }, { text, version, expires }, action) {
   /** @type {Record<string, string>} */
   const condition = version ? { 'If-Match': `"${version}"` } : { 'If-None-Match': '*' };
   const path = `${pathTo(collection, id)}?${new URLSearchParams(expires ? { expires } : {})}`;
   try {
-    await call(path, { method: 'PUT', headers: { ...JSON_BODY, ...condition }, body: text });
-    return id;
+    await call(path, { method: 'PUT', headers: { ...JSON_BODY, ...condition }, body: text, action });
+    return true;
   } catch (error) {
     if (asRefusal(error).status === 412 && isJson(text)) {
-      return undefined;
+      return false;
     }
 
     throw error;

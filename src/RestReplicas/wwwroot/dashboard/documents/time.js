@@ -3,11 +3,12 @@
 
 import { input } from '../shared/dom.js';
 import { Question } from '../values/question.js';
-import { isInstant, localTimeOf, offsetOf, readLocalTime, viewerZone } from '../values/times.js';
+import { hasUsualYear, isInstant, localTimeOf, offsetOf, readLocalTime, viewerZone } from '../values/times.js';
 
 /** @import { Schema } from '../constraints/schemas.js' */
 /** @import { Change, Control } from './controls.js' */
 
+const MINUTE = 60_000; // milliseconds
 const FRACTIONS = ['', ...Array.from({ length: 9 }, (_, index) => `.${'0'.repeat(index + 1)}`)];
 
 /**
@@ -19,7 +20,7 @@ const FRACTIONS = ['', ...Array.from({ length: 9 }, (_, index) => `.${'0'.repeat
 export function timeControl(schema, stored, change) {
   const shown = isInstant(stored) ? localTimeOf(new Date(stored)) : '';
   const hasSeconds = shown !== '' && !shown.endsWith(':00');
-  const control = input({ type: 'datetime-local', step: hasSeconds && 1, max: '9999-12-30T23:59' });
+  const control = input({ type: 'datetime-local', step: hasSeconds && 1 });
   const question = new Question(control);
   control.value = shown;
 
@@ -37,7 +38,8 @@ export function timeControl(schema, stored, change) {
   control.addEventListener('input', () => {
     question.clear();
     change(control.value && stored ? JSON.stringify(stored) : undefined); // an open question leaves the stored time
-    if (control.value) {
+    const isStoredAgain = shown.startsWith(control.value) && !hasUsualYear(shown);
+    if (control.value && !isStoredAgain) {
       question.settle(readLocalTime(control.value), use);
     }
   });
@@ -46,7 +48,7 @@ export function timeControl(schema, stored, change) {
 }
 
 /**
- * Returns the first form that the schema's pattern accepts, beginning with that of the stored time.
+ * Returns the first form that the schema's pattern accepts, beginning with the form and offset of the stored time.
  * @param {Date} time
  * @param {Schema} schema
  * @param {string} stored
@@ -54,8 +56,10 @@ export function timeControl(schema, stored, change) {
 function format(time, { pattern = '' }, stored) {
   const utc = time.toISOString().slice(0, 19);
   const clocks = [[utc, 'Z'], [localTimeOf(time), offsetOf(time)], [utc, '+00:00']];
-  if (/[+-]\d\d:\d\d$/.test(stored)) {
-    clocks.unshift(stored.endsWith('+00:00') ? clocks[2] : clocks[1]);
+  const [offset, sign, hours, minutes = '0'] = isInstant(stored) && /([+-])(\d\d):?(\d\d)?$/.exec(stored) || [];
+  if (offset) {
+    const shift = Number(`${sign}1`) * (Number(hours) * 60 + Number(minutes)) * MINUTE;
+    clocks.unshift([new Date(time.getTime() + shift).toISOString().slice(0, 19), offset]);
   }
 
   const storedFraction = /\.\d+/.exec(stored)?.[0].replace(/\d/g, '0') ?? '';

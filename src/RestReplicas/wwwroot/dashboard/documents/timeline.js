@@ -19,6 +19,9 @@ const PAGE_SIZE = 20;
 const MAX_CHANGES = 30;
 const MAX_VALUE_LENGTH = 300;
 
+/** The number of characters that are shown before the first difference in a long value. */
+const CONTEXT = 40;
+
 export class Timeline {
   #page;
   #use;
@@ -93,14 +96,27 @@ export class Timeline {
     const canUse = version.until !== null && 'rawJSON' in JSON; // without rawJSON, long numbers would be rounded
     const use = () => this.#use({ text, expires: version.expiresAt });
     let what = 'First stored version';
-    if (previous) {
+    const isRestored = previous !== undefined && isRestoredBy(previous, version);
+    if (isRestored) {
+      what = 'Restored';
+    } else if (previous) {
       what = previous.deletedBy ? 'Created again' : 'Changed';
     }
 
     return entryOf({ what, time: version.updatedAt, author: version.updatedBy, isCurrent: version.until === null },
-      previous && changesBetween(previous, version),
+      previous && !isRestored && changesBetween(previous, version),
       make('div', { class: 'more' }, whole, canUse && button('Use this version …', use, { class: 'word' })));
   }
+}
+
+/**
+ * Whether a document was gone for a while, and has come back as it was.
+ * @param {Version} version
+ * @param {Version} next
+ */
+function isRestoredBy({ until, deletedBy, document }, next) {
+  const wasGone = deletedBy !== undefined || until !== next.updatedAt;
+  return wasGone && JSON.stringify(document) === JSON.stringify(next.document);
 }
 
 /**
@@ -108,12 +124,14 @@ export class Timeline {
  * @param {Version} version
  * @param {Version | undefined} next
  */
-function endOf({ until, deletedBy, expiresAt }, next) {
+function endOf(version, next) {
+  const { until, deletedBy, expiresAt } = version;
   if (until === null || (until === next?.updatedAt && !deletedBy)) {
     return undefined;
   }
 
-  let what = deletedBy || !next ? 'Deleted' : 'Deleted, or changed to a version that was not kept';
+  const isDeleted = deletedBy || !next || isRestoredBy(version, next);
+  let what = isDeleted ? 'Deleted' : 'Deleted, or changed to a version that was not kept';
   if (expiresAt && expiresAt <= until) {
     what = 'Expired';
   }
@@ -191,7 +209,10 @@ function cellsOf(path, value, other) {
 function changeOf(name, before, after) {
   const looksAlike = textOf(before) === textOf(after); // such as 12 and "12"
   /** @param {unknown} value */
-  const show = value => shorten(looksAlike || value === '' ? JSON.stringify(value) : textOf(value), MAX_VALUE_LENGTH);
+  const whole = value => looksAlike || value === '' ? JSON.stringify(value) ?? '' : textOf(value);
+  const start = startOfExcerpt(whole(before), whole(after));
+  /** @param {unknown} value */
+  const show = value => (start > 0 ? '…' : '') + shorten(whole(value).slice(start), MAX_VALUE_LENGTH);
   return make('li', {},
     make('span', { class: 'quiet' }, name),
     ' ',
@@ -199,4 +220,19 @@ function changeOf(name, before, after) {
       before !== undefined && make('del', {}, show(before)),
       before !== undefined && after !== undefined && ' → ',
       after !== undefined && make('ins', {}, show(after))));
+}
+
+/**
+ * Returns 0, unless the first difference would be cut off.
+ * @param {string} before
+ * @param {string} after
+ */
+function startOfExcerpt(before, after) {
+  let same = 0;
+  while (same < before.length && before[same] === after[same]) {
+    same++;
+  }
+
+  const start = same > MAX_VALUE_LENGTH - CONTEXT ? same - CONTEXT : 0;
+  return before.slice(0, start).isWellFormed() ? start : start - 1;
 }

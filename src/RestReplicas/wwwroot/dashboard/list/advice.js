@@ -1,7 +1,7 @@
 // @ts-check
 // Offers to create the index that a list needs.
 
-import { knownMembers } from '../data/fields.js';
+import { knownMembers, nameOf } from '../data/fields.js';
 import { attempt, busy } from '../data/parts.js';
 import { filtersOf, matchesAny, pathsIn } from '../data/query.js';
 import { createIndex, waitForIndex } from '../constraints/indexing.js';
@@ -41,10 +41,11 @@ export function indexOffer(page, { type, detail }, reload) {
 
   const { path, paths = [path] } = JSON.parse(body);
   const create = () => build(element, page, () => createIndex(page, { paths }), reload);
+  const fields = nameOf(paths.join(', '));
   replace(element,
     make('h3', {}, 'This list needs an index.'),
     make('p', {}, 'There are too many documents to sort them without one. Nobody has to wait while it is created.'),
-    make('p', { class: 'actions' }, button(`Create an index on ${paths.join(', ')}`, create, { class: 'main' })));
+    make('p', { class: 'actions' }, button(`Create an index on ${fields}`, create, { class: 'main' })));
   return element;
 }
 
@@ -64,7 +65,7 @@ export function slowFilterOffer(page, reader, reload) {
   const element = make('div', { role: 'status' });
   const path = knownMembers(page.collection).get(filter.path)?.indexPath ?? filter.path;
   const create = () => build(element, page, () => createIndex(page, { paths: [path] }), reload);
-  replace(element, button(`Speed this up with an index on ${filter.path}`, create));
+  replace(element, button(`Speed this up with an index on ${nameOf(filter.path)}`, create));
   return element;
 }
 

@@ -2,10 +2,12 @@
 // Deletes or restores all documents that filters select.
 
 import { asRefusal, callWithQuery, IN_PARTS, pathTo } from '../data/api.js';
+import { nameOf } from '../data/fields.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
 import { count, documents } from '../data/formatting.js';
 import { pathsOfIndex } from '../constraints/indexing.js';
+import { Action, isUnsettled } from '../shared/action.js';
 import { make } from '../shared/dom.js';
 
 /** @import { Refusal } from '../data/api.js' */
@@ -23,7 +25,10 @@ import { make } from '../shared/dom.js';
  * @property {number} number of the documents that were changed
  * @property {number} skipped documents that a restore has left out, because they exist with other content or expired
  * @property {Refusal} [refusal] why it ended early
+ * @property {() => Promise<Result>} [resume] repeats the request that has failed, and continues; the numbers are totals
  */
+
+/** @typedef {Progress & Period & Conflicts} Result */
 
 const MAX_CONFLICTS = 100;
 
@@ -38,34 +43,46 @@ const KINDS = {
  * @param {string} collection
  * @param {URLSearchParams} selection
  * @param {(progress: HTMLElement) => void} show
- * @returns {Promise<Progress & Period & Conflicts>}
+ * @returns {Promise<Result>}
  */
-export async function changeAll(kind, collection, selection, show) {
+export function changeAll(kind, collection, selection, show) {
   const { method, route, doing } = KINDS[kind];
   const query = new URLSearchParams(selection);
-  /** @type {Progress & Period & Conflicts} */
+  const options = { method, headers: IN_PARTS, action: new Action() };
+  /** @type {Result} */
   const result = { number: 0, skipped: 0, conflicts: 0, conflicting: [] };
-  try {
-    let next;
-    do {
-      show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
-      const response = await callWithQuery(pathTo(collection, ...route), query, { method, headers: IN_PARTS });
-      const answer = await response.json();
-      const { before, request } = periodOf(response);
-      result.request = request;
-      result.before ??= before;
-      result.number += answer[kind];
-      result.skipped += answer.skipped ?? 0;
-      addConflicts(result, answer);
-      next = answer.next;
-      query.set('cursor', next);
-    } while (next);
-  } catch (error) {
-    result.refusal = asRefusal(error);
+
+  /** Returns the cursor of the next step. */
+  async function step() {
+    show(busy(`${doing} … ${result.number ? `${count.format(result.number)} so far.` : ''}`));
+    const response = await callWithQuery(pathTo(collection, ...route), query, options);
+    const answer = await response.json();
+    const { before, request } = periodOf(response);
+    result.request = request;
+    result.before ??= before;
+    result.number += answer[kind];
+    result.skipped += answer.skipped ?? 0;
+    addConflicts(result, answer);
+    return answer.next;
   }
 
-  announceChange('own');
-  return result;
+  /** @returns {Promise<Result>} */
+  async function run() {
+    try {
+      for (let next = await step(); next; next = await step()) {
+        query.set('cursor', next);
+      }
+
+      return result;
+    } catch (error) {
+      const refusal = asRefusal(error);
+      return { ...result, refusal, resume: isUnsettled(refusal.status) ? run : undefined };
+    } finally {
+      announceChange('own');
+    }
+  }
+
+  return run();
 }
 
 /**
@@ -126,5 +143,5 @@ async function uniqueValueOf(collection, index) {
     return `value in the index ${index}`;
   }
 
-  return paths.length > 1 ? `combination of ${paths.join(' and ')}` : paths[0];
+  return paths.length > 1 ? `combination of ${paths.map(nameOf).join(' and ')}` : nameOf(paths[0]);
 }

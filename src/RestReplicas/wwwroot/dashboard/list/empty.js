@@ -2,7 +2,7 @@
 // What a list without documents says, and the filters that it suggests instead.
 
 import { linkWith, momentQuery } from '../data/address.js';
-import { knownMembers } from '../data/fields.js';
+import { knownMembers, nameOf } from '../data/fields.js';
 import { allFiltersOf, filtersOf, searchOf, withFilter, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
 
@@ -72,5 +72,5 @@ function looserFilter(page) {
 
   const { name, path, value } = exact;
   const others = without(page.query, other => other === name);
-  return { text: `Filter by ${path} contains ${value}`, query: withFilter(others, path, 'like', value) };
+  return { text: `Filter by ${nameOf(path)} contains ${value}`, query: withFilter(others, path, 'like', value) };
 }

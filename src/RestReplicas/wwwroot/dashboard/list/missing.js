@@ -10,6 +10,7 @@ import { count, documents, documentsAre } from '../data/formatting.js';
 import { button, make, replace } from '../shared/dom.js';
 import { addConflicts, changeAll, conflictNotice } from './bulk.js';
 
+/** @import { Result } from './bulk.js' */
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
 /** @import { Conflicts } from './bulk.js' */
@@ -163,10 +164,15 @@ export class MissingDocuments {
       return;
     }
 
-    const { number, refusal } = await changeAll(
-      'restored', collection, selectionOf(query), progress => replace(this.#comparison, progress));
+    await this.#report(await changeAll(
+      'restored', collection, selectionOf(query), progress => replace(this.#comparison, progress)));
+  }
+
+  /** @param {Result} result */
+  async #report({ number, refusal, resume }) {
+    const retry = resume && (async () => this.#report(await resume()));
     const success = make('p', { class: 'success' }, `${documentsAre(number)} back. Newer documents were kept.`);
-    replace(this.#outcome, (number > 0 || !refusal) && success, refusal && failure(refusal));
+    replace(this.#outcome, (number > 0 || !refusal) && success, refusal && failure(refusal, retry));
     replace(this.#comparison, busy('Comparing with today …'));
     await this.compare();
   }

@@ -8,11 +8,13 @@ import { busy, confirmChange, failure, notice } from '../data/parts.js';
 import { describeSelection } from '../data/query.js';
 import { selectionOf } from '../data/where.js';
 import { count, documents } from '../data/formatting.js';
+import { Action, isUnsettled } from '../shared/action.js';
 import { changeAll, periodOf } from './bulk.js';
 import { reportDeletion } from './undo.js';
 
 /** @import { Page } from '../data/address.js' */
 /** @import { Item } from '../data/api.js' */
+/** @import { Result } from './bulk.js' */
 
 const WAY_BACK = 'You can undo this right afterwards, or later with “As it was …”.';
 
@@ -27,19 +29,31 @@ export async function deleteSelected({ collection, signal }, items) {
     return false;
   }
 
-  const message = new Message(busy('Deleting …'));
+  return sendDeletion(collection, items, new Message(), new Action());
+}
+
+/**
+ * @param {string} collection
+ * @param {Item[]} items
+ * @param {Message} message
+ * @param {Action} action
+ * @returns {Promise<boolean>}
+ */
+async function sendDeletion(collection, items, message, action) {
+  message.show(busy('Deleting …'));
   const operations = items.map(({ id, version }) => ({ op: 'delete', collection, id, ifMatch: version }));
   try {
     const body = JSON.stringify({ operations });
-    const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body });
+    const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body, action });
     const ids = items.map(({ id }) => id);
     reportDeletion(message, { collection, ids, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
+    const retry = () => sendDeletion(collection, items, message, action);
     message.show([404, 412].includes(refusal.status)
       ? notice('Nothing was deleted.', 'Somebody has just changed or deleted one of them. Look at them again.')
-      : failure(refusal));
+      : failure(refusal, isUnsettled(refusal.status) ? retry : undefined));
     return false;
   } finally {
     announceChange('own');
@@ -73,8 +87,13 @@ export async function deleteMatching(page) {
   }
 
   const asked = deletionQuery(selection, counted.position);
-  const { refusal, ...done } = await changeAll('deleted', collection, asked, progress => message.show(progress));
-  reportDeletion(message, { collection, ...done }, refusal && failure(refusal));
+
+  /** @param {Result} result */
+  const report = ({ refusal, resume, ...done }) => {
+    const trouble = refusal && failure(refusal, resume && (() => resume().then(report)));
+    reportDeletion(message, { collection, ...done }, trouble);
+  };
+  report(await changeAll('deleted', collection, asked, progress => message.show(progress)));
 }
 
 /**

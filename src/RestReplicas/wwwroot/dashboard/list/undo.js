@@ -10,7 +10,7 @@ import { changeAll, conflictNotice } from './bulk.js';
 /** @import { Item } from '../data/api.js' */
 /** @import { Message } from '../data/messages.js' */
 /** @import { Content } from '../shared/dom.js' */
-/** @import { Period } from './bulk.js' */
+/** @import { Period, Result } from './bulk.js' */
 
 /**
  * @typedef {object} Deleted
@@ -51,12 +51,19 @@ export function reportDeletion(message, deletion, trouble) {
 
   let restored = 0;
   let takenIds = deletion.ids;
+  /** @type {Result | undefined} */
+  let last;
   const undo = async () => {
     message.show(busy('Restoring …'));
-    takenIds = await existingAmong(collection, takenIds); // a second undo must not find what the first has restored
+    if (!last?.resume) {
+      takenIds = await existingAmong(collection, takenIds); // a second undo must not find what the first has restored
+    }
+
+    const counted = last?.resume ? last.number : 0;
     const query = requestQuery(request, deletion.ids);
-    const result = await changeAll('restored', collection, query, progress => message.show(progress));
-    restored += result.number;
+    const result = await (last?.resume?.() ?? changeAll('restored', collection, query, each => message.show(each)));
+    last = result;
+    restored += result.number - counted;
     const back = `${documentsAre(restored)} back.`;
     if (result.refusal) {
       offerUndo(message, restored ? `${text} ${back}` : text, undo, failure(result.refusal));

@@ -57,7 +57,12 @@ export async function send(origin, path, { timeout, ...options }) {
 }
 
 /** Reads or writes documents, also during a failover, with the parameters of ReplicaStore.fetch. Returns a response unless the user has left the page. */
-export async function request(path, { headers, ...options } = {}) {
+export function request(path, { action, ...options } = {}) {
+  const { method, headers, body } = options;
+  return action ? action.send([method, path, headers, body], idempotencyKey => fetchAny(path, { ...options, idempotencyKey })) : fetchAny(path, options);
+}
+
+async function fetchAny(path, { headers, ...options }) {
   try {
     return await withKey(key => store.fetch(path, { timeout: options.method ? WRITE_TIMEOUT : READ_TIMEOUT, ...options, headers: { ...headers, ...key } }));
   } catch (error) {

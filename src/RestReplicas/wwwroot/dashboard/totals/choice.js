@@ -3,6 +3,7 @@
 
 import { isDay } from '../data/days.js';
 import { isNumber, isUsable, knownMembers, nameOf, sampleOf, valueAt } from '../data/fields.js';
+import { otherFieldForm } from '../data/finding.js';
 import { splitPaths, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
 
@@ -71,7 +72,7 @@ function defaultGroups(collection) {
 }
 
 /**
- * Returns a select for each group, one for a further group, and one for the sum.
+ * Returns a select for each group, one for a further group, one for the sum, and a form for other fields.
  * @param {Page} page
  * @param {Choice} choice
  * @param {(query: URLSearchParams) => void} go
@@ -102,7 +103,16 @@ export function choosers(page, choice, go) {
     });
   });
   const numbers = members.filter(([, { example }]) => isNumber(example)).map(([path]) => path);
-  return [...groups, select('Add up', numbers, choice.sum, sum => choose({ ...choice, sum }))];
+
+  /** @param {string} path */
+  const add = path => {
+    const example = knownMembers(page.collection).get(path)?.example;
+    const others = choice.groups.filter(group => withoutUnit(group) !== path).slice(0, GROUP_LABELS.length - 1);
+    const group = isDay(example) ? byUnits(path)[0] : path;
+    choose(isNumber(example) ? { ...choice, sum: path } : { ...choice, groups: [...others, group] });
+  };
+  const sum = select('Add up', numbers, choice.sum, path => choose({ ...choice, sum: path }));
+  return [...groups, sum, otherFieldForm(() => page, add)];
 }
 
 /** @param {string} group */

@@ -36,6 +36,12 @@ export function isDate(text) {
   return /^\d{4}-\d\d-\d\d$/.test(text) && new Date(text).toJSON()?.startsWith(text) === true;
 }
 
+/**
+ * Whether the value of a picker has a year of four digits. With more or fewer, a digit was mistyped.
+ * @param {string} value
+ */
+export const hasUsualYear = value => /^[1-9]\d{3}-/.test(value);
+
 /** @param {number} number */
 const twoDigits = number => String(number).padStart(2, '0');
 
@@ -65,7 +71,7 @@ export function offsetOf(time) {
  */
 export function readLocalTime(local) {
   const time = new Date(local);
-  if (isNaN(time.getTime())) {
+  if (isNaN(time.getTime()) || !hasUsualYear(local)) {
     return { problem: 'Enter a date and a time. The year has four digits.' };
   }
 
