@@ -33,7 +33,8 @@ public sealed class DashboardFindingTests : BrowserTest
         await Expect(silent.Locator(".name")).ToHaveTextAsync(followers.Select(node => node.Name));
         var lost = await WaitForOne("No leader can be elected");
         await lost.GetByText("What to do").ClickAsync();
-        await Expect(lost.GetByRole(AriaRole.Button, new() { Name = "Copy restreplicas recover" })).ToBeVisibleAsync();
+        await Expect(lost).ToContainTextAsync("Only if those disks are lost for good");
+        await Expect(Page.GetByRole(AriaRole.Button, new() { Name = "Copy restreplicas recover" })).ToHaveCountAsync(0);
         await Browser.SaveScreenshot(Page, "no-majority");
     }
 
@@ -58,7 +59,6 @@ public sealed class DashboardFindingTests : BrowserTest
         var finding = await WaitForOne("This cluster began empty");
         await Expect(finding).ToHaveIdAsync("verdict");
         await Expect(finding).ToHaveAttributeAsync("data-state", "critical");
-        await finding.GetByText("What to do").ClickAsync();
         await Browser.SaveScreenshot(Page, "begun-empty");
     }
 

@@ -141,6 +141,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
               {"at":"2026-01-02T10:06:00.000Z","node":"n2","event":"status","leader":null,"term":2},
               {"at":"2026-01-02T10:06:00.300Z","node":"n3","event":"status","leader":"n3","term":3},
               {"at":"2026-01-02T10:06:00.400Z","node":"n2","event":"status","leader":"n3","term":3},
+              {"at":"2026-01-02T10:06:00.450Z","node":"n2","event":"transfer","to":"n3","why":"Why not."},
               {"at":"2026-01-02T10:07:00.000Z","node":"n2","event":"status","leader":null,"term":3},
               {"at":"2026-01-02T10:08:00.000Z","node":"n2","event":"status","leader":"n3","term":3}]}
             """;
@@ -156,7 +157,8 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
         }
 
         await Expect(log).Not.ToContainTextAsync("n4 answers again.");
-        await Expect(log).ToContainTextAsync(new Regex(@"n2 hears n3 again\.\D*10:07:00\s*n2 hears no leader\.\D*10:06:00\s*n3 leads, in term 3\."));
+        await Expect(log).ToContainTextAsync("n2 hears n3 again. Writes continue.10:07:00 Writes wait: n2 hears no leader.");
+        await Expect(log).ToContainTextAsync("n3 leads, in term 3.10:06:00 n2 hands leadership over to n3.");
         await Expect(log.GetByText("hears no leader")).ToHaveCountAsync(1);
     }
 

@@ -73,7 +73,7 @@ internal static class ClusterChecks
         var isHeld = cluster.Nodes.Any(node => HasEffect(node, Effects.HoldsBootstrap));
         var diagnostic = cluster.Cluster switch
         {
-            not null => new Diagnostic("The cluster has no leader with a majority, so it takes no writes."),
+            not null => new Diagnostic("The cluster has no leader with a majority, so it takes no writes.", AdviseOnMajority(cluster)),
             _ when isHeld => new Diagnostic("The cluster has not started, because of its backup location."),
             _ => new Diagnostic(
                 "The cluster has not started.", "For its first start, all voters must run, and reach each other's peer ports."),
@@ -86,6 +86,25 @@ internal static class ClusterChecks
             const string Advice = "Repair it, or take Lease:OnLoss out of the settings.";
             yield return Result(Topics.Leader, new("Nobody can lead because of Redis.", Advice, Severity.Critical));
         }
+    }
+
+    /// <summary>Names the voters to start; null if a majority answers.</summary>
+    private static string? AdviseOnMajority(ClusterBody cluster)
+    {
+        var silent = cluster.Nodes.Where(node => node is { Voter: true, Reachable: false }).Select(node => node.Name).ToList();
+        var needed = (cluster.Voters / 2) + 1 - cluster.Nodes.Count(node => node is { Voter: true, Reachable: true });
+        if (needed <= 0 || silent.Count < needed)
+        {
+            return null;
+        }
+
+        var names = needed switch
+        {
+            1 => string.Join(" or ", silent),
+            _ when needed == silent.Count => string.Join(" and ", silent),
+            _ => $"{needed} of {string.Join(", ", silent)}",
+        };
+        return $"Start {names}, or repair the network between the nodes.";
     }
 
     private static IEnumerable<CheckResult> OfCluster(ClusterBody cluster)

@@ -55,7 +55,7 @@ public static class ClusterDocs
         "This node's latest events, newest first, up to a thousand of each name. Each node stores only its own events, so ask all nodes. "
         + "'status': the cluster as the node saw it, as in /cluster/events; 'followers': the nodes that did not respond while it was the "
         + "leader; 'process': its starts and stops; 'access': administrative requests, changed keys and refusals; 'transfer': "
-        + "why it transferred leadership automatically.")
+        + "why it handed leadership over.")
     {
         Parameters =
         [

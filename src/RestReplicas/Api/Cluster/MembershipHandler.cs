@@ -4,6 +4,7 @@ using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.LeaderRouting;
 using RestReplicas.Common;
 using RestReplicas.Replication;
+using RestReplicas.Telemetry;
 
 namespace RestReplicas.Api.Cluster;
 
@@ -19,7 +20,8 @@ public sealed record VotersBody(string Position, IReadOnlyList<string> Voters);
 public sealed record LevelBody(string Position, int Level);
 
 /// <summary>Handles changes of the leader, the voters and the level.</summary>
-public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRouter router, ClusterStatusCollector statuses)
+public sealed class MembershipHandler(
+    Node node, WriteOptions options, LeaderRouter router, ClusterStatusCollector statuses, EventJournal journal)
 {
     /// <summary>Transfers leadership to the voter in <c>?to=n2</c>, or to the most up-to-date one.</summary>
     public async Task<IResult> Transfer(HttpContext context)
@@ -37,8 +39,9 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
         }
 
         var result = await node.Transfer(to is null ? null : new(to), context.RequestAborted);
-        if (result is TransferResult.Done)
+        if (result is TransferResult.Done(var successor))
         {
+            journal.Add(EventJournal.Transfer, new { to = successor.Value, why = "An administrator has asked for it." });
             node.HandedOver = DateTime.UtcNow; // so that LeaderSpreader does not undo the transfer
         }
 
@@ -51,7 +54,7 @@ public sealed class MembershipHandler(Node node, WriteOptions options, LeaderRou
                 {
                     Detail = "This node no longer leads, and no successor is known yet. Check GET /cluster before you retry.",
                 },
-            _ => Problems.NoLeader("The successor did not win the election in time. Nothing is lost. Check GET /cluster, and retry."),
+            _ => Problems.NoLeader($"{to ?? "The successor"} did not take over; {node.Status.Name} still leads. Nothing is lost."),
         };
     }
 

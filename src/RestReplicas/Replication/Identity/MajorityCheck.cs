@@ -86,7 +86,8 @@ internal sealed class MajorityCheck(PeerClient peers, string root)
             : $"Start the voters that are stopped, or repair the network. If an address is missing or outdated, {UpdateVoters}";
         if (countsAbsent)
         {
-            return new(problem, $"{remedy} Only if those disks are lost for good, {advice}", Severity.Critical) { Commands = [command] };
+            // The command is not offered for copying, because it gives up the writes that only the absent voters have.
+            return new(problem, $"{remedy} Only if those disks are lost for good, {advice}", Severity.Critical);
         }
 
         return withoutAddress > 0 ? new(problem, remedy, Severity.Critical) : null;

@@ -35,10 +35,25 @@ function showHeadline(finding, consequence) {
   const [title, nodes, advice] = $('verdict').children;
   $('verdict').dataset.state = finding.severity;
   const isOfOne = finding.nodes.length === 1; // then the sentence is about that node, and its name comes first
-  const problem = isOfOne ? [...namesOf(finding.nodes), ' ', finding.problem.replace(/^The node /, '')] : [finding.problem];
+  const problem = isOfOne ? sentenceAbout(finding.nodes, finding.problem) : [finding.problem];
   fill(title, problem, consequence);
   fill(nodes, isOfOne ? [] : namesOf(finding.nodes));
-  update(advice, finding, () => [adviceOf(finding)]);
+  update(advice, finding, () => [adviceOf(finding, finding.severity === 'critical')]);
+}
+
+/**
+ * Puts a node's name in place of "The node" or "This machine", or else before the sentence.
+ * @param {string[]} nodes
+ * @param {string} problem
+ */
+function sentenceAbout(nodes, problem) {
+  const [subject, noun] = /^(?:The|This) (node|leader|machine)\b/.exec(problem) ?? [];
+  if (!subject) {
+    return ['On ', ...namesOf(nodes), `: ${problem}`];
+  }
+
+  const rest = problem.slice(subject.length);
+  return noun === 'machine' ? ['The machine of ', ...namesOf(nodes), rest] : [...namesOf(nodes), rest];
 }
 
 /** @param {Check[]} checks */
@@ -82,13 +97,18 @@ const namesOf = nodes => nodes.map(name => make('span', { class: 'name' }, name)
 /**
  * Nodes can advise the same with their own paths. Then one node's advice is shown, and the others' unfolds from it.
  * @param {Finding} finding
+ * @param {boolean} [isUrgent] Whether the advice is shown without a click.
  */
-function adviceOf({ problem, advice: [first, ...others] }) {
+function adviceOf({ problem, advice: [first, ...others] }, isUrgent) {
   if (!first) {
     return null;
   }
 
   const ofOthers = others.map(advice => fold(`${problem} ${advice.nodes}`, `As ${advice.nodes.join(', ')} says it`, describe(advice)));
+  if (isUrgent) {
+    return make('div', {}, describe(first), ofOthers);
+  }
+
   return fold(problem, 'What to do', [...describe(first), ...ofOthers], others.length > 0 ? ` (as ${first.nodes.join(', ')} says it)` : '');
 }
 

@@ -16,11 +16,17 @@ const POLL = 1_000; // milliseconds, as all times here
 const REFUSED_POLL = 30_000; // after a refusal, because the key may get more rights
 const REQUEST_TIMEOUT = 2_000; // a node waits up to a second for the others before it responds
 const CHANGE_TIMEOUT = 30_000;
+const OUTAGE = 3; // failed polls in a row. After fewer, a load balancer may only have chosen a frozen node
 
 const cards = new Map();
 const rates = [];
 
 let last; // the last status
+let isOutdated = false; // whether the page shows a status although no node gives one
+let isChanging = false;
+
+/** @returns {string[]} the names of the nodes in the last status */
+export const nodeNames = () => last?.status.nodes.map(node => node.name) ?? [];
 
 /** Returns the status from the first node that sees a majority. A node without one may be isolated, so it is the last choice. */
 async function look() {
@@ -45,7 +51,11 @@ function show(found, changes) {
   const nodes = [...status.nodes, ...status.remoteLearners ?? []];
   learn([status.leaderUrl, url, ...nodes.map(node => node.publicUrl)]);
   update({ ...status, nodes });
-  last = found;
+  if (last && status.leader && last.leader && status.leader !== last.leader) {
+    clearAnswers();
+  }
+
+  last = { ...found, leader: status.leader ?? last?.leader };
   const { checks } = status;
   const findings = findingsOf(checks);
   const { takesWrites, text } = availability(status, checks);
@@ -83,6 +93,13 @@ function show(found, changes) {
       cards.delete(name);
     }
   }
+}
+
+const clearAnswers = () => document.querySelectorAll('#cluster .answer').forEach(answer => write(answer, ''));
+
+function updateButtons() {
+  $('cluster').classList.toggle('outdated', isOutdated);
+  document.querySelectorAll('#cluster .actions button').forEach(button => button.disabled = isOutdated || isChanging);
 }
 
 /** Shows why there is no status, in place of the findings. */
@@ -170,27 +187,37 @@ function showNode(element, node, { leader, nodes, voters }, changes) {
  */
 async function change(element, method, path) {
   const answer = element.querySelector('.answer');
-  const buttons = document.querySelectorAll('#cluster .actions button');
-  buttons.forEach(button => button.disabled = true);
+  isChanging = true;
+  updateButtons();
+  clearAnswers();
   write(answer, 'Asking …');
   try {
     const response = await send(urlForChanges(last.url), `/cluster/${path}`, { method, timeout: CHANGE_TIMEOUT });
     const body = await response.json();
-    write(answer, response.ok ? '' : `${body.title} ${body.detail}`);
+    const title = body.type === 'no-leader' ? '' : `${body.title} `; // that type also serves a leader whose successor has failed
+    write(answer, response.ok ? '' : title + body.detail);
   } catch {
     write(answer, 'No response arrived, so the change may have happened. Check the status before you try again.');
   }
 
   await pause(POLL);
-  buttons.forEach(button => button.disabled = false);
+  isChanging = false;
+  updateButtons();
 }
 
 export async function watchCluster() {
   let isOpening = true;
+  let failures = 0;
   for (;;) {
     await whenVisible();
     const [found] = await Promise.all([look(), detectTunnel()]);
     const isRefused = found?.refusal?.type?.endsWith('key-refused');
+    failures = found?.status ? 0 : failures + 1;
+    if (!found?.refusal?.type && failures > 0 && failures < OUTAGE) {
+      continue;
+    }
+
+    isOutdated = !found?.status && last !== undefined;
     if (found?.status) {
       show(found, await canChange(found.status));
     } else if (found) {
@@ -204,6 +231,7 @@ export async function watchCluster() {
       showSummary('critical', 'No node answers.', false, knownOrigins().join(', '));
     }
 
+    updateButtons();
     isOpening &&= !found;
     await pause(isRefused ? REFUSED_POLL : POLL);
   }

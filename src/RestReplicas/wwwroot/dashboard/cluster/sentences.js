@@ -2,7 +2,9 @@
 
 const and = new Intl.ListFormat('en-GB');
 const count = new Intl.NumberFormat('en');
-const NO_LEADER = ' hears no leader.';
+const NO_LEADER = 'Writes wait:';
+const FAILOVER = 30_000; // milliseconds within which a new leader reports that the previous one is silent
+const WRITES_AGAIN = ' Writes continue.';
 const WITHOUT_LEASE = 'leads without the lease';
 const BRIEF = 2_000; // milliseconds; shorter troubles are part of a change of the leader, and not shown
 
@@ -57,30 +59,57 @@ export function story(events) {
       const last = sentences.findLastIndex(({ text }) => isIt(text));
       return new Date(at) - new Date(sentences[last]?.at) < BRIEF && sentences.splice(last, 1);
     };
+
+    // A cause is reported after the election to which it has led, so it is put before that.
+    const { election } = cluster;
+    const followsElection = new Date(at) - new Date(election?.sentence.at) < FAILOVER;
+    const explainElection = text => {
+      const first = sentences.includes(election.outage) ? election.outage : election.sentence;
+      sentences.splice(sentences.indexOf(first), 0, { at: first.at, node, text });
+      cluster.election = undefined;
+    };
     const before = nodes.get(node) ?? {};
     if (event.event === 'process') {
       nodes.set(node, { isRunning: event.state === 'started' });
+      cluster.isPlanned ||= event.state === 'stopping' && node === cluster.leader;
       say(event.state === 'stopping' ? `${node} stops.` : before.isRunning ? `${node} started again. It had ended without being stopped.` : `${node} started.`);
     } else if (event.event === 'followers') {
       // Another leader knows all voters, but perhaps not the learners that were silent before.
       const isKnown = name => node === cluster.teller || cluster.voters?.includes(name);
-      event.silent.filter(name => !cluster.silent.includes(name)).forEach(name => say(`${name} does not answer.`));
+      for (const name of event.silent.filter(each => !cluster.silent.includes(each))) {
+        const isCause = followsElection && name === election.previous && !election.isPlanned;
+        (isCause ? explainElection : say)(`${name} does not answer.`);
+      }
+
       cluster.silent.filter(name => !event.silent.includes(name) && isKnown(name)).forEach(name => say(`${name} answers again.`));
       Object.assign(cluster, { silent: event.silent, teller: node });
     } else if (event.event === 'transfer') {
-      say(`${node} hands leadership over to ${event.to}. ${event.why}`);
+      const text = `${node} hands leadership over to ${event.to}. ${event.why}`;
+      if (followsElection && node === election.previous && event.to === cluster.leader) {
+        sentences.splice(0, Infinity, ...sentences.filter(sentence => sentence !== election.outage));
+        election.sentence.text = election.sentence.text.replace(WRITES_AGAIN, '');
+        explainElection(text);
+      } else {
+        say(text);
+        cluster.isPlanned = true;
+      }
     } else if (event.event === 'status') {
       const isNew = event.term > (cluster.term ?? 0);
       if (event.leader && (isNew || (!cluster.isLed && !before.status?.leader && event.term === cluster.term))) {
-        const isBrief = takeBack(text => text.endsWith(NO_LEADER)); // as in a planned hand-over
+        const isBrief = (cluster.isPlanned || !isNew) && takeBack(text => text.startsWith(NO_LEADER));
+        const outage = isBrief ? undefined : cluster.outage;
         if (isNew || !isBrief) {
-          say(isNew ? electionOf(event) : `${node} hears ${event.leader} again.`);
+          say((isNew ? electionOf(event) : `${node} hears ${event.leader} again.`) + (outage ? WRITES_AGAIN : ''));
         }
 
-        Object.assign(cluster, { term: event.term, isLed: true });
+        if (isNew) {
+          cluster.election = { sentence: sentences.at(-1), outage, previous: cluster.leader, isPlanned: cluster.isPlanned };
+        }
+
+        Object.assign(cluster, { term: event.term, leader: event.leader, isLed: true, isPlanned: false, outage: undefined });
       } else if (!event.leader && before.status?.leader && cluster.isLed && event.term >= cluster.term) {
-        say(node + NO_LEADER);
-        cluster.isLed = false;
+        say(`${NO_LEADER} ${node} hears no leader.`);
+        Object.assign(cluster, { isLed: false, outage: sentences.at(-1) });
       }
 
       if (event.voters && event.leader === node && String(event.voters) !== String(cluster.voters)) {
@@ -117,7 +146,7 @@ const electionOf = ({ leader, term }) => `${leader} leads, in term ${term}.`;
 function addLease(sentences, event) {
   const election = electionOf(event);
   const last = sentences.findLast(({ text }) => text.startsWith(election) || text === `${event.node} ${WITHOUT_LEASE}.`);
-  if (last?.text === election) {
+  if (last?.text === election || last?.text === election + WRITES_AGAIN) {
     last.text += ' It took the lease.';
   }
 }

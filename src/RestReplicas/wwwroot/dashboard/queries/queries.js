@@ -1,9 +1,12 @@
 // @ts-check
 // Shows the queries that have cost the nodes most. Only administrators may read them, so they are read on request.
 
+import { nodeNames } from '../cluster/cluster.js';
+import { isHome } from '../cluster/homes.js';
 import { linkTo } from '../data/address.js';
+import { nameOf } from '../data/fields.js';
 import { $, make, replace, write } from '../shared/dom.js';
-import { knownOrigins, problemOf, send } from '../shared/nodes.js';
+import { here, knownOrigins, problemOf, send } from '../shared/nodes.js';
 
 /**
  * @typedef {object} Shape
@@ -24,16 +27,32 @@ import { knownOrigins, problemOf, send } from '../shared/nodes.js';
 const SHOWN = 10;
 const TIMEOUT = 5000;
 
+/** How often a load balancer is asked again for the nodes that it has passed over. */
+const ROUNDS = 3;
+
 export async function showQueries() {
   write($('queries-source'), 'Asking the nodes …');
-  const replies = await Promise.all(knownOrigins().map(read));
+  const replies = await readAll();
   const byNode = new Map(replies.filter(reply => reply.node).map(reply => [reply.node, reply.items ?? []]));
   const shapes = addUp([...byNode.values()].flat()).slice(0, SHOWN);
   const source = `${shapes.length ? 'The totals of' : 'No queries at'} ${[...byNode.keys()].sort().join(', ')}`;
   const problem = replies.find(reply => reply.problem)?.problem ?? 'No node has answered.';
-  write($('queries-source'), byNode.size ? `${source}, since each node started.` : problem);
+  const silent = nodeNames().filter(name => !byNode.has(name));
+  const others = silent.length ? ` No answer from ${silent.join(', ')}.` : '';
+  write($('queries-source'), byNode.size ? `${source}, since each node started.${others}` : problem);
   write($('show-queries'), 'Refresh');
   replace($('queries'), shapes.length > 0 && table(shapes));
+}
+
+/** A load balancer passes requests to its nodes in turn, so it gets one request for each node. */
+async function readAll() {
+  const replies = await Promise.all(knownOrigins().map(read));
+  const lacksNode = () => nodeNames().some(name => !replies.some(reply => reply.node === name));
+  for (let round = 0; round < ROUNDS && !isHome() && lacksNode(); round++) {
+    replies.push(...await Promise.all(nodeNames().map(() => read(here))));
+  }
+
+  return replies;
 }
 
 /**
@@ -74,7 +93,7 @@ function addUp(shapes) {
 function describe({ filteredBy, sortedBy, groupedBy }) {
   const parts = Object.entries({ 'filtered by': filteredBy, 'sorted by': sortedBy, 'grouped by': groupedBy })
     .filter(([, paths]) => paths.length > 0)
-    .map(([verb, paths]) => `${verb} ${paths.join(', ')}`);
+    .map(([verb, paths]) => `${verb} ${nameOf(paths.join(', '))}`);
   return parts.join('; ') || 'all documents';
 }
 
@@ -92,7 +111,7 @@ function row(shape) {
   const figures = [`${whole(shape.totalMs)}\u00a0ms`, whole(shape.count), whole(shape.documentsRead / shape.count)];
   const href = linkTo([shape.collection, '_indexes']);
   const advice = shape.suggestedIndexes.map(({ paths }) =>
-    make('p', {}, make('a', { href }, `An index on ${paths.join(', ')} would help`)));
+    make('p', {}, make('a', { href }, `An index on ${nameOf(paths.join(', '))} would help`)));
   return make('tr', {},
     make('td', {}, make('b', {}, shape.collection), ' ', describe(shape)),
     make('td', {}, shape.key),
