@@ -47,6 +47,18 @@ public sealed class DashboardEditTests(ServedCluster served) : DashboardTest(ser
     }
 
     [Fact]
+    public async Task A_blank_row_leaves_no_array_and_no_object_around_it()
+    {
+        const string Schema = """{"properties":{"ship":{"properties":{"parcels":{"items":{"properties":{"kg":{}}}}}}}}""";
+        await Served.Put($"/v1/{_name}/_schema", Schema);
+        await Edit("""{"ship":null}""");
+
+        await Button("Add a row to parcels").ClickAsync();
+
+        Assert.Equal("""{"ship":null}""", await Save());
+    }
+
+    [Fact]
     public async Task Typed_JSON_gets_no_required_fields()
     {
         await Served.Put($"/v1/{_name}/_schema", """{"required":["tags"],"properties":{"tags":{"type":"array"}}}""");

@@ -52,6 +52,26 @@ public sealed class DashboardLostResponseTests(ServedCluster served) : Dashboard
         Assert.Equal(2, JsonElement.Parse(await Read(_name)).GetProperty("count").GetInt32());
     }
 
+    [Fact]
+    public async Task The_last_save_counts_after_lost_ones_and_keeps_the_change_of_another_user()
+    {
+        await Store(_name, [("a", """{"name":"0","city":"x"}""")]);
+        await OpenWithLosses($"data/{_name}/a");
+        await Button("Edit").ClickAsync();
+        await Store(_name, [("a", """{"name":"0","city":"y"}""")]);
+        foreach (var name in (string[])["A", "B"])
+        {
+            await Field("name").FillAsync(name);
+            await WithoutResponse(() => Button("Save").ClickAsync());
+        }
+
+        await Field("name").FillAsync("A");
+        await Button("Save").ClickAsync();
+
+        await Expect(Button("Edit")).ToBeVisibleAsync();
+        Assert.Equal("""{"name":"A","city":"y"}""", await Read($"{_name}/a"));
+    }
+
     private async Task WithoutResponse(Func<Task> act)
     {
         await Page.EvaluateAsync("window.writeTimeout = 2_000");
@@ -79,8 +99,8 @@ public sealed class DashboardLostResponseTests(ServedCluster served) : Dashboard
                 return;
             }
 
-            await route.FetchAsync();
-            await route.AbortAsync();
+            var response = await route.FetchAsync();
+            await (response.Ok ? route.AbortAsync() : route.FulfillAsync(new() { Response = response }));
         });
         await Open(page);
     }

@@ -44,6 +44,7 @@ class DocumentView {
   #edit = button('Edit', () => this.#startEditing(this.#shown), { class: 'main icon pen', hidden: true });
   #delete = button('Delete …', () => this.#deleteDocument(), { class: 'icon bin', hidden: true });
   #isDeleting = false;
+  #deletion = new Action();
 
   /** Counts the reads, so that a slow one does not replace what a later one has shown. */
   #reads = 0;
@@ -247,18 +248,15 @@ class DocumentView {
       return;
     }
 
-    await this.#sendDeletion(stored, new Action());
+    await this.#sendDeletion(stored);
   }
 
-  /**
-   * @param {Stored} stored
-   * @param {Action} action
-   */
-  async #sendDeletion(stored, action) {
+  /** @param {Stored} stored */
+  async #sendDeletion(stored) {
     const { collection, signal } = this.#page;
     this.#setDeleting(true);
     try {
-      await deleteWithUndo(this.#page, stored, action);
+      await deleteWithUndo(this.#page, stored, this.#deletion);
       if (!signal.aborted) {
         location.hash = linkTo([collection]);
       }
@@ -267,7 +265,7 @@ class DocumentView {
       const refusal = asRefusal(error);
       const retry = () => {
         message.close();
-        return this.#sendDeletion(stored, action);
+        return this.#sendDeletion(stored);
       };
       const message = new Message(refusal.status === 412
         ? notice('Nothing was deleted.', 'Somebody has just changed this document. Look at it before you delete it.')

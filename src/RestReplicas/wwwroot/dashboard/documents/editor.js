@@ -23,7 +23,7 @@ import { withSpellingOf } from './spelling.js';
 /** @import { Refusal, Stored } from '../data/api.js' */
 /** @import { Schema } from '../constraints/schemas.js' */
 /** @import { Mistake } from './mistakes.js' */
-/** @import { Saved, Target } from './saving.js' */
+/** @import { Doubt, Saved, Target } from './saving.js' */
 
 /**
  * @typedef {object} EditorOptions
@@ -46,11 +46,12 @@ export class Editor {
   /** The document that a save replaces. */
   #base;
 
-  #action = new Action();
+  /** The last save. Only the same one again is a repetition, because an earlier one's response would be outdated. */
+  #last = { save: '', action: new Action() };
 
   /**
-   * The texts of the saves that have ended without a response, and may have been stored.
-   * @type {string[]}
+   * The saves that have ended without a response, and may have been stored.
+   * @type {Doubt[]}
    */
   #doubtful = [];
 
@@ -210,8 +211,10 @@ export class Editor {
     replace(this.#answer, busy('Saving …'));
     lockInput(this.element, true);
     const body = this.#body();
+    const save = JSON.stringify([target, body]);
+    this.#last = save === this.#last.save ? this.#last : { save, action: new Action() };
     try {
-      const saving = saveDocument(target, base, body, { action: this.#action, doubtful: this.#doubtful });
+      const saving = saveDocument(target, base, body, { action: this.#last.action, doubtful: this.#doubtful });
       const outcome = await saving.finally(() => lockInput(this.element, false));
       if ('id' in outcome) {
         this.#finish(target.collection, outcome);
@@ -219,10 +222,6 @@ export class Editor {
         this.#showConflict(target, outcome.stored);
       }
     } catch (error) {
-      if ([502, 504].includes(asRefusal(error).status)) {
-        this.#doubtful.push(body);
-      }
-
       await this.#showRefusal(asRefusal(error), target);
     } finally {
       this.#save.disabled = false;

@@ -56,6 +56,12 @@ export class Form {
   #added = new Map();
 
   /**
+   * The keys of the arrays that the schema requires.
+   * @type {Set<string>}
+   */
+  #required = new Set();
+
+  /**
    * @param {Schema | undefined} schema without one, the form has the fields that the document has
    * @param {Record<string, unknown>[]} others documents of the same collection
    * @param {(change: (text: string) => string) => string} edit changes the text of the document, and returns it
@@ -131,8 +137,7 @@ export class Form {
       return rest;
     }
 
-    const isNewDocument = compact(this.#origin) === '{}';
-    return json || isNewDocument ? withMember(rest, names, json ?? '[]') : withoutMember(rest, names);
+    return this.#clear(rest, names, json ?? (this.#required.has(key) ? '[]' : undefined));
   }
 
   /** @param {Mistake[]} mistakes */
@@ -201,6 +206,10 @@ export class Form {
     const rowAt = index => [...names, String(index)];
     const key = JSON.stringify(names);
     const added = this.#added.get(key) ?? 0;
+    if (property.isRequired && this.#hasOwnSchema) {
+      this.#required.add(key);
+    }
+
     /** @param {number} index */
     const isAdded = index => index >= rows.length - added;
     return linesTable({
@@ -253,7 +262,6 @@ export class Form {
     const id = `field-${this.#fields.length}`;
     const { control, question, tip, cleared } = controlFor(property, json, changed => {
       setErrors(field, []);
-      this.#changes.delete(field); // the last change decides whether a new object is empty
       this.#changes.set(field, text =>
         changed === undefined ? this.#clear(text, names, cleared) : withMember(text, names, changed));
       this.#edit(() => [...this.#changes.values()].reduce((text, change) => change(text), this.#shown));
@@ -287,8 +295,11 @@ export class Form {
     const parent = names.slice(0, -1);
     const members = spanAt(readSpan(rest), parent)?.children.values() ?? [];
     const isEmpty = [...members].every(({ start, end }) => looksEmpty(rest.slice(start, end)));
-    const shown = spanAt(readSpan(this.#shown), parent);
-    const wasObject = shown && this.#shown[shown.start] === '{';
+    const root = readSpan(this.#shown);
+    const isInRow = parent.some((_, length) => this.#shown[spanAt(root, parent.slice(0, length))?.start ?? 0] === '[');
+    const earlier = isInRow ? this.#shown : this.#origin; // rows may have moved
+    const shown = spanAt(readSpan(earlier), parent);
+    const wasObject = shown && earlier[shown.start] === '{';
     if (!isEmpty || wasObject) {
       return rest;
     }

@@ -15,6 +15,11 @@ import { withSpellingOf } from './spelling.js';
 /** @typedef {{ id: string, taken: Path[] }} Saved taken: the changes of others that were merged */
 /** @typedef {{ stored: Stored | undefined }} Contested the user has to decide; nothing was saved */
 
+/**
+ * A save whose outcome is unknown.
+ * @typedef {{ sent: string, mine: string }} Doubt sent: with the changes of others; mine: as the user had it
+ */
+
 const MAX_ATTEMPTS = 10;
 
 const TOO_BUSY = { title: 'Others are changing this document all the time.', detail: 'Nothing was saved. Save again.' };
@@ -23,7 +28,7 @@ const TOO_BUSY = { title: 'Others are changing this document all the time.', det
  * @param {Target} target
  * @param {Stored} base from which the user began
  * @param {string} text
- * @param {{ action: Action, doubtful: string[] }} earlier doubtful: the texts of saves whose outcome is unknown
+ * @param {{ action: Action, doubtful: Doubt[] }} earlier the saves so far; this one is added if it is in doubt
  * @returns {Promise<Saved | Contested>}
  */
 export async function saveDocument(target, base, text, { action, doubtful }) {
@@ -31,21 +36,30 @@ export async function saveDocument(target, base, text, { action, doubtful }) {
   /** @type {Path[]} */
   let taken = [];
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-    if (await write(target, next, action)) {
+    const doubt = { sent: next.text, mine: text };
+    const isStored = await write(target, next, action).catch(error => {
+      if ([502, 504].includes(asRefusal(error).status)) {
+        doubtful.push(doubt);
+      }
+
+      throw error;
+    });
+    if (isStored) {
       return { id: target.id, taken };
     }
 
     const stored = await readLatest(target);
-    if (stored && doubtful.includes(stored.text)) { // the user's own earlier save
+    const own = doubtful.findLast(({ sent }) => sent === stored?.text);
+    if (!stored || !(base.version || own)) {
+      return { stored };
+    }
+
+    if (own && own.sent === own.mine) {
       next = { ...stored, text };
       continue;
     }
 
-    if (!stored || !base.version) {
-      return { stored };
-    }
-
-    const merge = new Merge({ base: base.text, mine: text, theirs: stored.text });
+    const merge = new Merge({ base: own?.mine ?? base.text, mine: text, theirs: stored.text });
     if (merge.conflicts.length) {
       return { stored };
     }

@@ -58,7 +58,7 @@ export function changeAll(kind, collection, selection, show) {
     const response = await callWithQuery(pathTo(collection, ...route), query, options);
     const answer = await response.json();
     const { before, request } = periodOf(response);
-    result.request = request;
+    result.request = request ?? result.request;
     result.before ??= before;
     result.number += answer[kind];
     result.skipped += answer.skipped ?? 0;

@@ -16,6 +16,9 @@ import { reportDeletion } from './undo.js';
 /** @import { Item } from '../data/api.js' */
 /** @import { Result } from './bulk.js' */
 
+/** A request names the versions that it deletes, so an equal one is always a repetition. */
+const selections = new Action();
+
 const WAY_BACK = 'You can undo this right afterwards, or later with “As it was …”.';
 
 /**
@@ -29,28 +32,27 @@ export async function deleteSelected({ collection, signal }, items) {
     return false;
   }
 
-  return sendDeletion(collection, items, new Message(), new Action());
+  return sendDeletion(collection, items, new Message());
 }
 
 /**
  * @param {string} collection
  * @param {Item[]} items
  * @param {Message} message
- * @param {Action} action
  * @returns {Promise<boolean>}
  */
-async function sendDeletion(collection, items, message, action) {
+async function sendDeletion(collection, items, message) {
   message.show(busy('Deleting …'));
   const operations = items.map(({ id, version }) => ({ op: 'delete', collection, id, ifMatch: version }));
   try {
     const body = JSON.stringify({ operations });
-    const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body, action });
+    const response = await call(pathTo('_batch'), { method: 'POST', headers: JSON_BODY, body, action: selections });
     const ids = items.map(({ id }) => id);
     reportDeletion(message, { collection, ids, number: items.length, ...periodOf(response) });
     return true;
   } catch (error) {
     const refusal = asRefusal(error);
-    const retry = () => sendDeletion(collection, items, message, action);
+    const retry = () => sendDeletion(collection, items, message);
     message.show([404, 412].includes(refusal.status)
       ? notice('Nothing was deleted.', 'Somebody has just changed or deleted one of them. Look at them again.')
       : failure(refusal, isUnsettled(refusal.status) ? retry : undefined));
