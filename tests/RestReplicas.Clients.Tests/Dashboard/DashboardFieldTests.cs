@@ -43,6 +43,53 @@ public sealed class DashboardFieldTests(ServedCluster served) : DashboardTest(se
         await Browser.SaveScreenshot(Page, "another-field");
     }
 
+    [Fact]
+    public async Task An_index_is_on_the_field_that_was_named_and_exists_once()
+    {
+        await DefineIndex(_name, "arrivals", """{"path":"Check-in"}""");
+        await OpenStays();
+        await Link("Indexes").ClickAsync();
+
+        foreach (var field in (string[])["Check-in", "No. of keys", "No. of keys"])
+        {
+            await Field("Index on").FillAsync(field);
+            await Button("Create the index").ClickAsync();
+            await Expect(Field("Index on")).ToHaveValueAsync("");
+        }
+
+        var indexes = JsonNode.Parse((await Fetch("GET", $"/v1/{_name}/_indexes"))["200 ".Length..])!["indexes"]!.AsArray();
+        Assert.Equal(["Check-in", @"No\. of keys"], indexes.Select(index => (string)index!["paths"]![0]!));
+    }
+
+    [Fact]
+    public async Task An_object_is_grouped_and_indexed_by_the_name_that_its_column_shows()
+    {
+        await Store(_name, [("a", """{"guest":{"name":"Ada"}}"""), ("b", """{"guest":{"name":"Bo"}}""")]);
+        await Open($"data/{_name}");
+        await Link("Totals").ClickAsync();
+        await Page.Locator(".sums").GetByLabel("Another field").FillAsync("guest");
+        await Button("Add").ClickAsync();
+        await Expect(Page.GetByLabel("Group by")).ToHaveValueAsync("guest.name");
+
+        await Link("Indexes").ClickAsync();
+        await Field("Index on").FillAsync("guest");
+        await Button("Create the index").ClickAsync();
+
+        await Expect(Page.Locator(".rules tbody th")).ToContainTextAsync("guest.name");
+    }
+
+    [Fact]
+    public async Task A_misspelt_field_is_corrected_in_the_words_of_its_column()
+    {
+        await Store(_name, [("a", """{"No. of keys":2}""")]);
+        await Open($"data/{_name}?{Uri.EscapeDataString(@"no\. of keys[gt]")}=1");
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("They have 'No. of keys'.");
+
+        await Link("Filter by No. of keys").ClickAsync();
+
+        await Expect(Ids).ToHaveTextAsync(["a"]);
+    }
+
     private async Task OpenStays()
     {
         await Store(_name, Enumerable.Range(0, 120).Select(n => ($"s{n:000}", $$"""

@@ -3,7 +3,8 @@
 
 import { asRefusal, call, isAbort, pathTo } from '../data/api.js';
 import { showFrame } from '../data/frame.js';
-import { knownMembers, loadMembers, memberOptions, nameOf } from '../data/fields.js';
+import { knownMembers, loadMembers, memberOptions, nameOf, shownPathOf } from '../data/fields.js';
+import { findField, knownPathOf } from '../data/finding.js';
 import { attempt, busy, confirmChange, failure, notice } from '../data/parts.js';
 import { button, fill, input, make, pause, replace, whenVisible } from '../shared/dom.js';
 import { explainFailure } from './duplicates.js';
@@ -100,7 +101,7 @@ function tableOf(indexes, states, remove) {
   const rows = indexes.map((index, at) => make('tr', {},
     make('th', { scope: 'row' }, nameOf(index.paths.join(', ')), make('div', { class: 'quiet' }, index.name)),
     make('td', {}, index.unique ? 'Unique' : 'For speed', make('div', { class: 'quiet' }, conditionsOf(index))),
-    make('td', {}, states[at]),
+    make('td', {}, states[at], index.hint && make('div', { class: 'quiet' }, nameOf(index.hint))),
     make('td', { class: 'number' }, button('Delete …', () => remove(index), {
       class: 'plain delete',
       'aria-label': `Delete the index ${index.name}`,
@@ -177,6 +178,8 @@ class IndexForm {
     const submit = async event => {
       event.preventDefault();
       this.#create.disabled = true;
+      // A field that is not found is indexed as typed: documents may get it later.
+      await Promise.allSettled(this.#typedPaths().map(typed => findField(page, typed)));
       await create(this.#definition());
       this.#create.disabled = false;
     };
@@ -209,19 +212,24 @@ class IndexForm {
     this.#rule.hidden = !this.#unique.checked;
   }
 
+  #typedPaths() {
+    return this.#paths.map(path => path.value.trim()).filter(Boolean);
+  }
+
   /**
-   * Escapes a known field's name, if it would otherwise be read as a path.
+   * Returns the path by which lists sort and filter a known field. Brackets that the user has placed otherwise stay.
    * @param {string} typed
    */
   #pathOf(typed) {
-    const paths = [...knownMembers(this.#page.collection).values()].map(({ indexPath }) => indexPath);
-    const needsEscapes = !paths.includes(typed) && /[\\.[\],]|^-/.test(typed);
-    return (needsEscapes ? paths.find(path => nameOf(path) === typed) : undefined) ?? typed;
+    const { collection } = this.#page;
+    const known = knownPathOf(collection, typed);
+    const path = known && knownMembers(collection).get(shownPathOf(collection, known))?.indexPath;
+    return path && (nameOf(path) === typed || !typed.includes('[]')) ? path : typed;
   }
 
   /** @returns {Definition} */
   #definition() {
-    const paths = this.#paths.map(path => path.value.trim()).filter(Boolean).map(typed => this.#pathOf(typed));
+    const paths = this.#typedPaths().map(typed => this.#pathOf(typed));
     if (!this.#unique.checked) {
       return { paths };
     }

@@ -15,6 +15,7 @@ import { pause } from '../shared/dom.js';
  * @property {string} name
  * @property {'building' | 'ready' | 'checking' | 'failed'} state
  * @property {number} progress from 0 to 1
+ * @property {string} [hint] why the index may not do what was meant
  * @property {string[]} [ids] of documents that break a unique index
  */
 
@@ -48,10 +49,19 @@ export async function readIndexes({ collection, signal }) {
 export async function createIndex(page, definition) {
   const indexes = await readIndexes(page);
   const body = bodyOf(definition);
-  const name = indexes.find(index => bodyOf(index) === body)?.name ?? freeName(definition, indexes);
+  const name = indexes.find(index => keyOf(index) === keyOf(definition))?.name ?? freeName(definition, indexes);
   await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
   return { name };
 }
+
+/**
+ * Returns the same text for the same definition. A hyphen inside a path means the same with and without a backslash.
+ * @param {Definition} definition
+ */
+const keyOf = definition => bodyOf({
+  ...definition,
+  paths: definition.paths.map(path => path.replace(/\\./gs, (escape, at) => escape === '\\-' && at ? '-' : escape)),
+});
 
 /** @param {Definition} definition */
 function bodyOf({ paths, unique, ignoreCase, where, filter }) {

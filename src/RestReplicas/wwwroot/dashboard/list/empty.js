@@ -23,7 +23,7 @@ export function emptyList(page, isComplete, hint) {
   return make('div', { class: 'empty' },
     make('h3', {}, isComplete ? verdictOn(page, isFiltered) : 'None of the documents read so far match.'),
     isSearch && make('p', {}, 'Each word is looked for in the shown columns. A number must be complete.'),
-    missingField && !isSearch && make('p', {}, missingField),
+    missingField && !isSearch && make('p', {}, nameOf(missingField)),
     make('p', { class: 'actions' },
       suggestion && make('a', { class: 'button main', href: linkWith(page, suggestion.query) }, suggestion.text),
       isFiltered && make('a', { class: 'button', href: linkWith(page, momentQuery(page)) }, 'Show all documents')));
@@ -53,10 +53,10 @@ function otherSpelling(page, hint) {
   }
 
   const parameters = [...without(page.query, () => false)].map(([name, value]) => {
-    const isMisspelt = name === asked || name.startsWith(`${asked}[`);
-    return [isMisspelt ? stored + name.slice(asked.length) : name, value];
+    const [, path = name, operator = ''] = /^(.*[^\\])(\[\w+\])$/s.exec(name) ?? [];
+    return [nameOf(path) === nameOf(asked) ? stored + operator : name, value];
   });
-  return { text: `Filter by ${stored}`, query: new URLSearchParams(parameters) };
+  return { text: `Filter by ${nameOf(stored)}`, query: new URLSearchParams(parameters) };
 }
 
 /**

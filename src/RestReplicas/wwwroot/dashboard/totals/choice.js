@@ -2,7 +2,7 @@
 // What the sums group by and add up. The address has it in .group and .sum.
 
 import { isDay } from '../data/days.js';
-import { isNumber, isUsable, knownMembers, nameOf, sampleOf, valueAt } from '../data/fields.js';
+import { isNumber, isUsable, knownMembers, nameOf, sampleOf, shownPathOf, valueAt } from '../data/fields.js';
 import { otherFieldForm } from '../data/finding.js';
 import { splitPaths, without } from '../data/query.js';
 import { make } from '../shared/dom.js';
@@ -104,8 +104,9 @@ export function choosers(page, choice, go) {
   });
   const numbers = members.filter(([, { example }]) => isNumber(example)).map(([path]) => path);
 
-  /** @param {string} path */
-  const add = path => {
+  /** @param {string} field */
+  const add = field => {
+    const path = shownPathOf(page.collection, field);
     const example = knownMembers(page.collection).get(path)?.example;
     const others = choice.groups.filter(group => withoutUnit(group) !== path).slice(0, GROUP_LABELS.length - 1);
     const group = isDay(example) ? byUnits(path)[0] : path;
