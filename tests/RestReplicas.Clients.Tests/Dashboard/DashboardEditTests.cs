@@ -134,7 +134,7 @@ public sealed class DashboardEditTests(ServedCluster served) : DashboardTest(ser
     /// <summary>Returns JSON with a place for each edited value, and with spellings that a parser would change.</summary>
     private static string CreateDocument(Random random)
     {
-        string[] spaces = random.GetItems<string[]>([[""], [" "], ["", " ", "\t"], ["\r\n  ", " "], ["\n", ""]], 1)[0];
+        var spaces = random.GetItems<string[]>([[""], [" "], ["", " ", "\t"], ["\r\n  ", " "], ["\n", ""]], 1)[0];
         string[] values = ["1.50", "1e2", "12345678901234567890", "\"\\u00e9\\/\"", "\"a\u202eb\"", "[ ]", "{ }", "null", "\"\""];
         string[] rows = [Object("\"sku\"", "\"\""), Object("\"sku\"", "<sku>")];
         return Object("\"n\"", "<n>", "\"home\"", Object("\"city\"", "<city>"), "\"lines\"", $"[{string.Join($",{Space()}", rows)}]");

@@ -58,7 +58,7 @@ public sealed class DashboardFieldTests(ServedCluster served) : DashboardTest(se
         }
 
         var indexes = JsonNode.Parse((await Fetch("GET", $"/v1/{_name}/_indexes"))["200 ".Length..])!["indexes"]!.AsArray();
-        Assert.Equal(["Check-in", @"No\. of keys"], indexes.Select(index => (string)index!["paths"]![0]!));
+        Assert.Equal([@"Check\-in", @"No\. of keys"], indexes.Select(index => (string)index!["paths"]![0]!));
     }
 
     [Fact]

@@ -48,8 +48,9 @@ export async function readIndexes({ collection, signal }) {
  */
 export async function createIndex(page, definition) {
   const indexes = await readIndexes(page);
-  const body = bodyOf(definition);
-  const name = indexes.find(index => keyOf(index) === keyOf(definition))?.name ?? freeName(definition, indexes);
+  const same = indexes.find(index => keyOf(index) === keyOf(definition));
+  const name = same?.name ?? freeName(definition, indexes);
+  const body = bodyOf(same ?? definition);
   await call(pathTo(page.collection, '_indexes', name), { method: 'PUT', headers: JSON_BODY, body });
   return { name };
 }
