@@ -34,7 +34,7 @@ public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
         var page = new Description(await Page());
         var responses = page.Responses(page.Operations[route]).ToList();
 
-        Assert.Equal(statuses.Split(' '), responses.Select(response => response.Status));
+        Assert.Equal([.. statuses.Split(' '), "default"], responses.Select(response => response.Status));
         Assert.DoesNotContain("Cache-Control", responses.SelectMany(response => page.Headers(response.Answer).Keys));
     }
 
