@@ -40,7 +40,7 @@ internal static class ImportCommand
 
     private static readonly Option<bool> Append = new("--append", "--keep-ids")
     {
-        Description = "Do not ask whether a release up to 1.0.2555 has imported these records under other ids",
+        Description = "Do not ask whether an earlier release has imported these records under other ids",
     };
 
     private static readonly Option<bool> DryRun = Flag("--dry-run", "Show how the input is read, and the first documents; write nothing");
