@@ -13,7 +13,7 @@ internal sealed record SampleDocument(string Id, JsonElement Json)
 /// Draws documents from few names and values, so that filters meet them. The fields <c>a</c> and <c>b</c> have any shape. The others mostly
 /// have that of an order. <c>serial</c> is the document's number.
 /// </summary>
-/// <param name="isPortable">Whether to leave out what MongoDB treats differently: times with other offsets, and odd names.</param>
+/// <param name="isPortable">Whether to leave out what MongoDB treats differently: dates, times with other offsets, and odd names.</param>
 internal sealed class DocumentGenerator(Dice dice, bool isPortable)
 {
     /// <summary>Keys of indexes and sorts have so much of a string.</summary>
@@ -33,11 +33,12 @@ internal sealed class DocumentGenerator(Dice dice, bool isPortable)
     private static readonly string[] Names =
         ["apple", "Apple", "Banana", "Éclair", "eclair", "Müller", "MULLER", "muller", "MÜLLER", "ab", $"{LongText}a", $"{LongText}B"];
 
-    private static readonly string[] PortableTimes = ["2026-12-21T23:30:00Z", "2026-12-22T00:00:00Z", "2026-12-22T17:00:00Z", "2026-12-22"];
+    private static readonly string[] PortableTimes = ["2026-12-21T23:30:00Z", "2026-12-22T00:00:00Z", "2026-12-22T17:00:00Z"];
 
     private static readonly string[] Times =
     [
-        .. PortableTimes, "2026-12-22T01:00:00.0+01:00", "2026-12-21T23:30:00-05:00", "2026-12-22T00:00:00.5Z", "2026-12-23T02:00:00+14:00",
+        .. PortableTimes, "2026-12-22",
+        "2026-12-22T01:00:00.0+01:00", "2026-12-21T23:30:00-05:00", "2026-12-22T00:00:00.5Z", "2026-12-23T02:00:00+14:00",
         "2026-12-22 18:00:00+01", "2026-12-22T18:00:00+01", "2026-12-22 00:00:00Z", "2026-12-22T09:30:00", "2026-12-22 09:30:00",
     ];
 
