@@ -11,10 +11,15 @@ namespace RestReplicas.Documents.Patches;
 /// </summary>
 public sealed class EditableValue
 {
-    /// <summary>The size of an edited value's members in bytes, each with a comma after it, without the brackets.</summary>
-    private readonly long _content;
+    /// <summary>Objects with more fields are searched through <see cref="FieldPositions"/>.</summary>
+    private const int FewFields = 16;
+
+    private const long Unknown = -1;
+
+    private long _content = Unknown;
     private int? _depth;
     private IReadOnlyList<EditableMember>? _members;
+    private FieldPositions? _positions;
 
     private EditableValue(ReadOnlyMemory<byte> text, int? depth)
     {
@@ -23,11 +28,12 @@ public sealed class EditableValue
         _depth = depth;
     }
 
-    private EditableValue(JsonValueKind kind, IReadOnlyList<EditableMember> members, long content)
+    private EditableValue(JsonValueKind kind, IReadOnlyList<EditableMember> members, long content, FieldPositions? positions = null)
     {
         Kind = kind;
         _members = members;
         _content = content;
+        _positions = positions;
     }
 
     public JsonValueKind Kind { get; }
@@ -46,15 +52,27 @@ public sealed class EditableValue
     /// <summary>The number of bytes that are parsed when the members are used next.</summary>
     public int UnreadBytes => _members is null ? Text.Length : 0;
 
+    /// <summary>The number of members that are copied when the value is edited next.</summary>
+    public int UnsharedMembers => Members is ImmutableList<EditableMember> ? 0 : Members.Count;
+
     public bool IsContainer => Kind is JsonValueKind.Object or JsonValueKind.Array;
 
     /// <summary>The members of an object, or the elements of an array, which have no names.</summary>
     public IReadOnlyList<EditableMember> Members => _members ??= ReadMembers();
 
     /// <summary>This list shares most memory with its edited copies, so a thousand operations do not copy a long array each time.</summary>
-    private ImmutableList<EditableMember> SharedMembers => Members as ImmutableList<EditableMember> ?? [.. Members];
+    private ImmutableList<EditableMember> SharedMembers
+    {
+        get
+        {
+            var shared = Members as ImmutableList<EditableMember> ?? [.. Members];
+            _members = shared;
+            return shared;
+        }
+    }
 
-    private long Content => IsEdited ? _content : Members.Sum(SizeOf);
+    /// <summary>The size of the members in bytes, each with a comma after it, without the brackets.</summary>
+    private long Content => _content == Unknown ? _content = Members.Sum(SizeOf) : _content;
 
     /// <param name="json">A text that has passed <see cref="Json.DocumentValidator"/>.</param>
     public static EditableValue Of(ReadOnlyMemory<byte> json) => new(json.Trim(JsonSlice.WhiteSpace), depth: null);
@@ -67,6 +85,12 @@ public sealed class EditableValue
     /// <summary>Returns the index of the member of that name, or a negative number if there is none.</summary>
     public int Find(string name)
     {
+        if (Kind == JsonValueKind.Object && Members.Count > FewFields)
+        {
+            _positions ??= new FieldPositions(Members);
+            return _positions.Find(name);
+        }
+
         var at = 0;
         foreach (var member in Members)
         {
@@ -84,51 +108,67 @@ public sealed class EditableValue
     /// <summary>Returns the value of the member of that name, or null if there is none.</summary>
     public EditableValue? this[string name] => Find(name) is >= 0 and var at ? Members[at].Value : null;
 
-    public EditableValue Set(int at, EditableValue value) =>
-        new(Kind, SharedMembers.SetItem(at, Members[at] with { Value = value }), Content + value.Size - Members[at].Value.Size);
+    public EditableValue Set(int at, EditableValue value)
+    {
+        var old = Members[at];
+        return new(Kind, SharedMembers.SetItem(at, old with { Value = value }), Content + value.Size - old.Value.Size, _positions);
+    }
 
+    /// <param name="at">In an object, the position after the last field.</param>
     /// <param name="name">The member's name; null in an array.</param>
     public EditableValue Insert(int at, string? name, EditableValue value)
     {
         var member = new EditableMember(name is null ? default : Quote(name), name, value);
-        return new(Kind, SharedMembers.Insert(at, member), Content + SizeOf(member));
+        return new(Kind, SharedMembers.Insert(at, member), Content + SizeOf(member), _positions?.Append(name!));
     }
 
-    public EditableValue RemoveAt(int at) => new(Kind, SharedMembers.RemoveAt(at), Content - SizeOf(Members[at]));
+    public EditableValue RemoveAt(int at)
+    {
+        var removed = Members[at];
+        return new(Kind, SharedMembers.RemoveAt(at), Content - SizeOf(removed), _positions?.Remove(removed.Name!));
+    }
 
     public byte[] ToBytes()
     {
-        var buffer = new ArrayBufferWriter<byte>((int)Size);
-        Write(buffer);
-        return buffer.WrittenSpan.ToArray();
+        var bytes = GC.AllocateUninitializedArray<byte>((int)Size);
+        var rest = bytes.AsSpan();
+        Write(ref rest);
+        Ensure.That(rest.IsEmpty, "a value knows its size");
+        return bytes;
+    }
+
+    private static void Append(ref Span<byte> rest, ReadOnlySpan<byte> text)
+    {
+        text.CopyTo(rest);
+        rest = rest[text.Length..];
     }
 
     /// <summary>The recursion is as deep as the value, whose depth is limited by its creator.</summary>
-    private void Write(ArrayBufferWriter<byte> buffer)
+    private void Write(ref Span<byte> rest)
     {
         if (!IsEdited)
         {
-            buffer.Write(Text.Span);
+            Append(ref rest, Text.Span);
             return;
         }
 
         var isObject = Kind == JsonValueKind.Object;
-        buffer.Write(isObject ? "{"u8 : "["u8);
+        Append(ref rest, isObject ? "{"u8 : "["u8);
         ReadOnlySpan<byte> separator = default;
         foreach (var member in Members)
         {
-            buffer.Write(separator);
+            Append(ref rest, separator);
             separator = ","u8;
             if (isObject)
             {
-                buffer.Write(member.Key.Span);
-                buffer.Write(":"u8);
+                Append(ref rest, member.Key.Span);
+                Append(ref rest, ":"u8);
             }
 
-            member.Value.Write(buffer);
+            member.Value.Write(ref rest);
         }
 
-        buffer.Write(isObject ? "}"u8 : "]"u8);
+        Append(ref rest, isObject ? "}"u8 : "]"u8);
     }
 
     private List<EditableMember> ReadMembers()

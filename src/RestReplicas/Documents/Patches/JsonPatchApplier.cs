@@ -9,8 +9,8 @@ namespace RestReplicas.Documents.Patches;
 /// <param name="maxDepth">The maximum number of levels. It must be small enough for recursion.</param>
 public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget work)
 {
-    /// <summary>The number of members that can be searched, or moved in memory, in the time that it takes to parse one byte.</summary>
-    private const int MembersPerByte = 8;
+    /// <summary>The cost of finding or changing a member of any object or array: as much as parsing this number of bytes.</summary>
+    private const long BytesPerStep = 16;
 
     private PatchErrorKind _fault;
     private string _pointer = "";
@@ -154,7 +154,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
             return null;
         }
 
-        work.Read(target.IsEdited ? 0 : target.Members.Count);
+        work.Read(target.UnsharedMembers);
         if (isLast && verb == PatchVerb.Remove)
         {
             return target.RemoveAt(at);
@@ -197,8 +197,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
     {
         if (container.IsContainer)
         {
-            work.Read(container.UnreadBytes);
-            work.Read(container.Members.Count / MembersPerByte);
+            work.Read(container.UnreadBytes + BytesPerStep);
         }
 
         if (container.Kind == JsonValueKind.Object)

@@ -67,13 +67,14 @@ internal sealed partial class UpdateApplier
         var way = Way.Objects;
         foreach (var (name, _) in source.Path.Steps)
         {
+            work.Read(BytesPerMember + (value.IsContainer ? value.UnreadBytes : 0));
             if (value.Kind == JsonValueKind.Object)
             {
-                value = MembersOf(value).FirstOrDefault(member => member.Name == name).Value;
+                value = value[name];
             }
             else if (value.Kind == JsonValueKind.Array && FieldPath.IndexOf(name) is { } position)
             {
-                value = MembersOf(value).ElementAtOrDefault(position).Value;
+                value = value.Members.ElementAtOrDefault(position).Value;
                 way = Way.Array;
             }
             else
