@@ -17,6 +17,9 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
+    /// <summary>The last <see cref="ConstraintSet.Epoch"/> in which no unique entries were left to remove.</summary>
+    private object? _cleanEpoch;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         try
@@ -53,14 +56,11 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
     /// </summary>
     private List<ConstraintChange>? FindSteps(ConstraintSet constraints)
     {
-        var checking = constraints.Indexes.Where(index => index.State == ConstraintState.Checking);
         List<ConstraintChange> steps =
-            [.. checking.Select(index => new ConstraintChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
+            [.. constraints.Checking.Select(index => new ConstraintChange.CheckUniqueIndex(index.Collection, index.Name, index.Number))];
         try
         {
-            return reader.FindAbandonedUniqueEntries() is { } constraint
-                ? [.. steps, new ConstraintChange.RemoveUniqueEntries(constraint)]
-                : steps;
+            return FindAbandoned(constraints) is { } constraint ? [.. steps, new ConstraintChange.RemoveUniqueEntries(constraint)] : steps;
         }
         catch (DamagedStateException e)
         {
@@ -72,6 +72,19 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
         }
 
         return null;
+    }
+
+    /// <summary>Searches only after an index has ended, because the search visits every unique index.</summary>
+    private long? FindAbandoned(ConstraintSet constraints)
+    {
+        if (constraints.Epoch == _cleanEpoch)
+        {
+            return null;
+        }
+
+        var abandoned = reader.FindAbandonedUniqueEntries();
+        _cleanEpoch = abandoned is null ? constraints.Epoch : null;
+        return abandoned;
     }
 
     /// <summary>Proposes one step at a time, so that clients' writes wait for at most one. Returns whether all were applied.</summary>

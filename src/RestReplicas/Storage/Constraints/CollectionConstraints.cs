@@ -68,25 +68,3 @@ internal sealed record UniqueIndex(ConstraintRow Row, UniqueDefinition Definitio
         UniqueDefinition.Parse(Encoding.UTF8.GetString(row.Definition))
             ?? throw new InvariantBrokenException("a unique index has a valid definition"));
 }
-
-/// <summary>The constraints of all collections in one state.</summary>
-internal sealed class ConstraintSet(ImmutableDictionary<string, CollectionConstraints> collections)
-{
-    public static readonly ConstraintSet None = new(ImmutableDictionary.Create<string, CollectionConstraints>(StringComparer.Ordinal));
-
-    public bool IsEmpty => collections.IsEmpty;
-
-    public IEnumerable<ConstraintRow> Indexes =>
-        collections.Values.SelectMany(constraints => constraints.Indexes).Select(index => index.Row);
-
-    public CollectionConstraints this[string collection] => collections.GetValueOrDefault(collection, CollectionConstraints.None);
-
-    /// <summary>Whether the unique entries of the constraint with this number count.</summary>
-    public bool IsEnforced(long number) => Indexes.Any(index => index.Number == number && index.State != ConstraintState.Failed);
-
-    public ConstraintSet With(ConstraintRow row) => new(collections.SetItem(row.Collection, this[row.Collection].With(row)));
-
-    public ConstraintSet Without(ConstraintRow row) => this[row.Collection].Without(row.Name) is not { Schema: 0, Indexes: [] } and var rest
-        ? new(collections.SetItem(row.Collection, rest))
-        : new(collections.Remove(row.Collection));
-}

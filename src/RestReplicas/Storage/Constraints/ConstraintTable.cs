@@ -17,10 +17,14 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
     /// <summary>Writes a constraint, instead of the one with its name.</summary>
     public void Put(ConstraintRow row)
     {
-        Remove(row.Collection, row.Name);
+        _constraints = Constraints.With(row);
+        if (ConstraintRow.Find(connection, row.Collection, row.Name) is { } old)
+        {
+            Delete(old);
+        }
+
         row.Write(connection);
         digest.Add(DigestTable.Constraints, row.Number, row.Hash);
-        _constraints = Constraints.With(row);
     }
 
     /// <summary>Removes a constraint, if there is one with that name.</summary>
@@ -32,9 +36,7 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
         }
 
         _constraints = Constraints.Without(row);
-        using var delete = connection.Rent("DELETE FROM rules WHERE number = ?1");
-        delete.Bind(1, row.Number).Run();
-        digest.Remove(DigestTable.Constraints, row.Number, row.Hash);
+        Delete(row);
     }
 
     /// <summary>Applies <see cref="ConstraintChange.PutSchema"/> or <see cref="ConstraintChange.DeleteSchema"/>.</summary>
@@ -57,20 +59,22 @@ internal sealed class ConstraintTable(SqliteConnection connection, RunningDigest
     }
 
     /// <summary>Reads all constraints. Throws <see cref="DamagedStateException"/>.</summary>
-    public static ConstraintSet ReadAll(SqliteConnection connection)
-    {
-        var constraints = ConstraintSet.None;
-        if (!FileFormat.Of(connection).HasConstraints)
-        {
-            return constraints;
-        }
+    public static ConstraintSet ReadAll(SqliteConnection connection) =>
+        FileFormat.Of(connection).HasConstraints ? ConstraintSet.Of(ReadRows(connection)) : ConstraintSet.None;
 
+    private static IEnumerable<ConstraintRow> ReadRows(SqliteConnection connection)
+    {
         using var rows = connection.Rent(ConstraintRow.Query);
         while (rows.Step())
         {
-            constraints = constraints.With(ConstraintRow.Read(rows));
+            yield return ConstraintRow.Read(rows);
         }
+    }
 
-        return constraints;
+    private void Delete(ConstraintRow row)
+    {
+        using var delete = connection.Rent("DELETE FROM rules WHERE number = ?1");
+        delete.Bind(1, row.Number).Run();
+        digest.Remove(DigestTable.Constraints, row.Number, row.Hash);
     }
 }
