@@ -13,16 +13,11 @@ namespace RestReplicas.Documents.Json;
 /// </remarks>
 public ref struct DocumentValidator
 {
-    /// <summary>
-    /// Larger sets are not reused: clearing one takes time in proportion to its capacity, even if it held only a few keys.
-    /// </summary>
-    private const int MaxReusedSet = 64;
-
-    /// <summary>The keys of open objects, by depth. Reused, because creating a list costs as much as checking a small document.</summary>
+    /// <summary>Reused, because creating its lists costs as much as checking a small document.</summary>
     [ThreadStatic]
-    private static List<HashSet<string>>? t_keys;
+    private static OpenObjects? t_objects;
 
-    private readonly List<HashSet<string>> _keys = t_keys ??= [];
+    private readonly OpenObjects _objects = t_objects ??= new();
     private readonly int _maxDepth;
     private readonly bool _anyRoot;
     private Utf8JsonReader _reader;
@@ -59,7 +54,7 @@ public ref struct DocumentValidator
 
         if (error is not null)
         {
-            t_keys = null; // not reused, because the sets of unfinished objects still contain keys
+            t_objects = null; // not reused, because objects are still open
         }
 
         return error;
@@ -71,7 +66,7 @@ public ref struct DocumentValidator
         {
             while (_reader.Read())
             {
-                if (CheckToken() is { } detail)
+                if (CheckToken(body) is { } detail)
                 {
                     return new(detail, _reader.TokenStartIndex, JsonPointer.At(body, _reader.TokenStartIndex));
                 }
@@ -87,55 +82,50 @@ public ref struct DocumentValidator
     }
 
     /// <summary>Returns the error in the current token, or null.</summary>
-    private string? CheckToken()
+    private string? CheckToken(ReadOnlySpan<byte> body)
     {
-        var depth = _reader.CurrentDepth;
         switch (_reader.TokenType)
         {
             case JsonTokenType.PropertyName:
-                if (!TryRead(out var name))
-                {
-                    return HalfSurrogatePair;
-                }
-
-                return _keys[depth].Add(name)
-                    ? null
-                    : "The object has this key twice. Send it once: parsers disagree about which value counts.";
+                return CheckKey(body);
             case JsonTokenType.EndObject:
-                _keys[depth + 1] = Emptied(_keys[depth + 1]);
+                _objects.Close();
                 return null;
             case JsonTokenType.EndArray:
                 return null;
-            case not JsonTokenType.StartObject when depth == 0 && !_anyRoot:
+            case not JsonTokenType.StartObject when !_anyRoot && _reader.CurrentDepth == 0:
                 return "A document is a JSON object, in braces.";
-            case JsonTokenType.StartObject or JsonTokenType.StartArray when depth == _maxDepth:
-                return _anyRoot
-                    ? $"The body has more than {_maxDepth} levels; Documents:MaxDepth limits the documents in it."
-                    : $"The document has more than {_maxDepth} levels (Documents:MaxDepth).";
+            case JsonTokenType.StartObject or JsonTokenType.StartArray when _reader.CurrentDepth == _maxDepth:
+                return DescribeTooDeep();
             case JsonTokenType.StartObject:
-                while (_keys.Count <= depth + 1)
-                {
-                    _keys.Add([]);
-                }
-
+                _objects.Open();
                 return null;
-            case JsonTokenType.String when _reader.ValueIsEscaped && !TryRead(out _):
+            case JsonTokenType.String when _reader.ValueIsEscaped && _reader.ValueSpan.IndexOf(@"\u"u8) >= 0 && !TryRead(out _):
                 return HalfSurrogatePair;
             default:
                 return null;
         }
     }
 
-    private static HashSet<string> Emptied(HashSet<string> keys)
+    private string? CheckKey(ReadOnlySpan<byte> body)
     {
-        if (keys.Count > MaxReusedSet)
+        var start = (int)_reader.TokenStartIndex + 1;
+        if (!_reader.ValueIsEscaped && _objects.TryAddByHash(body, start..(start + _reader.ValueSpan.Length)))
         {
-            return [];
+            return null;
         }
 
-        keys.Clear();
-        return keys;
+        if (!TryRead(out var name))
+        {
+            return HalfSurrogatePair;
+        }
+
+        return _objects.Add(body, name) ? null : "The object has this key twice. Send it once: parsers disagree about which value counts.";
     }
+
+    private readonly string DescribeTooDeep() => _anyRoot
+        ? $"The body has more than {_maxDepth} levels; Documents:MaxDepth limits the documents in it."
+        : $"The document has more than {_maxDepth} levels (Documents:MaxDepth).";
 
     private const string HalfSurrogatePair = "A \\u escape is half of a surrogate pair: no UTF-8 text can hold it.";
 

@@ -81,14 +81,20 @@ internal ref struct JsonScanner
 
     /// <summary>Moves to the end of the value that begins at the position, and returns its text.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public Range SkipValue()
+    public Range SkipValue() => SkipValue(out _);
+
+    /// <inheritdoc cref="SkipValue()"/>
+    /// <param name="depth">The value's <see cref="JsonSlice.Depth"/>.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public Range SkipValue(out int depth)
     {
         var start = Position;
         var isEscaped = false;
+        depth = 0;
         Position = Current switch
         {
             (byte)'"' => EndOfString(_json, start + 1, ref isEscaped),
-            (byte)'{' or (byte)'[' => EndOfContainer(_json, start),
+            (byte)'{' or (byte)'[' => EndOfContainer(_json, start, out depth),
             _ => EndOfLiteral(_json, start),
         };
         return start..Position;
@@ -121,8 +127,9 @@ internal ref struct JsonScanner
     }
 
     /// <summary>A bracket counts if an even number of unescaped quotes precede it.</summary>
-    private static int EndOfContainer(ReadOnlySpan<byte> json, int at)
+    private static int EndOfContainer(ReadOnlySpan<byte> json, int at, out int deepest)
     {
+        deepest = 0;
         var depth = 0;
         var quotesBefore = 0;
         while (at < json.Length)
@@ -142,6 +149,7 @@ internal ref struct JsonScanner
                 }
 
                 depth += (json[at + offset] | CurlyBit) == '{' ? 1 : -1;
+                deepest = Math.Max(deepest, depth);
                 if (depth == 0)
                 {
                     return at + offset + 1;

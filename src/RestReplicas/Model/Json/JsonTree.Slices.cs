@@ -6,6 +6,9 @@ internal sealed partial class JsonTree
     private ReadOnlyMemory<byte> _original;
     private Extent[] _extents = [];
 
+    /// <summary>The used bytes of <see cref="_text"/>, which has only the text of the tokens.</summary>
+    private int _copied;
+
     /// <summary>The value of a member of the root, which must be an object; null if it has none.</summary>
     /// <param name="name">In ASCII.</param>
     public JsonSlice? this[string name] => FindInRoot(name) is { } value ? SliceOf(value) : null;
@@ -18,7 +21,6 @@ internal sealed partial class JsonTree
     public static JsonTree ParseTop(ReadOnlyMemory<byte> json, int maxChildren = int.MaxValue)
     {
         var tree = new JsonTree { _original = json };
-        tree.Replace([]); // only the text of its tokens is copied
         tree.ParseWithExtents(maxChildren);
         return tree;
     }
@@ -30,21 +32,15 @@ internal sealed partial class JsonTree
     /// <param name="name">In ASCII.</param>
     public string? FindString(string name) => FindInRoot(name) is { } value && TypeOf(value) == JsonTypes.String ? StringOf(value) : null;
 
-    /// <summary>Moves the reader from the start of a container to its end, and returns the container's depth.</summary>
-    private static int Skip(ref Utf8JsonReader reader)
+    private static JsonTypes TypeBeginningWith(byte first) => first switch
     {
-        var outside = reader.CurrentDepth;
-        var depth = 1;
-        while (reader.Read() && reader.CurrentDepth > outside)
-        {
-            if (reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray)
-            {
-                depth = Math.Max(depth, reader.CurrentDepth - outside + 1);
-            }
-        }
-
-        return depth;
-    }
+        (byte)'{' => JsonTypes.Object,
+        (byte)'[' => JsonTypes.Array,
+        (byte)'"' => JsonTypes.String,
+        (byte)'t' or (byte)'f' => JsonTypes.Boolean,
+        (byte)'n' => JsonTypes.Null,
+        _ => JsonTypes.Number,
+    };
 
     private int? FindInRoot(string name)
     {
@@ -61,51 +57,57 @@ internal sealed partial class JsonTree
 
     private void ParseWithExtents(int maxChildren)
     {
-        var unlimited = new WorkBudget(long.MaxValue);
-        var reader = new Utf8JsonReader(_original.Span, AnyDepth);
-        var copied = 0;
-        while (reader.Read())
+        var json = _original.Span;
+        var scanner = new JsonScanner(json);
+        if (TypeBeginningWith(scanner.Current) is not (JsonTypes.Object or JsonTypes.Array))
         {
-            if (reader.TokenType is JsonTokenType.EndObject or JsonTokenType.EndArray)
-            {
-                CloseAt((int)reader.BytesConsumed);
-                continue;
-            }
+            Add(json, scanner.SkipValue(), depth: 0);
+            return;
+        }
 
-            if (_open == Root && CountOf(Root) == maxChildren)
+        Add(json, scanner.Position..json.Length, depth: 1);
+        var isObject = TypeOf(Root) == JsonTypes.Object;
+        Range name = default;
+        while (isObject ? scanner.MoveToMember(out name, out _) : scanner.MoveToElement())
+        {
+            if (CountOf(Root) == maxChildren)
             {
-                CloseAt(_original.Length);
                 return;
             }
 
-            var value = Size;
-            var start = (int)reader.TokenStartIndex;
-            var quotes = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? 2 : 0;
-            var text = _original.Span.Slice(start, reader.ValueSpan.Length + quotes);
-            Pooled.Reserve(ref _text, copied + text.Length);
-            text.CopyTo(_text.AsSpan(copied));
-            TryAdd(ref reader, offset: copied - start, unlimited);
-            copied += text.Length;
-            Pooled.Reserve(ref _extents, Size);
-            _extents[value] = new(start, start + text.Length, IsContainer(value) ? 1 : 0);
-            if (value != Root && IsContainer(value))
+            if (isObject)
             {
-                _extents[value].Depth = Skip(ref reader);
-                CloseAt((int)reader.BytesConsumed);
+                Add(json, (name.Start.Value - 1)..(name.End.Value + 1), depth: 0);
             }
+
+            Add(json, scanner.SkipValue(out var depth), depth);
+            _tokens[Root].Length++;
+            _tokens[Root].Offset = Size;
+            _extents[Root].Depth = Math.Max(_extents[Root].Depth, depth + 1);
         }
+
+        _extents[Root].End = scanner.Position + 1;
     }
 
-    /// <summary>Ends the innermost open container before an offset of the text.</summary>
-    private void CloseAt(int end)
+    /// <summary>Adds a name or a value. A container is added as an empty one.</summary>
+    private void Add(ReadOnlySpan<byte> json, Range place, int depth)
     {
-        ref var closed = ref _extents[_open];
-        closed.End = end;
-        _open = Close(_open);
-        if (_open >= 0)
-        {
-            _extents[_open].Depth = Math.Max(_extents[_open].Depth, closed.Depth + 1);
-        }
+        var text = json[place];
+        var type = TypeBeginningWith(text[0]);
+        Pooled.Reserve(ref _tokens, Size + 1);
+        Pooled.Reserve(ref _extents, Size + 1);
+        _tokens[Size] = depth > 0 ? new(type, Offset: Size + 1, Length: 0) : CopyScalar(type, text);
+        _extents[Size] = new(place.Start.Value, place.End.Value, depth);
+        Size++;
+    }
+
+    private Token CopyScalar(JsonTypes type, ReadOnlySpan<byte> text)
+    {
+        Pooled.Reserve(ref _text, _copied + text.Length);
+        var length = Utf8Text.Unescape(type == JsonTypes.String ? text[1..^1] : text, _text.AsSpan(_copied));
+        var token = new Token(type, _copied, length);
+        _copied += length;
+        return token;
     }
 
     private record struct Extent(int Start, int End, int Depth);

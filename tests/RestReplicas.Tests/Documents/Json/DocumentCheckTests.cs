@@ -19,6 +19,21 @@ public class DocumentCheckTests
     }
 
     [Theory]
+    [InlineData(2, "k0")]
+    [InlineData(2, @"\u006b1")]
+    [InlineData(128, "k127")]
+    [InlineData(129, "k128")]
+    [InlineData(500, "k0")]
+    [InlineData(500, "k499")]
+    public void A_repeated_key_is_found_among_any_number_of_keys(int keys, string repeated)
+    {
+        var fields = string.Join(',', Enumerable.Range(0, keys).Select(i => $$"""  "k{{i}}":{"k0":1,"new":2}"""));
+
+        Assert.Null(Fault($$"""{{{fields}},"new":1}"""));
+        Assert.Contains("twice", Fault($$"""{{{fields}},"{{repeated}}":1}""")!.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("", 0, "")]
     [InlineData("   ", 3, "")]
     [InlineData("[]", 0, "")]
