@@ -16,6 +16,9 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
     /// <summary>Outcomes are stored, and names of members can be long.</summary>
     private const int MaxPointerLength = 1024;
 
+    /// <summary>The fewest bytes of documents that are worth another thread.</summary>
+    private const int BytesPerPart = 64 * 1024;
+
     /// <summary>Returns the changes to propose, or the result of a write that cannot be checked.</summary>
     /// <exception cref="Storage.DamagedStateException">A stored schema is damaged.</exception>
     public ValueTask<Computation> Check(WriteAttempt attempt, IReadOnlyList<Change> changes)
@@ -28,6 +31,36 @@ public sealed class SchemaChecker(DocumentReader reader, Scheduler scheduler)
         }
 
         var bytes = puts.Sum(put => (long)put.Body.Length);
+        var parts = (int)Math.Min(bytes / BytesPerPart, Math.Min(puts.Count, scheduler.Writes.Turns.Seats));
+        return parts > 1 ? CheckInParts(attempt, changes, bytes, parts) : CheckPart(attempt, changes, bytes);
+    }
+
+    /// <summary>Checks consecutive changes concurrently, each part in a turn. The result is the same as that of one part.</summary>
+    private async ValueTask<Computation> CheckInParts(WriteAttempt attempt, IReadOnlyList<Change> changes, long bytes, int parts)
+    {
+        var chunks = changes.Chunk((changes.Count + parts - 1) / parts);
+        var results = await Task.WhenAll(chunks.Select(chunk => CheckPart(attempt, chunk, bytes).AsTask()));
+        var joined = new List<Change>(changes.Count);
+        foreach (var part in results)
+        {
+            if (part.Result is not null)
+            {
+                return part;
+            }
+
+            joined.AddRange(part.Changes);
+            if (joined[^1] is Change.Invalid)
+            {
+                break;
+            }
+        }
+
+        return Computation.Of(joined);
+    }
+
+    /// <param name="bytes">The size of the documents of all parts.</param>
+    private ValueTask<Computation> CheckPart(WriteAttempt attempt, IReadOnlyList<Change> changes, long bytes)
+    {
         var budget = new WorkBudget(CompiledSchema.DefaultBudget);
         return scheduler.Writes.Run(
             attempt.Caller.Client, attempt.Deadline, budget, work => CheckWithin(work, attempt.Deadline, changes, bytes));

@@ -21,14 +21,15 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
 
     public override WriteResponse Answer(WriteResponse result)
     {
-        var results = Batch.Operations.Select((operation, number) => Result(operation, number, result)).ToList();
+        var position = result.At.ToString();
+        var results = Batch.Operations.Select((operation, number) => Result(operation, number, result, position)).ToList();
         var hasAllDocuments = results.TrueForAll(each => each.Document is not null || each.Version is null);
         return result with
         {
             Status = result.Done is null ? StatusCodes.Status202Accepted : StatusCodes.Status200OK,
             Entries = result.Done is null ? null : new EntryRange(result.At, result.At),
             Request = result.Done is null ? null : RequestName.OfEntry(result.At),
-            Body = WriteResponse.Json(new BatchBody(result.At.ToString(), results)),
+            Body = WriteResponse.Json(new BatchBody(position, results)),
             Preference = PreferHeader.Applied(Conditions.Return, isWhole: hasAllDocuments),
         };
     }
@@ -79,10 +80,10 @@ public sealed record BatchWriteRequest(Batch Batch, WriteConditions Conditions) 
         _ => "To create the document, leave 'ifMatch' out.",
     };
 
-    private BatchResultBody Result(BatchOperation operation, int number, WriteResponse result)
+    private BatchResultBody Result(BatchOperation operation, int number, WriteResponse result, string position)
     {
         var (collection, id) = operation.Name;
-        var version = operation.Change is Change.Put ? result.At.ToString() : null;
+        var version = operation.Change is Change.Put ? position : null;
         if (result.Done is not { } done)
         {
             return new(StatusCodes.Status202Accepted, collection, id, version);

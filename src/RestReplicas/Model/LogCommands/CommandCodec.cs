@@ -35,7 +35,7 @@ public static class CommandCodec
         var changesCollection = command.Changes.Count > 1
             && command.Changes.Any(change => change is Change.PutIndex or Change.DeleteIndex or Change.DeleteAll or ConstraintChange);
         Ensure.That(!changesCollection, "a change of a whole collection comes alone");
-        var writer = new ByteWriter(256 + command.Changes.Sum(change => (change as Change.Put)?.Body.Length ?? 0));
+        var writer = new ByteWriter(256 + command.Changes.Sum(EstimateSize));
         WriteHead(writer, command);
         Write(writer, command.Key, hashesKey);
         writer.Int(command.Changes.Count);
@@ -63,6 +63,10 @@ public static class CommandCodec
         Ensure.That(reader.AtEnd, "nothing follows a command");
         return new(key, changes) { Kind = kind, Author = author, FirstStep = firstStep };
     }
+
+    /// <summary>Returns enough bytes for a usual change, so that a large payload is not copied while it grows.</summary>
+    private static int EstimateSize(Change change) =>
+        32 + change.Collection.Length + change.Id.Length + ((change as Change.Put)?.Body.Length ?? 0);
 
     private static void WriteHead(ByteWriter writer, Command command)
     {

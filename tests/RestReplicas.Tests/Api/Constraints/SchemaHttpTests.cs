@@ -236,6 +236,24 @@ public sealed class SchemaHttpTests(ConstraintNode fixture) : IClassFixture<Cons
         Assert.Equal("99", batch.Violates("#/n/0").Field("operation"));
     }
 
+    [Theory]
+    [InlineData(0, 99)]
+    [InlineData(70, 99)]
+    [InlineData(99, 99)]
+    public async Task A_batch_that_is_checked_in_parts_reports_its_first_violation(int first, int second)
+    {
+        (await Node.Put(Url, UpToTen)).Is(201);
+
+        var refused = await Send(i => i == first || i == second ? 11 : 10);
+
+        Assert.Equal($"{first}", refused.Violates("#/n").Field("operation"));
+        (await Send(_ => 10)).Is(200);
+        (await Node.Get($"/v1/{_c}/d99")).Is(200);
+
+        Task<TestResponse> Send(Func<int, int> valueOf) =>
+            Node.Batch(Enumerable.Range(0, 100).Select(i => PutOf(_c, $"d{i}", N($"{new string(' ', 4000)}{valueOf(i)}"))));
+    }
+
     [Fact]
     public async Task A_retry_with_an_idempotency_key_replays_its_first_outcome_after_the_schema_changes()
     {
