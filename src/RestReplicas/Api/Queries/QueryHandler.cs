@@ -73,7 +73,7 @@ public sealed class QueryHandler(
                 PageBytes = ResourceLimit.SmallResponseBytes,
                 Bytes = Math.Min(2 * ResourceLimit.SmallResponseBytes, list.Query.Limits.Bytes ?? long.MaxValue),
             };
-            var small = Read(list, smallLimits, context);
+            var small = Read(list, smallLimits, queryKey: default, context);
             if (small.Result is QueryResult.Page page && IsComplete(page, list.Query) && !QueryCheck.UnsortedPaths(list, page.Items).Any())
             {
                 costs.Report(context, list.Query, small.Time, page.Cost);
@@ -84,7 +84,7 @@ public sealed class QueryHandler(
         return await work.Run(context, list.Query.Limits, timed =>
         {
             var pageBytes = admission.HoldPage(context, storage.MaxPageBytes);
-            var (applied, result, time) = Read(list, timed with { PageBytes = pageBytes }, context);
+            var (applied, result, time) = Read(list, timed with { PageBytes = pageBytes }, list.QueryKey, context);
             costs.Report(context, list.Query, time, result.Cost);
             var check = new QueryCheck(list, result.Cost, timed with { Time = work.BeginDeadline(context).TimeForQuery }, reader);
             var refusal = result is QueryResult.Page page ? RefusePart(list, page, pageBytes, context) ?? check.OfPage(page) : null;
@@ -152,10 +152,11 @@ public sealed class QueryHandler(
             && tests.OfType<ValueTest.InRanges>().Aggregate(1L, (product, test) => product * test.Ranges.Count) <= MaxSmallCombinations;
     }
 
-    private (Position Applied, QueryResult Result, TimeSpan Time) Read(QueryRequest list, QueryLimits pageLimits, HttpContext context)
+    private (Position Applied, QueryResult Result, TimeSpan Time) Read(
+        QueryRequest list, QueryLimits pageLimits, ReadOnlyMemory<byte> queryKey, HttpContext context)
     {
         var started = Stopwatch.GetTimestamp();
-        var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, context.RequestAborted);
+        var (applied, result) = reader.List(list.Query with { Limits = pageLimits }, queryKey, context.RequestAborted);
         return (applied, result, Stopwatch.GetElapsedTime(started));
     }
 

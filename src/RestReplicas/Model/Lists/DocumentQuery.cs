@@ -105,8 +105,11 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
             keys[i] = document.SortKeyAt(Paths[i].Path, Instants);
         }
 
-        return new(keys, document.Id) { HasShortOffsets = keys.Length > 0 && Instants == InstantForms.ShortOffsets };
+        return PositionOf(keys, document.Id);
     }
+
+    public QueryPosition PositionOf(byte[][] keys, string id) =>
+        new(keys, id) { HasShortOffsets = keys.Length > 0 && Instants == InstantForms.ShortOffsets };
 
     /// <summary>
     /// Whether the position belongs to this order. False if the cluster's level was raised since the previous page,
@@ -116,17 +119,23 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
         position.Keys.Zip(Paths)
             .All(by => by.Second.Path.IsMetadata || by.Second.Path.IsFolded || IsKeyOfThisOrder(by.First, position.HasShortOffsets));
 
-    /// <summary>Whether the first value of the sort alone puts a document after a position. False if there is no position.</summary>
-    public bool IsClearlyAfter(in ListedDocument document, QueryPosition? position)
+    /// <summary>Whether a position follows <paramref name="after"/>, but not <paramref name="last"/>. Null is no bound.</summary>
+    public bool IsBetween(QueryPosition position, QueryPosition? after, QueryPosition? last) =>
+        (after is null || Compare(position, after) > 0) && (last is null || Compare(position, last) <= 0);
+
+    /// <summary>Whether the first value of the sort alone shows that a document is not <see cref="IsBetween"/> two positions.</summary>
+    public bool IsClearlyOutside(in ListedDocument document, QueryPosition? after, QueryPosition? last)
     {
-        if (position is not { Keys: [var key, ..] })
+        if (Paths is [] || (after is null && last is null))
         {
             return false;
         }
 
         var (path, isDescending) = Paths[0];
-        var comparison = document.SortKeyAt(path, Instants).AsSpan().SequenceCompareTo(key);
-        return isDescending ? comparison < 0 : comparison > 0;
+        var key = document.SortKeyAt(path, Instants);
+        var direction = isDescending ? -1 : 1;
+        return (after is not null && direction * key.AsSpan().SequenceCompareTo(after.Keys[0]) < 0)
+            || (last is not null && direction * key.AsSpan().SequenceCompareTo(last.Keys[0]) > 0);
     }
 
     public int Compare(QueryPosition? x, QueryPosition? y)

@@ -98,6 +98,6 @@ internal sealed class Prefilter(DocumentQuery query, QueryPosition? bound, Func<
     {
         evaluator.Budget.Refill(Math.Min(query.DocumentWork, MaxDocumentWork));
         var matches = !_required.RulesOut(document.Body) && evaluator.MeetsAll(query.Filters, document);
-        return evaluator.Budget.IsSpent || (matches && !query.Order.IsClearlyAfter(document, bound));
+        return evaluator.Budget.IsSpent || (matches && !query.Order.IsClearlyOutside(document, after: null, bound));
     }
 }

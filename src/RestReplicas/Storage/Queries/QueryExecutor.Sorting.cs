@@ -9,9 +9,12 @@ internal sealed partial class QueryExecutor
     /// <summary>The number of matches on all pages, if a sort has read them all.</summary>
     private long? _sortedMatches;
 
+    /// <summary>The memory that is reserved for a sort that will be kept.</summary>
+    private long? _sortBytes;
+
     private bool SortAll()
     {
-        var first = new FirstRows(_query.Order, _after, _page.Missing + 1);
+        var first = BeginSort();
         _scanner.Best = _query.IsCounted ? null : first;
         if (!ReadAll(rows => Collect(rows, first, isBeyond: null)))
         {
@@ -19,7 +22,7 @@ internal sealed partial class QueryExecutor
         }
 
         _sortedMatches = first.Offered;
-        Fetch(first);
+        Fetch(first, first.Bound);
         return true;
     }
 
@@ -65,14 +68,20 @@ internal sealed partial class QueryExecutor
 
     private bool Sort(IEnumerable<DocumentRow> rows, Func<DocumentRow, QueryPosition, bool> isBeyond)
     {
-        var first = new FirstRows(_query.Order, _after, _page.Missing + 1);
+        var first = BeginSort();
         if (!Collect(rows, first, isBeyond))
         {
             return false;
         }
 
-        Fetch(first);
+        Fetch(first, first.Last);
         return true;
+    }
+
+    private FirstRows BeginSort()
+    {
+        _sortBytes ??= Keeping?.Sorts.Reserve(Keeping.List);
+        return new(_query.Order, _after, _page.Missing + 1, _sortBytes ?? 0);
     }
 
     /// <summary>Finds the first matches, and one more, which shows that there is a next page. False if the budget is spent.</summary>
@@ -101,10 +110,12 @@ internal sealed partial class QueryExecutor
         return true;
     }
 
-    private void Fetch(FirstRows first)
+    /// <param name="last">The position up to which all matches were found; null for the end of the list.</param>
+    private void Fetch(FirstRows first, QueryPosition? last)
     {
+        var (addresses, positions) = first.TakeSorted(_budget);
         using var finder = new RowFinder(_connection, readsHistory: _view is not null);
-        foreach (var address in first.Sorted.TakeWhile(_ => !_page.EndsBeforeNext()))
+        foreach (var address in addresses.TakeWhile(_ => !_page.EndsBeforeNext()))
         {
             if (_page.IsSkipping)
             {
@@ -115,5 +126,7 @@ internal sealed partial class QueryExecutor
             var row = finder.Read(address);
             _page.TryAdd(row, _examiner.Verify(row));
         }
+
+        KeepSort(positions, last);
     }
 }

@@ -79,6 +79,11 @@ internal sealed partial class QueryExecutor : IDisposable
             return new QueryResult.OtherOrder();
         }
 
+        if (ReadKeptSort() is { } isComplete)
+        {
+            return PageRead(isComplete);
+        }
+
         var plans = _query.VersionsOf is null ? _planner.PlanPage() : new QueryPlans([_plan], _plan);
         var isWhole = TryInTurn(plans, FillPage);
         if (!isWhole && (plans.Resumable is null || _page.IsSkipping))
@@ -90,6 +95,17 @@ internal sealed partial class QueryExecutor : IDisposable
             };
         }
 
+        return PageRead(isWhole);
+    }
+
+    public void Dispose()
+    {
+        _examiner.Dispose();
+        Keeping?.Sorts.Release(_sortBytes ?? 0);
+    }
+
+    private QueryResult.Page PageRead(bool isWhole)
+    {
         var page = new QueryResult.Page(_page.Items, isWhole ? _page.Next : _after, Cost)
         {
             Stop = isWhole ? null : _budget.Stop,
@@ -97,8 +113,6 @@ internal sealed partial class QueryExecutor : IDisposable
         };
         return _query.IsCounted ? WithCount(page) : page;
     }
-
-    public void Dispose() => _examiner.Dispose();
 
     private CollectionFacts FactsOf(string collection, IReadOnlySet<long> distrusted) => new()
     {

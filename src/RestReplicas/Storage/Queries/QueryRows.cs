@@ -8,6 +8,8 @@ namespace RestReplicas.Storage.Queries;
 /// <param name="view">Null if only present documents are read.</param>
 internal sealed class QueryRows(SqliteConnection connection, string collection, HistoryView? view, RangeScanner scanner)
 {
+    private const string ById = $"SELECT {DocumentRow.Present} FROM documents d WHERE d.collection = ?1 AND d.id = CAST(?2 AS TEXT)";
+
     private const string Expired = $"""
         SELECT {DocumentRow.Present} FROM removals r LEFT JOIN documents d ON r.collection = ?1 AND d.collection = ?1 AND d.id = r.id
         WHERE r.at BETWEEN 1 AND ?2
@@ -52,6 +54,11 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
         return bounds.SelectMany(ids => scanner.Read(new ScanRange.OfIds(collection, ids.From, ids.To, isDescending)));
     }
 
+    /// <summary>Reads the row of a document, if it has one.</summary>
+    /// <param name="id">In UTF-8.</param>
+    public IEnumerable<DocumentRow> WithId(byte[] id) =>
+        view is null ? Present(id) : InHistory([new KeyRange(id, ValueKey.Next(id))], isDescending: false);
+
     /// <summary>
     /// Reads the documents that have expired, and are not removed yet. Each one of another collection gives a row that does not exist, so
     /// that the caller can count its work.
@@ -68,6 +75,15 @@ internal sealed class QueryRows(SqliteConnection connection, string collection, 
         while (rows.Step())
         {
             yield return new(rows);
+        }
+    }
+
+    private IEnumerable<DocumentRow> Present(byte[] id)
+    {
+        using var row = connection.Rent(ById);
+        if (row.Bind(1, collection).Bind(2, id).Step())
+        {
+            yield return new(row);
         }
     }
 

@@ -93,7 +93,7 @@ internal sealed class RangeScanner(
     private IEnumerable<IEnumerable<DocumentRow>> ReadTogether(ScanRange range, IScanHelpers helpers, List<SqliteConnection> connections)
     {
         var ranges = Split(range, helpers.PieceRows, most: 1 + connections.Count);
-        var prefilter = new Prefilter(query, Best?.Last, _isCounted);
+        var prefilter = new Prefilter(query, Best?.Bound, _isCounted);
         using var end = new CancellationTokenSource();
         var helping = new List<Task<Prefiltered?>>();
         try

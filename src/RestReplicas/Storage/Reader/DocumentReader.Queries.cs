@@ -20,16 +20,23 @@ public sealed partial class DocumentReader
     /// </summary>
     public Action<string, long>? VersionDamaged { get; init; }
 
+    internal KeptSorts Sorts { get; set; } = new(KeptSorts.DefaultBytes);
+
     /// <summary>
     /// Reads one page of a list. If the bodies would exceed <see cref="StorageOptions.MaxPageBytes"/>, the page has fewer documents than
     /// its limit, but at least one.
     /// </summary>
     /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
-    public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled)
+    public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled) =>
+        List(query, queryKey: default, cancelled);
+
+    /// <inheritdoc cref="List(DocumentQuery, CancellationToken)"/>
+    /// <param name="queryKey">The parts of the request that all its pages share, under which a sort is kept; empty to keep none.</param>
+    public (Position Applied, QueryResult Result) List(DocumentQuery query, ReadOnlyMemory<byte> queryKey, CancellationToken cancelled)
     {
         var deadline = Deadline.After(query.Limits.Time);
         MeetStoredTimes(query, cancelled);
-        var (applied, view, result) = Execute(query, executor => executor.Read(), cancelled);
+        var (applied, view, result) = Execute(query, executor => executor.Read(), cancelled, queryKey);
         if (query.VersionsOf is not null && result is QueryResult.Page page)
         {
             return (applied, page with { Items = Read((reader, _) => WithEmptiers(reader.Connection, page.Items)) });
@@ -74,7 +81,7 @@ public sealed partial class DocumentReader
     }
 
     private (Position Applied, HistoryView? View, T Result) Execute<T>(
-        DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled) =>
+        DocumentQuery query, Func<QueryExecutor, T> execute, CancellationToken cancelled, ReadOnlyMemory<byte> queryKey = default) =>
         Read((reader, state) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
@@ -83,32 +90,45 @@ public sealed partial class DocumentReader
             var view = HistoryView.Of(reader.Connection, query, LastEntryOf(state), hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
             using var siblings = new SiblingConnections(_pool, reader, state.Position);
-            var result = AvoidDamage(reader.Connection, siblings, withSchema, view, hidden, execute, cancelled);
-            return (state.Position, view, result);
+            var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
+            var list = NameOfSort(withSchema, queryKey.Span, view);
+            var keeping = list is null ? null : new SortKeeping(Sorts, list, state.Position, reader.Changes);
+            return (state.Position, view, AvoidDamage(query.Collection, CreateExecutor, execute));
+
+            QueryExecutor CreateExecutor(IReadOnlySet<long> distrusted) =>
+                new(reader.Connection, siblings.Open, withSchema, view, hidden, distrusted, pageBytes, cancelled) { Keeping = keeping };
         });
 
-    /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
-    private T AvoidDamage<T>(
-        SqliteConnection connection,
-        SiblingConnections siblings,
-        DocumentQuery query,
-        HistoryView? view,
-        HiddenDocuments hidden,
-        Func<QueryExecutor, T> execute,
-        CancellationToken cancelled)
+    /// <summary>
+    /// Returns the name under which the sort of a later page is kept; null if none is. The log shows no change of a document that a new
+    /// schema makes invalid, or that lies in a gap of the history.
+    /// </summary>
+    private static ListName? NameOfSort(DocumentQuery query, ReadOnlySpan<byte> queryKey, HistoryView? view)
     {
-        var pageBytes = Math.Min(options.MaxPageBytes, query.Limits.PageBytes);
+        var isLaterSortedPage = query is { After: not null, Order.IsById: false, VersionsOf: null };
+        if (queryKey.IsEmpty || !isLaterSortedPage || query.UsesSchema || view is { Gap: not null } or { Steps: not null })
+        {
+            return null;
+        }
+
+        return new(Convert.ToHexString(SHA256.HashData(queryKey)), query.Order.Instants, view?.RestorePoint?.Before);
+    }
+
+    /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>
+    /// <param name="create">Gets the numbers of the damaged indexes.</param>
+    private T AvoidDamage<T>(string collection, Func<IReadOnlySet<long>, QueryExecutor> create, Func<QueryExecutor, T> execute)
+    {
         var distrusted = new HashSet<long>();
         while (true)
         {
             try
             {
-                using var executor = new QueryExecutor(connection, siblings.Open, query, view, hidden, distrusted, pageBytes, cancelled);
+                using var executor = create(distrusted);
                 return execute(executor);
             }
             catch (DamagedVersionException e)
             {
-                VersionDamaged?.Invoke(query.Collection, e.Through);
+                VersionDamaged?.Invoke(collection, e.Through);
                 throw new HistoryGoneException(first: null);
             }
             catch (DamagedIndexException e)
