@@ -138,7 +138,7 @@ export function storableNumber(number) {
  */
 function contentOf(given, subject) {
   if (typeof given !== 'string') {
-    return given === undefined ? undefined : jsonCopy(given, subject);
+    return given === undefined || isPlainJson(given, 0) ? given : jsonCopy(given, subject);
   }
 
   wellFormed(given, subject);
@@ -147,6 +147,31 @@ function contentOf(given, subject) {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Whether a value is like a result of JSON.parse, and so needs no copy. Most documents are.
+ * @param {any} value
+ * @param {number} depth
+ */
+function isPlainJson(value, depth) {
+  if (typeof value !== 'object' || value === null) {
+    return value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  }
+
+  const isArray = Array.isArray(value);
+  const isBare = isArray || (Object.getPrototypeOf(value) === Object.prototype && !(Symbol.toStringTag in value));
+  if (!isBare || value.toJSON !== undefined || depth > MAX_DEPTH) {
+    return false;
+  }
+
+  for (const part of isArray ? value : Object.values(value)) {
+    if (!isPlainJson(part, depth + 1)) {
+      return false;
+    }
+  }
+
+  return true;
 }
 
 /**

@@ -4,8 +4,11 @@ import { Decimal } from './decimals.js';
 
 /** @typedef {(this: any, name: string, value: any, context?: { source?: string }) => unknown} Reviver */
 
-/** Matches every JSON text that has an integer of 16 digits or more. A reviver is slow, so other texts get none. */
-const LONG_INTEGER = /[\s:,[-]\d{16}/;
+/**
+ * Matches every JSON text that has an integer of 16 digits or more. A reviver is slow, so other texts get none. The
+ * digits are spelled out and come first, because V8 can then skip most characters.
+ */
+const LONG_INTEGER = /\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d(?<=[\s:,[-]\d{16})/;
 
 /** @type {{ rawJSON?(text: string): object, isRawJSON?(value: unknown): boolean }} */
 const sourceAccess = Object(JSON);
