@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
 
@@ -16,11 +17,11 @@ public sealed partial class ReplicaCollection<T>
 
         // With OnUnreadable, skip in the client. A node's offset counts unreadable documents too, so pages would overlap.
         var unskipped = _store.OnUnreadable is null ? 0 : window.Offset;
-        var reader = ReaderOf(query, window.Offset - unskipped, cancelled);
+        var reader = ReaderOf(query, window.Offset - unskipped);
         var wanted = window.Length + unskipped;
-        while (reader.HasMore && wanted is null or > 0)
+        var pages = wanted is null ? reader.ReadAll(cancelled) : ReadWanted();
+        await foreach (var (page, answer) in pages.ConfigureAwait(false))
         {
-            var (page, answer) = await reader.Read(wanted).ConfigureAwait(false);
             foreach (var document in DocumentsOf(page, answer, id: null))
             {
                 wanted--;
@@ -33,6 +34,14 @@ public sealed partial class ReplicaCollection<T>
                 yield return document;
             }
         }
+
+        async IAsyncEnumerable<(ListPage, Response)> ReadWanted()
+        {
+            while (reader.HasMore && wanted > 0)
+            {
+                yield return await reader.Read(wanted, cancelled).ConfigureAwait(false);
+            }
+        }
     }
 
     internal async Task<Page<T>> GetPage(QueryParts query, int size, string? cursor, CancellationToken cancelled)
@@ -43,10 +52,10 @@ public sealed partial class ReplicaCollection<T>
         }
 
         var documents = new List<Document<T>>();
-        var reader = ReaderOf(query, offset: 0, cancelled, cursor);
+        var reader = ReaderOf(query, offset: 0, cursor);
         while (reader.HasMore && documents.Count < size)
         {
-            var (page, answer) = await reader.Read(size - documents.Count).ConfigureAwait(false);
+            var (page, answer) = await reader.Read(size - documents.Count, cancelled).ConfigureAwait(false);
             documents.AddRange(DocumentsOf(page, answer, id: null));
         }
 
@@ -62,12 +71,12 @@ public sealed partial class ReplicaCollection<T>
 
         var documents = new List<Document<T>>();
         var offset = (number - 1L) * size;
-        var reader = ReaderOf(query, offset, cancelled);
+        var reader = ReaderOf(query, offset);
         var wanted = size;
         long? total = null;
         do
         {
-            var (page, answer) = await reader.Read(wanted, wantsCount: total is null).ConfigureAwait(false);
+            var (page, answer) = await reader.Read(wanted, cancelled, wantsCount: total is null).ConfigureAwait(false);
             total ??= MatchCount.Of(answer).Exact(Name);
             documents.AddRange(DocumentsOf(page, answer, id: null));
             wanted -= page.Items.Count; // also unreadable ones, so that pages do not overlap
@@ -78,12 +87,12 @@ public sealed partial class ReplicaCollection<T>
     }
 
     /// <summary>Checks the query while its first page is read, so that the check takes no time of its own.</summary>
-    private PageReader ReaderOf(QueryParts query, long offset, CancellationToken cancelled, string? cursor = null)
+    private PageReader ReaderOf(QueryParts query, long offset, string? cursor = null)
     {
         var isChecked = cursor is not null;
         return new(RequestFor(query), query.Omitted, offset, Send, _store.Logger) { Cursor = cursor };
 
-        async Task<Response> Send(Request request)
+        async Task<Response> Send(Request request, CancellationToken cancelled)
         {
             var page = SendForPart(request, cancelled);
             await Task.WhenAll(isChecked ? Task.CompletedTask : MayMatch(query, cancelled), page).ConfigureAwait(false);

@@ -73,17 +73,18 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="id">The id of all items if they are versions of one document; otherwise null.</param>
     private async IAsyncEnumerable<Document<T>> List(Request? request, string? id, [EnumeratorCancellation] CancellationToken cancelled)
     {
-        for (var next = request; next is not null;)
+        if (request is null)
         {
-            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
-            var page = answer.Read(WireFormat.Default.ListPage);
-            LogHint(request!, page.Hint);
+            yield break;
+        }
+
+        var reader = new PageReader(request, omitted: [], offset: 0, SendForPart, _store.Logger);
+        await foreach (var (page, answer) in reader.ReadAll(cancelled).ConfigureAwait(false))
+        {
             foreach (var document in DocumentsOf(page, answer, id))
             {
                 yield return document;
             }
-
-            next = request!.After(page.Next);
         }
     }
 

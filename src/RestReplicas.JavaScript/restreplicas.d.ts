@@ -90,7 +90,7 @@ export interface ModifyFirstOptions<T> extends ChangeOptions, Expiry, Upsert {
 }
 
 export interface ListOptions extends ReadOptions {
-  /** How many documents are fetched at a time: at most 1,000. */
+  /** How many documents are fetched at a time: at most 1,000. With it, no page is fetched before it is needed. */
   pageSize?: number;
 }
 

@@ -1,13 +1,15 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Sending;
 
 namespace RestReplicas.Client.Queries;
 
-/// <summary>Reads a query's matches from an offset or a cursor, with one request for each call.</summary>
+/// <summary>Reads a query's matches from an offset or a cursor.</summary>
 /// <param name="query">The request with the filters and the sort.</param>
 /// <param name="omitted">The paths to leave out.</param>
-internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, long offset, Func<Request, Task<Response>> send, ILogger log)
+internal sealed class PageReader(
+    Request query, IReadOnlyList<string> omitted, long offset, Func<Request, CancellationToken, Task<Response>> send, ILogger log)
 {
     /// <summary>The largest page that nodes return by default (<c>Documents:MaxPageSize</c>).</summary>
     public const int MaxPageSize = 1000;
@@ -25,11 +27,43 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
 
     public bool HasMore { get; private set; } = true;
 
+    /// <summary>
+    /// Returns all pages. Unless the query has a limit, the first page has the node's usual size, because many programs need no more.
+    /// The others are as large as possible, and each is fetched while the one before it is used.
+    /// </summary>
+    public async IAsyncEnumerable<(ListPage Page, Response Answer)> ReadAll([EnumeratorCancellation] CancellationToken cancelled)
+    {
+        do
+        {
+            yield return await Read(wanted: null, cancelled).ConfigureAwait(false);
+        }
+        while (HasMore && query.Has("limit"));
+
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
+        var ahead = ReadAhead();
+        try
+        {
+            while (ahead is not null)
+            {
+                var page = await ahead.ConfigureAwait(false);
+                ahead = ReadAhead();
+                yield return page;
+            }
+        }
+        finally
+        {
+            await ending.CancelAsync().ConfigureAwait(false);
+            await (ahead ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        Task<(ListPage, Response)>? ReadAhead() => HasMore ? Read(MaxPageSize, ending.Token) : null;
+    }
+
     /// <summary>Returns the next matches. There may be fewer than wanted, or none, although more follow.</summary>
     /// <param name="wanted">Null for the node's usual page.</param>
-    public async Task<(ListPage Page, Response Answer)> Read(long? wanted, bool wantsCount = false)
+    public async Task<(ListPage Page, Response Answer)> Read(long? wanted, CancellationToken cancelled, bool wantsCount = false)
     {
-        var answer = await Send(wanted, wantsCount).ConfigureAwait(false);
+        var answer = await Send(wanted, wantsCount, cancelled).ConfigureAwait(false);
         var page = answer.Read(WireFormat.Default.ListPage);
         log.HintOf(query, page.Hint);
         Cursor = page.Next;
@@ -44,7 +78,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
     }
 
     /// <summary>Asks again for less if the node has a smaller page size.</summary>
-    private async Task<Response> Send(long? wanted, bool wantsCount)
+    private async Task<Response> Send(long? wanted, bool wantsCount, CancellationToken cancelled)
     {
         while (true)
         {
@@ -52,7 +86,7 @@ internal sealed class PageReader(Request query, IReadOnlyList<string> omitted, l
             var request = query with { Query = query.Query.Prepend(Parameters(limit)), WantsCount = wantsCount };
             try
             {
-                return await send(request.After(Cursor) ?? request).ConfigureAwait(false);
+                return await send(request.After(Cursor) ?? request, cancelled).ConfigureAwait(false);
             }
             catch (ReplicaStoreException refusal) when (limit > 1 && refusal.Details is { Parameter: "limit" } or { Path: "/limit" })
             {

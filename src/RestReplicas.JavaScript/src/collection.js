@@ -12,7 +12,8 @@ import { followChanges } from './documents/feed.js';
 import { incrementPatch, patchAndRead } from './documents/increment.js';
 import { readMany } from './documents/many.js';
 import { readNumberedPage } from './documents/numbered-pages.js';
-import { readAll, readPage } from './documents/pages.js';
+import { readAll } from './documents/lists.js';
+import { readPage } from './documents/pages.js';
 import { readDocument } from './documents/reading.js';
 import { urlRoute } from './documents/routes.js';
 import {

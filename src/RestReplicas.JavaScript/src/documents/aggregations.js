@@ -38,7 +38,7 @@ export async function readSummary(connection, route, parameters, options) {
   const groups = new Map();
   let pages = 0;
   let hint;
-  for await (const { page, text } of readPages(connection, route, query, options, { continuesLong: true })) {
+  for await (const { page, text } of readPages(connection, route, query, options)) {
     pages++;
     hint = page.hint;
     const exactItems = parseKeepingDigits(text).items;

@@ -1,6 +1,7 @@
 import { possibleId } from '../arguments/names.js';
 import { invalid } from '../arguments/values.js';
-import { MAX_PAGE_SIZE, readAll } from './pages.js';
+import { readAll } from './lists.js';
+import { MAX_PAGE_SIZE } from './pages.js';
 import { bodyRoute } from './routes.js';
 
 /** @import * as api from '../../restreplicas.js' */
@@ -25,9 +26,8 @@ export async function readMany(connection, collectionPath, given, options) {
   const found = new Map();
   for (let first = 0; first < ids.length; first += MAX_PAGE_SIZE) {
     const where = JSON.stringify({ '.id': { $in: ids.slice(first, first + MAX_PAGE_SIZE) } });
-    const paged = { ...options, pageSize: String(MAX_PAGE_SIZE) };
     const route = bodyRoute(`${collectionPath}/_find`);
-    for await (const document of readAll(connection, route, [['where', where]], paged)) {
+    for await (const document of readAll(connection, route, [['where', where]], options, { beginsLarge: true })) {
       found.set(document.id, document);
     }
   }

@@ -1,6 +1,5 @@
-import { limitOfList } from '../arguments/options.js';
 import { replaceParameter, valueOf } from '../arguments/query.js';
-import { checkNotAborted, ReplicaStoreError } from '../shared/errors.js';
+import { ReplicaStoreError } from '../shared/errors.js';
 import { Deadline } from '../shared/waiting.js';
 import { documentOfItem } from './reading.js';
 
@@ -14,7 +13,7 @@ export const PAGE_WORK = 1_000;
 /** No further part is requested in this last share of a call's time. */
 const LAST_SHARE = 0.1;
 
-/** As many documents as a node returns in one response. */
+/** As many documents as a node returns in one response, by default. */
 export const MAX_PAGE_SIZE = 1_000;
 
 /**
@@ -61,18 +60,17 @@ function unfinished(work, hint) {
 }
 
 /**
- * Returns all pages of a list or of sums, each with its JSON text.
+ * Returns all pages of sums, each with its JSON text. The pages after the first get a long time.
  * @param {Connection} connection
  * @param {QueryRoute} route
  * @param {Parameter[]} parameters
  * @param {Options} options
- * @param {{ continuesLong?: boolean }} [pages] whether the pages after the first get a long time
  * @returns {AsyncGenerator<{ page: any, text: string }, void>}
  */
-export async function* readPages(connection, route, parameters, options, { continuesLong = false } = {}) {
+export async function* readPages(connection, route, parameters, options) {
   let query = parameters;
   for (;;) {
-    const beginsLong = continuesLong && query !== parameters;
+    const beginsLong = query !== parameters;
     const reply = await connection.send({ ...inParts(pageRequest(route, query, options)), beginsLong });
     const page = reply.json();
     connection.reportHint(page);
@@ -82,37 +80,6 @@ export async function* readPages(connection, route, parameters, options, { conti
     }
 
     query = replaceParameter(query, 'cursor', page.next);
-  }
-}
-
-/**
- * Returns the documents of all pages.
- * @param {Connection} connection
- * @param {QueryRoute} route
- * @param {Parameter[]} parameters
- * @param {Options} options
- */
-export function readAll(connection, route, parameters, options) {
-  if (valueOf(parameters, 'limit') !== undefined) {
-    throw limitOfList();
-  }
-
-  return readItems(connection, route, replaceParameter(parameters, 'limit', options.pageSize), options);
-}
-
-/**
- * @param {Connection} connection
- * @param {QueryRoute} route
- * @param {Parameter[]} parameters
- * @param {Options} options
- * @returns {AsyncGenerator<api.Document<any>, void>}
- */
-async function* readItems(connection, route, parameters, options) {
-  for await (const { page } of readPages(connection, route, parameters, options)) {
-    for (const item of page.items) {
-      checkNotAborted(options.signal, `The list of ${route.path}`);
-      yield documentOfItem(item);
-    }
   }
 }
 

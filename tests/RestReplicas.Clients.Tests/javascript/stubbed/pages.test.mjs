@@ -25,7 +25,7 @@ for (const [kind, [query, expected]] of Object.entries(QUERIES)) {
   test(`list repeats ${kind} and its options with the cursor of the next page`, async () => {
     const { books, sent } = stubbedCluster(({ number }) => json(200, { items: [], next: number === 1 ? 'x=1' : null }));
     await toArray(books.list(query, { consistency: 'local' }));
-    const targets = [`?${expected}&consistency=local`, `?${expected}&cursor=x=1&consistency=local`];
+    const targets = [`?${expected}&consistency=local`, `?${expected}&cursor=x=1&limit=1000&consistency=local`];
     same(sent.map(({ target }) => target), targets);
   });
 }
