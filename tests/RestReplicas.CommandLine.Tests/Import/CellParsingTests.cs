@@ -45,6 +45,21 @@ public sealed class CellParsingTests
     public void The_decimal_separator_setting_resolves_an_ambiguous_point_or_comma(string text, string point, string comma) =>
         Assert.Equal((point, comma), (Read(text, NumberReader.Point), Read(text, NumberReader.Comma)));
 
+    [Fact]
+    public void The_two_readers_of_a_kind_agree_about_cells_that_are_not_ambiguous()
+    {
+        string[] parts = ["", "1", "02", "31", "234", "2024", ".", ",", "\uff0c", "/", "-", " ", "Jan", "$"];
+        var cells = from a in parts from b in parts from c in parts from d in parts select $"{a}{b}{c}{d}";
+        foreach (var text in cells.Concat(["1/2/2024", "01-02-24", "2024/1/2", "Jan 2 2024"]))
+        {
+            foreach (var readers in new[] { CellReader.Of(ColumnKind.Number), CellReader.Of(ColumnKind.Date) })
+            {
+                var isAmbiguous = readers[0].MayBeAmbiguous(Encoding.UTF8.GetBytes(text));
+                Assert.True(isAmbiguous || Read(text, readers[0]) == Read(text, readers[1]), text);
+            }
+        }
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("-")]
@@ -98,6 +113,11 @@ public sealed class CellParsingTests
     [InlineData("555-123-4567")]
     [InlineData("Jan")]
     [InlineData("2024-01-31 25:00")]
+    [InlineData("2024-01-31 24:00")]
+    [InlineData("2024-01-31 12:60")]
+    [InlineData("2024-01-31 12:30:60")]
+    [InlineData("2024-01-31 12:30+\u0660\u0663")]
+    [InlineData("00/01/2024")]
     [InlineData("1-2-3-4")]
     [InlineData("3400-1-2")]
     [InlineData("1E05")]

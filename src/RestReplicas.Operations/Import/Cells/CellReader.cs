@@ -9,6 +9,7 @@ internal abstract class CellReader
     private static readonly CellReader[] Numbers = [NumberReader.Point, NumberReader.Comma];
     private static readonly CellReader[] Booleans = [BooleanReader.Values];
     private static readonly CellReader[] Dates = [DateReader.DayFirst, DateReader.MonthFirst];
+    private static readonly CellReader[][] Kinds = [Numbers, Booleans, Dates];
 
     /// <summary>
     /// Returns the readers of a kind: two if cells can be ambiguous, such as <c>1.234</c> and <c>01/02/2024</c>; none for text.
@@ -24,9 +25,15 @@ internal abstract class CellReader
     /// <summary>Reads a cell whose kind is unknown, with the first reader that can read it.</summary>
     public static Reading ReadAny(ReadOnlySpan<byte> cell, Span<byte> json)
     {
-        foreach (var reader in (ReadOnlySpan<CellReader>)[.. Numbers, .. Booleans, .. Dates])
+        foreach (var readers in Kinds)
         {
-            if (reader.Read(cell, json) is { Length: > 0 } reading)
+            var reading = readers[0].Read(cell, json);
+            if (reading.Length == 0 && readers[0].MayBeAmbiguous(cell))
+            {
+                reading = readers[1].Read(cell, json);
+            }
+
+            if (reading.Length > 0)
             {
                 return reading;
             }
@@ -38,6 +45,9 @@ internal abstract class CellReader
     /// <param name="cell">In UTF-8, without spaces around it.</param>
     /// <param name="json">Takes the value; at least <see cref="MaxLength"/> bytes.</param>
     public abstract Reading Read(ReadOnlySpan<byte> cell, Span<byte> json);
+
+    /// <summary>Whether this kind has a second reader whose result for the cell may differ. If not, one reading is enough.</summary>
+    public virtual bool MayBeAmbiguous(ReadOnlySpan<byte> cell) => false;
 }
 
 /// <summary>The result of reading a cell.</summary>

@@ -14,9 +14,8 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
     public static ClockTime? Read(string text)
     {
         var match = Pattern().Match(text);
-        var word = string.Concat((match.Groups["before"].Value + match.Groups["after"].Value).Where(char.IsLetter)).ToUpperInvariant();
-        if (!TimeSpan.TryParseExact(match.Groups["clock"].Value, ["h\\:mm", "h\\:mm\\:ss"], CultureInfo.InvariantCulture, out var clock)
-            || ToTimeOfDay(clock, word) is not { } time)
+        var word = WordOf(match.Groups["before"].Value + match.Groups["after"].Value);
+        if (ReadClock(match.Groups["clock"].ValueSpan) is not { } clock || ToTimeOfDay(clock, word) is not { } time)
         {
             return null;
         }
@@ -25,8 +24,8 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
         var zone = offset.Length > 0 || word is "Z" or "UTC" or "GMT" ? "Z" : "";
         if (offset.Length > 0)
         {
-            var hours = int.Parse(offset.AsSpan(1, 2), CultureInfo.InvariantCulture);
-            var minutes = offset.Length > 3 ? int.Parse(offset.AsSpan(3), CultureInfo.InvariantCulture) : 0;
+            var hours = Number(offset.AsSpan(1, 2));
+            var minutes = offset.Length > 3 ? Number(offset.AsSpan(3)) : 0;
             if (hours > 14 || minutes > 59)
             {
                 return null;
@@ -37,6 +36,26 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
 
         return new(time, match.Groups["fraction"].Value + zone);
     }
+
+    private static string WordOf(string text) =>
+        text is "" or "Z" ? text : string.Concat(text.Where(char.IsLetter)).ToUpperInvariant();
+
+    /// <param name="text">Empty, or <c>h:mm</c> with optional seconds.</param>
+    private static TimeSpan? ReadClock(ReadOnlySpan<char> text)
+    {
+        if (text.IsEmpty)
+        {
+            return null;
+        }
+
+        var colon = text.IndexOf(':');
+        var hours = Number(text[..colon]);
+        var minutes = Number(text.Slice(colon + 1, 2));
+        var seconds = text.Length > colon + 3 ? Number(text[^2..]) : 0;
+        return hours < 24 && minutes < 60 && seconds < 60 ? new TimeSpan(hours, minutes, seconds) : null;
+    }
+
+    private static int Number(ReadOnlySpan<char> digits) => int.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>Converts a time to 24 hours. Returns null if the word beside it is unknown, or does not fit its hour.</summary>
     private static TimeSpan? ToTimeOfDay(TimeSpan clock, string word)
@@ -57,8 +76,8 @@ internal readonly partial record struct ClockTime(TimeSpan Time, string Suffix)
     }
 
     [GeneratedRegex(
-        @"^(?<before>\p{L}{2} ?)?(?<clock>\d\d?:\d\d(:\d\d)?)(?<fraction>\.\d{1,7})?\s?"
-        + @"((?<offset>[+\u2212-]\d\d(:?\d\d)?)|(?<after>[\p{L}.\s]*))$",
+        @"^(?<before>\p{L}{2} ?)?(?<clock>[0-9]{1,2}:[0-9]{2}(:[0-9]{2})?)(?<fraction>\.\d{1,7})?\s?"
+        + @"((?<offset>[+\u2212-][0-9]{2}(:?[0-9]{2})?)|(?<after>[\p{L}.\s]*))$",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Pattern();
 }

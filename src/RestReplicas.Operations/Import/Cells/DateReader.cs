@@ -72,6 +72,9 @@ internal sealed class DateReader(bool dayFirst) : CellReader
         return Write(day.Date + time.Time, json, time.Suffix) with { Caveats = day.Caveats };
     }
 
+    /// <summary>The order of day and month matters only if the cell begins with one or two digits.</summary>
+    public override bool MayBeAmbiguous(ReadOnlySpan<byte> cell) => cell.IndexOfAnyExceptInRange((byte)'0', (byte)'9') is 1 or 2;
+
     /// <param name="months">For each month, its names with spaces between them.</param>
     private static Dictionary<string, int> NumberMonths(params string[] months)
     {
@@ -113,6 +116,11 @@ internal sealed class DateReader(bool dayFirst) : CellReader
     private (DateTime Date, Caveats Caveats)? ReadDay(ref ReadOnlySpan<char> text)
     {
         var a = Part.Take(ref text);
+        if (a.Value == 0)
+        {
+            return null; // neither a month's name nor a number that can begin a date
+        }
+
         var b = Part.Take(ref text);
         var c = Part.Take(ref text);
         var hasDateSeparators = a.Separator == '年' || (a.Separator == b.Separator && a.Separator is '.' or '/' or '-');

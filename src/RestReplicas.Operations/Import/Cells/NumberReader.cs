@@ -34,16 +34,33 @@ internal sealed partial class NumberReader(char sign) : CellReader
         }
 
         var end = text.LastIndexOfAnyInRange((byte)'0', (byte)'9') + 1;
-        var beside = default(NumberSurroundings);
-        if (text.Length > end - first && !NumberSurroundings.TryRead(text[..first], text[end..], out beside))
+        var digits = ReadDigits(text[first..end], json);
+        if (digits.Length == 0 || text.Length == end - first)
         {
-            return default;
+            return digits;
         }
 
-        return ReadDigits(text[first..end], beside, json);
+        return NumberSurroundings.TryRead(text[..first], text[end..], out var beside) ? Surround(digits, beside, json) : default;
     }
 
-    private Reading ReadDigits(ReadOnlySpan<byte> text, NumberSurroundings beside, Span<byte> json)
+    /// <summary>Other scripts have their own forms of the point and the comma.</summary>
+    public override bool MayBeAmbiguous(ReadOnlySpan<byte> cell) => cell.ContainsAny((byte)'.', (byte)',') || !Ascii.IsValid(cell);
+
+    /// <summary>Adds the sign, the unit and their caveats to a reading of the digits.</summary>
+    private static Reading Surround(Reading digits, NumberSurroundings beside, Span<byte> json)
+    {
+        var length = digits.Length;
+        if (beside.IsNegative && json[..length] is not [(byte)'0'])
+        {
+            json[..length].CopyTo(json[1..]);
+            json[0] = (byte)'-';
+            length++;
+        }
+
+        return new(length, digits.Caveats | beside.Caveats, digits.Decimals, beside.Unit);
+    }
+
+    private Reading ReadDigits(ReadOnlySpan<byte> text, Span<byte> json)
     {
         var e = text.IndexOfAny((byte)'E', (byte)'e');
         var exponent = e < 0 ? default : text[e..];
@@ -63,7 +80,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
             return default; // programs write 1.25E+01 or 1.25E1, but 1E01 may be the name of a room
         }
 
-        var caveats = beside.Caveats | (whole is [(byte)'0', _, ..] && e < 0 ? Caveats.Loses : 0);
+        var caveats = whole is [(byte)'0', _, ..] && e < 0 ? Caveats.Loses : 0;
         caveats |= separator >= 0 && whole[separator] == ' ' ? Caveats.Spaced : 0;
         caveats |= fraction is [_, .., (byte)'0'] && e < 0 ? Caveats.EndsWithZero : 0; // not for 1.0, which programs write for 1
         var length = 0;
@@ -94,14 +111,7 @@ internal sealed partial class NumberReader(char sign) : CellReader
             length = Encoding.ASCII.GetBytes(exact.Json, json);
         }
 
-        if (beside.IsNegative && json[..length] is not [(byte)'0'])
-        {
-            json[..length].CopyTo(json[1..]);
-            json[0] = (byte)'-';
-            length++;
-        }
-
-        return new(length, caveats, e > 0 ? 0 : fraction.Length, beside.Unit);
+        return new(length, caveats, e > 0 ? 0 : fraction.Length);
     }
 
     private bool HasGroups(ReadOnlySpan<byte> text, byte separator) =>

@@ -24,11 +24,11 @@ internal readonly partial record struct NumberSurroundings(bool IsNegative, Cave
         }
 
         // '#' stands for the digits. (5) is negative in accounting, and 5,- has no cents.
-        var text = $"{Encoding.UTF8.GetString(before)}#{Encoding.UTF8.GetString(after)}"
+        var pattern = $"{Encoding.UTF8.GetString(before)}#{Encoding.UTF8.GetString(after)}"
             .Replace('_', ' ')
             .Replace("#,-", "#", StringComparison.Ordinal)
             .Replace("#.-", "#", StringComparison.Ordinal);
-        var caveats = CaveatsOf(text);
+        var text = pattern;
         var isInParentheses = text.Contains('(', StringComparison.Ordinal) && text.EndsWith(')');
         var sign = isInParentheses ? text.IndexOf('(', StringComparison.Ordinal) : text.IndexOf('-', StringComparison.Ordinal);
         if (sign >= 0)
@@ -38,12 +38,24 @@ internal readonly partial record struct NumberSurroundings(bool IsNegative, Cave
 
         text = text.TrimEnd(isInParentheses ? ')' : ' ').Trim();
         var unit = text.Trim('#').Trim();
-        result = new(IsNegative: sign >= 0, caveats, Unit: text is "#" or "+#" ? null : unit);
-        if (result.Unit is null || IsAmount(unit))
+        var hasUnit = text is not ("#" or "+#");
+        if (hasUnit && !IsAmount(unit) && !IsOtherUnit(unit, text))
         {
-            return true;
+            return false;
         }
 
+        result = new(IsNegative: sign >= 0, CaveatsOf(pattern), hasUnit ? unit : null);
+        return true;
+    }
+
+    /// <summary>
+    /// Whether a unit is a percent sign or a currency, which is dropped without asking the user: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.
+    /// </summary>
+    public static bool IsAmount(string unit) => unit == "%" || Currencies.Contains(unit) || IsCurrencySign(unit);
+
+    /// <param name="text">The unit, with '#' for the digits before or after it.</param>
+    private static bool IsOtherUnit(string unit, string text)
+    {
         var isAfterDigits = text[0] == '#';
         if (isAfterDigits)
         {
@@ -52,11 +64,6 @@ internal readonly partial record struct NumberSurroundings(bool IsNegative, Cave
 
         return text.EndsWith(" #", StringComparison.Ordinal) && unit.Length == 3 && unit.All(char.IsAsciiLetterUpper);
     }
-
-    /// <summary>
-    /// Whether a unit is a percent sign or a currency, which is dropped without asking the user: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.
-    /// </summary>
-    public static bool IsAmount(string unit) => unit == "%" || Currencies.Contains(unit) || IsCurrencySign(unit);
 
     private static Caveats CaveatsOf(string text) => text switch
     {

@@ -72,20 +72,21 @@ internal sealed class Candidate(ColumnKind kind)
     {
         var readers = CellReader.Of(kind);
         var first = readers[0].Read(cell, json);
-        var second = readers.Count > 1 ? readers[1].Read(cell, _other) : default;
+        var mayDiffer = readers[0].MayBeAmbiguous(cell);
+        var second = mayDiffer ? readers[1].Read(cell, _other) : default;
         var reading = first.Length > 0 ? first : second;
         if (reading.Length == 0)
         {
             return 0;
         }
 
-        if (first.Length == 0 || (second.Length == 0 && readers.Count > 1))
+        if (first.Length == 0 || (mayDiffer && second.Length == 0))
         {
             Deciding ??= (Shorten(cell), line);
             _survivors.Remove(readers[first.Length == 0 ? 0 : 1]);
             _other.AsSpan(0, second.Length).CopyTo(json);
         }
-        else if (readers.Count > 1 && !json[..first.Length].SequenceEqual(_other.AsSpan(0, second.Length)))
+        else if (mayDiffer && !json[..first.Length].SequenceEqual(_other.AsSpan(0, second.Length)))
         {
             Ambiguous ??= (Shorten(cell), line);
             reading = reading with { Caveats = Caveats.None, Decimals = 0 };
