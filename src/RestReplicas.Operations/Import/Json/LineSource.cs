@@ -5,8 +5,6 @@ namespace RestReplicas.Operations.Import.Json;
 /// <summary>Reads documents from a file with one JSON object per line (NDJSON, JSON Lines).</summary>
 internal sealed class LineSource : IRecordSource
 {
-    private const int BufferBytes = 256 * 1024;
-
     private readonly InputFile _file;
     private readonly JsonRecord _record;
 
@@ -14,7 +12,7 @@ internal sealed class LineSource : IRecordSource
     {
         RecordsAdvice.RefuseOption(options);
         _file = file;
-        var envelope = Envelope.Recognise(Lines().FirstOrDefault().Bytes);
+        var envelope = Lines().Select(line => Envelope.Recognise(line.Bytes)).FirstOrDefault();
         foreach (var (_, line) in Lines())
         {
             Count++;
@@ -29,16 +27,16 @@ internal sealed class LineSource : IRecordSource
 
     public long Count { get; }
 
-    public IEnumerable<InputEntry> Read() => Lines().Select(line => _record.Read(line.Number, line.Bytes));
+    public IEnumerable<InputEntry> Read() => Lines().Select(line => _record.Read(line.Number, line.Bytes.ToArray()));
 
     public bool MayHaveHadOtherId(InputEntry.Document document) => _record.MayHaveHadOtherId(document);
 
+    /// <summary>Returns the lines that are not blank. Each is valid only until the next one is read.</summary>
     private IEnumerable<(long Number, ReadOnlyMemory<byte> Bytes)> Lines()
     {
-        using var text = new StreamReader(_file.Open(), Encoding.UTF8, detectEncodingFromByteOrderMarks: false, BufferBytes);
-        for (var number = 1L; text.ReadLine() is { } line; number++)
+        using var lines = new LineReader(_file.Open());
+        for (var number = 1L; lines.Read() is { } bytes; number++)
         {
-            var bytes = Encoding.UTF8.GetBytes(line).AsMemory();
             if (bytes.Span.ContainsAnyExcept((byte)' ', (byte)'\t'))
             {
                 // Joined files have byte-order marks in the middle.
