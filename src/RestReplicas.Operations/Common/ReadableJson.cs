@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 namespace RestReplicas.Operations.Common;
 
 /// <summary>Options and methods for writing JSON, with the letters of all scripts unescaped.</summary>
-internal static partial class ReadableJson
+internal static class ReadableJson
 {
     public static readonly JavaScriptEncoder Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping;
 
@@ -36,10 +36,22 @@ internal static partial class ReadableJson
     /// <summary>Removes the white space between the tokens of valid JSON, and leaves the tokens as they are.</summary>
     public static byte[] Compact(ReadOnlySpan<byte> json)
     {
-        var text = Encoding.UTF8.GetString(json);
-        return Encoding.UTF8.GetBytes(SpaceOrString().Replace(text, "$1"));
-    }
+        var compact = new byte[json.Length];
+        var length = 0;
+        var isInString = false;
+        var isEscaped = false;
+        foreach (var next in json)
+        {
+            if (isInString || next is not ((byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n'))
+            {
+                compact[length++] = next;
+            }
 
-    [GeneratedRegex("""[ \t\r\n]+|("(?>[^"\\]+|\\.)*")""")]
-    private static partial Regex SpaceOrString();
+            isInString ^= next == '"' && !isEscaped;
+            isEscaped = next == '\\' && !isEscaped;
+        }
+
+        Array.Resize(ref compact, length);
+        return compact;
+    }
 }

@@ -12,27 +12,32 @@ internal sealed class ConsistentState : IDisposable
 {
     private const int BytesBetweenSyncs = 4 << 20;
     private const int BytesBesideBody = 64;
+    private const long Never = long.MaxValue;
 
     private readonly SqliteConnection _file;
-    private readonly SqliteCommand _addRead;
-    private readonly SqliteCommand _addChange;
+    private readonly SqliteStatement _addRead;
+    private readonly SqliteStatement _addChange;
     private readonly HashSet<string> _emptied = [];
     private long _unsyncedBytes;
+    private bool _hasExpiries;
 
     public ConsistentState()
     {
         _file = new("Data Source=;Pooling=False");
         _file.Open();
-        using var create = Command("""
+        _file.Run("""
+            PRAGMA page_size = 16384;
             PRAGMA journal_mode = OFF;
             PRAGMA synchronous = OFF;
             CREATE TABLE documents (
                 collection TEXT, id TEXT, body BLOB, updated INTEGER, expires INTEGER, PRIMARY KEY (collection, id)) WITHOUT ROWID;
             BEGIN
             """);
-        create.ExecuteNonQuery();
-        _addRead = Command("INSERT OR IGNORE INTO documents VALUES ($collection, $id, $body, $updated, $expires)");
-        _addChange = Command("INSERT OR REPLACE INTO documents VALUES ($collection, $id, $body, $updated, $expires)");
+
+        // A missing body is bound as an empty one.
+        var values = $"?1, ?2, nullif(?3, x''), ?4, nullif(?5, {Never})";
+        _addRead = _file.Prepare($"INSERT OR IGNORE INTO documents VALUES ({values})");
+        _addChange = _file.Prepare($"INSERT OR REPLACE INTO documents VALUES ({values})");
     }
 
     /// <summary>
@@ -59,23 +64,28 @@ internal sealed class ConsistentState : IDisposable
     /// <summary>
     /// Deletes the documents that had expired at the time of the last write. The cluster reports them as deleted only later.
     /// </summary>
-    public void DeleteExpired() => Delete("expires <= (SELECT max(updated) FROM documents)", "");
+    public void DeleteExpired()
+    {
+        if (_hasExpiries)
+        {
+            Delete("expires <= (SELECT max(updated) FROM documents)", "");
+        }
+    }
 
     /// <summary>Returns the documents by collection and id, as they are after the last change. Can be read several times.</summary>
     /// <param name="withDeleted">Whether to include documents that were deleted by their last change.</param>
     public IEnumerable<ExportedDocument> Read(bool withDeleted = false)
     {
         var filter = withDeleted ? "" : "WHERE body IS NOT NULL";
-        using var select = Command($"SELECT collection, id, body, updated, expires FROM documents {filter} ORDER BY collection, id");
-        using var rows = select.ExecuteReader();
-        while (rows.Read())
+        using var rows = _file.Prepare($"SELECT collection, id, body, updated, expires FROM documents {filter} ORDER BY collection, id");
+        while (rows.Step())
         {
             yield return new(
-                rows.GetString(0),
-                rows.GetString(1),
-                rows.IsDBNull(2) ? null : rows.GetFieldValue<byte[]>(2),
-                DateTimeOffset.FromUnixTimeMilliseconds(rows.GetInt64(3)),
-                rows.IsDBNull(4) ? null : DateTimeOffset.FromUnixTimeMilliseconds(rows.GetInt64(4)));
+                rows.Text(0),
+                rows.Text(1),
+                rows.IsNull(2) ? null : rows.Blob(2).ToArray(),
+                DateTimeOffset.FromUnixTimeMilliseconds(rows.Long(3)),
+                rows.IsNull(4) ? null : DateTimeOffset.FromUnixTimeMilliseconds(rows.Long(4)));
         }
     }
 
@@ -86,15 +96,12 @@ internal sealed class ConsistentState : IDisposable
         _file.Dispose();
     }
 
-    private void Add(SqliteCommand insert, ExportedDocument document)
+    private void Add(SqliteStatement insert, ExportedDocument document)
     {
-        insert.Parameters.Clear();
-        insert.Parameters.AddWithValue("$collection", document.Collection);
-        insert.Parameters.AddWithValue("$id", document.Id);
-        insert.Parameters.AddWithValue("$body", document.Body ?? (object)DBNull.Value);
-        insert.Parameters.AddWithValue("$updated", document.UpdatedAt.ToUnixTimeMilliseconds());
-        insert.Parameters.AddWithValue("$expires", document.ExpiresAt?.ToUnixTimeMilliseconds() ?? (object)DBNull.Value);
-        insert.ExecuteNonQuery();
+        insert.Bind(1, document.Collection).Bind(2, document.Id).Bind(3, document.Body);
+        insert.Bind(4, document.UpdatedAt.ToUnixTimeMilliseconds()).Bind(5, document.ExpiresAt?.ToUnixTimeMilliseconds() ?? Never);
+        insert.Run();
+        _hasExpiries |= document.ExpiresAt is not null;
         SyncAfter(BytesBesideBody + (document.Body?.Length ?? 0));
     }
 
@@ -113,10 +120,8 @@ internal sealed class ConsistentState : IDisposable
 
     private void Delete(string condition, string value)
     {
-        using var delete = Command($"UPDATE documents SET body = NULL, expires = NULL WHERE {condition}");
+        using var delete = new SqliteCommand($"UPDATE documents SET body = NULL, expires = NULL WHERE {condition}", _file);
         delete.Parameters.AddWithValue("$1", value);
         delete.ExecuteNonQuery();
     }
-
-    private SqliteCommand Command(string text) => new(text, _file);
 }

@@ -17,7 +17,7 @@ internal sealed class ExportTable(
     /// <summary>The limit for workbooks: documents with different fields make an almost empty table, too large for any program.</summary>
     private const int MaxCells = 100_000_000;
 
-    private readonly Dictionary<string, int> _columns = [];
+    private readonly FieldColumns _columns = new();
     private long _rows;
     private bool _hasExpiries;
 
@@ -38,7 +38,14 @@ internal sealed class ExportTable(
         using var writer = new StreamWriter(output, encoding, 64 * 1024, leaveOpen: true) { NewLine = "\r\n" };
         foreach (var row in Rows(ExportedCell.OfText, ExportedCell.Of))
         {
-            writer.WriteLine(string.Join(',', row.Select(cell => ExportedCell.Quote((string)cell))));
+            writer.Write(ExportedCell.Quote((string)row[0]));
+            foreach (var cell in row.AsSpan(1))
+            {
+                writer.Write(',');
+                writer.Write(ExportedCell.Quote((string)cell));
+            }
+
+            writer.WriteLine();
         }
 
         return _rows - 1;
@@ -71,12 +78,7 @@ internal sealed class ExportTable(
         _rows = 1;
         foreach (var document in documents())
         {
-            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
-            foreach (var member in json.RootElement.EnumerateObject())
-            {
-                _columns.TryAdd(member.Name, _columns.Count);
-            }
-
+            _columns.AddFieldsOf(document.Body);
             _hasExpiries |= document.ExpiresAt is not null;
             if (First + _columns.Count > MaxColumns)
             {
@@ -94,41 +96,16 @@ internal sealed class ExportTable(
         }
     }
 
-    /// <returns>The rows. Each is valid only until the next one is read.</returns>
     private IEnumerable<object[]> Rows(Func<string, object> ofText, Func<JsonElement, object> ofValue)
     {
-        var cells = new object[First + _columns.Count];
-        cells[0] = ExportedCell.IdColumn;
-        if (_hasExpiries)
-        {
-            cells[1] = ExportedCell.ExpiryColumn;
-        }
+        object[] fixedNames = _hasExpiries ? [ExportedCell.IdColumn, ExportedCell.ExpiryColumn] : [ExportedCell.IdColumn];
+        yield return [.. fixedNames, .. _columns.Names.Select(ofText)];
 
-        foreach (var (name, column) in _columns)
-        {
-            cells[First + column] = ofText(name);
-        }
-
-        yield return cells;
         var tooLong = 0L;
-        foreach (var document in documents())
+        foreach (var row in OrderedWork.Select(documents(), BytesOf, document => RowOf(document, ofText, ofValue)))
         {
-            Array.Fill(cells, "");
-            cells[0] = ofText(document.Id);
-            if (document.ExpiresAt is { } expiry)
-            {
-                cells[1] = Rfc3339.Of(expiry.ToUnixTimeMilliseconds());
-            }
-
-            using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
-            foreach (var member in json.RootElement.EnumerateObject())
-            {
-                var cell = ofValue(member.Value);
-                cells[First + _columns[member.Name]] = cell;
-                tooLong += cell is string { Length: > MaxCellLength } ? 1 : 0;
-            }
-
-            yield return cells;
+            tooLong += row.Count(cell => cell is string { Length: > MaxCellLength });
+            yield return row;
         }
 
         if (tooLong > 0)
@@ -136,5 +113,27 @@ internal sealed class ExportTable(
             warn($"{tooLong:N0} cells have more than {MaxCellLength:N0} characters. "
                 + "Excel cuts them off: do not import the file with --replace after Excel has saved it.");
         }
+    }
+
+    /// <summary>Estimates the memory for a document and its row.</summary>
+    private long BytesOf(ExportedDocument document) => document.Body!.Length + ((First + _columns.Count) * IntPtr.Size);
+
+    private object[] RowOf(ExportedDocument document, Func<string, object> ofText, Func<JsonElement, object> ofValue)
+    {
+        var cells = new object[First + _columns.Count];
+        Array.Fill(cells, "");
+        cells[0] = ofText(document.Id);
+        if (document.ExpiresAt is { } expiry)
+        {
+            cells[1] = Rfc3339.Of(expiry.ToUnixTimeMilliseconds());
+        }
+
+        using var json = JsonDocument.Parse(document.Body, ReadableJson.Document);
+        foreach (var member in json.RootElement.EnumerateObject())
+        {
+            cells[First + _columns.IndexOf(member.Name)] = ofValue(member.Value);
+        }
+
+        return cells;
     }
 }

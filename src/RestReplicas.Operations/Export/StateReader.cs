@@ -50,18 +50,17 @@ internal sealed class StateReader(
         Expected = counts.Values.Sum();
         foreach (var name in counts.Keys)
         {
-            string? cursor = null;
-            do
+            await foreach (var page in ReadPages(name))
             {
                 var fullPages = Read / PageSize;
-                cursor = await ReadPage(name, cursor);
-                var hasReadMuch = cursor is not null || Read / PageSize > fullPages;
+                page.Documents.ForEach(state.AddRead);
+                Interlocked.Add(ref _read, page.Documents.Count);
+                var hasReadMuch = page.Next is not null || Read / PageSize > fullPages;
                 if (hasReadMuch && at is null)
                 {
                     position = await ReadChanges(position); // now, because the cluster may trim the changes before the last page is read
                 }
             }
-            while (cursor is not null);
         }
 
         if (at is not null)
@@ -117,8 +116,24 @@ internal sealed class StateReader(
             item.GetProperty("count") is { ValueKind: JsonValueKind.Number } count ? count.GetInt64() : 0;
     }
 
-    /// <returns>The cursor of the next page; null after the last.</returns>
-    private async Task<string?> ReadPage(string name, string? cursor)
+    /// <summary>
+    /// Requests each page before it returns the previous one, so that the node reads while the caller stores. A page may therefore be older
+    /// than the changes that were read before it, which <see cref="ConsistentState"/> allows.
+    /// </summary>
+    private async IAsyncEnumerable<Page> ReadPages(string name)
+    {
+        var page = await ReadPage(name, cursor: null);
+        while (page.Next is { } cursor)
+        {
+            var next = ReadPage(name, cursor);
+            yield return page;
+            page = await next;
+        }
+
+        yield return page;
+    }
+
+    private async Task<Page> ReadPage(string name, string? cursor)
     {
         var answer = filter is null ? await List(name, cursor) : await Find(name, filter.QueryOf(PageSize, cursor, at));
         var page = answer.Read(WireFormat.Default.ListPage);
@@ -128,13 +143,10 @@ internal sealed class StateReader(
             ProgressBar.Say($"{name}: {hint}");
         }
 
-        foreach (var item in page.Items)
-        {
-            state.AddRead(new(name, item.Id, OneLine(item.Document.Of(answer.Body).ToArray()), item.UpdatedAt, item.ExpiresAt));
-        }
+        return new([.. page.Items.Select(DocumentOf)], page.Next);
 
-        Interlocked.Add(ref _read, page.Items.Count);
-        return page.Next;
+        ExportedDocument DocumentOf(ListItem item) =>
+            new(name, item.Id, OneLine(item.Document.Of(answer.Body)), item.UpdatedAt, item.ExpiresAt);
     }
 
     private async Task<Response> List(string name, string? cursor)
@@ -204,7 +216,7 @@ internal sealed class StateReader(
 
                 foreach (var change in page.Events.SelectMany(committed => committed.Changes))
                 {
-                    var body = change.Document is { } document ? OneLine(document.Of(answer.Body).ToArray()) : null;
+                    var body = change.Document is { } document ? OneLine(document.Of(answer.Body)) : null;
                     var isSelected = body is not null && (filter is null || filter.Matches(change, body));
                     state.AddChange(new(change.Collection, change.Id, isSelected ? body : null, change.UpdatedAt, change.ExpiresAt));
                 }
@@ -224,6 +236,9 @@ internal sealed class StateReader(
         }
     }
 
-    private static byte[] OneLine(byte[] document) =>
-        document.AsSpan().ContainsAny((byte)'\n', (byte)'\r') ? ReadableJson.Compact(document) : document;
+    private static byte[] OneLine(ReadOnlySpan<byte> document) =>
+        document.ContainsAny((byte)'\n', (byte)'\r') ? ReadableJson.Compact(document) : document.ToArray();
+
+    /// <param name="Next">The cursor of the next page; null after the last.</param>
+    private sealed record Page(List<ExportedDocument> Documents, string? Next);
 }

@@ -130,6 +130,12 @@ public sealed class ExportRoundTripTests : FolderTest
         Assert.Equal(cell, ExportedCell.Of(JsonElement.Parse(number)));
 
     [Theory]
+    [InlineData("[ 1 ,\t\r\n 2 ]", "[1,2]")]
+    [InlineData("""{ "a b" : "\" c \\" , "d" : "\\\" e" }""", """{"a b":"\" c \\","d":"\\\" e"}""")]
+    public void A_cell_with_JSON_has_white_space_only_in_its_strings(string json, string cell) =>
+        Assert.Equal(cell, ExportedCell.Of(JsonElement.Parse(json)));
+
+    [Theory]
     [InlineData("12,50")]
     [InlineData("31.01.2024")]
     [InlineData("TRUE")]

@@ -197,10 +197,10 @@ internal static partial class ExportedCell
     /// <c>3/10</c> or <c>MARCH1</c>. Complete ISO dates do not match, because they are read back unchanged.
     /// </summary>
     [GeneratedRegex(
-        @"^(?=.*\d)(?!\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$)([\d\s./:,-]{0,30}"
+        @"^(?!\d{4}-\d\d-\d\d([T ][\d:.]+Z?)?$)(?=([\d\s./:,-]{0,30}"
         + @"((jan|ene|gen|f[eé][bv]|m[aä]r|ma[giy]|a[pb]r|avr|ju[ln]|jui|giu|lug|a[ug][go]|ao[uû]|sep|set|o[ckut]t|nov|de[cz]|d[ié]c)"
-        + @"\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+        + @"\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$).*\d",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex MayBecomeDate();
 
     [GeneratedRegex(@"^(true|false|null|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?)[ \t\r\n]*\z", RegexOptions.ExplicitCapture)]
