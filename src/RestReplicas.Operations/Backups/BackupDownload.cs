@@ -57,7 +57,8 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
         using var file = target.Unfinished is null ? new OutputFile(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())) : target;
         await ProgressBar.Show("Copying", () => _total, () => Interlocked.Read(ref _received), Copy(response, file.Content, stop));
         file.Sync();
-        var position = await ProgressLine.Show("Checking the file", Task.Run(() => BackupFile.Check(file.Unfinished!, stop), stop));
+        var checking = Task.Run(() => BackupFile.Check(file.Unfinished!, ChecksumOf(response), stop), stop);
+        var position = await ProgressLine.Show("Checking the file", checking);
         if (file != target)
         {
             await using var whole = File.OpenRead(file.Unfinished!);
@@ -137,6 +138,10 @@ internal sealed class BackupDownload(HttpClient http, Uri node, string output)
             Interlocked.Add(ref _received, read);
         }
     }
+
+    /// <summary>Returns null if the response has no checksum, for example because a proxy has removed the header.</summary>
+    private static string? ChecksumOf(HttpResponseMessage response) =>
+        response.Headers.NonValidated.TryGetValues(BackupDigest.Header, out var values) ? BackupDigest.Parse(values.ToString()) : null;
 
     private static string SuggestedName(HttpResponseMessage response) =>
         Path.GetFileName(response.Content.Headers.ContentDisposition?.FileName?.Trim('"')) is { Length: > 0 } name ? name : "backup.db";

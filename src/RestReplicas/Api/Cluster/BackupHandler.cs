@@ -81,6 +81,7 @@ public sealed partial class BackupHandler(
         context.Response.RegisterForDispose(stream);
         ApiKey.ThrowIfRevoked(context);
         context.Response.Headers.CacheControl = "no-store";
+        context.Response.Headers[BackupDigest.Header] = BackupDigest.Format(copy.Checksum!);
         context.Response.ContentLength = stream.Length;
         return TypedResults.Stream(response => Send(stream, response, context), MediaType, $"{node.Status.Name}-{copy.At}.db");
     }

@@ -4,6 +4,7 @@ using RestReplicas.Api.Http.Bodies;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.OpenApi;
 using RestReplicas.Api.Queries;
+using RestReplicas.Backups.Files;
 using RestReplicas.Telemetry;
 
 namespace RestReplicas.Api.Cluster;
@@ -132,7 +133,11 @@ public static class ClusterDocs
                 "The file. Its name has its last position: n2-7.48213.db.",
                 null,
                 null,
-                new HeaderDocs("Content-Disposition", "The file name.", "attachment; filename=n2-7.48213.db"))
+                new HeaderDocs("Content-Disposition", "The file name.", "attachment; filename=n2-7.48213.db"),
+                new HeaderDocs(
+                    BackupDigest.Header,
+                    "The SHA-256 of the file, which the node has checked (RFC 9530).",
+                    "sha-256=:X48E9qOokqqrvdts8nOJRJN3OWDUoyWxBf7kbu9DBPE=:"))
             {
                 Text = (BackupHandler.MediaType, null),
             },

@@ -17,7 +17,8 @@ namespace RestReplicas.Backups.Files;
 public abstract record BackupCopy
 {
     /// <summary>The copy is a file in <see cref="DataDirectory.Snapshots"/>, which the caller deletes.</summary>
-    public sealed record Made(string File, Position At) : BackupCopy;
+    /// <param name="Checksum">The file's SHA-256 in hexadecimal, for a client. Null for a scheduled backup.</param>
+    public sealed record Made(string File, Position At, string? Checksum) : BackupCopy;
 
     public sealed record Damaged : BackupCopy;
 
@@ -139,8 +140,14 @@ public sealed class BackupCreator(Node node, DataDirectory directory, StorageOpt
             // Save the idempotency keys first. The copy then needs hardly any of the log, which may be long, or have a damaged entry whose
             // key is still in memory.
             node.Store?.Repairs.SaveKeys().Wait(SaveKeysLimit, run.Cancellation);
-            var hasAllKeys = TryCopyWithAllKeys(file, bytes, run);
-            return hasAllKeys ? new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied) : new BackupCopy.Damaged();
+            if (!TryCopyWithAllKeys(file, bytes, run))
+            {
+                return new BackupCopy.Damaged();
+            }
+
+            // Hash the file before the check. Damage at any time then fails either the check or the client's comparison.
+            var checksum = run.IsScheduled ? null : SnapshotFile.Checksum(file, run);
+            return new BackupCopy.Made(file, SnapshotFile.Check(file, run: run).Applied, checksum);
         }
         catch (Exception e)
         {

@@ -7,11 +7,15 @@ namespace RestReplicas.Backups.Files;
 public static class BackupFile
 {
     /// <summary>Reads the whole file. Throws <see cref="InvalidDataException"/> if <c>recover --from</c> would refuse it.</summary>
+    /// <param name="checksum">
+    /// The checksum of the file that the node has checked (<see cref="BackupDigest"/>). Without it, all pages and rows are checked again.
+    /// </param>
     /// <returns>The position up to which the file contains the cluster's writes.</returns>
-    public static string Check(string file, CancellationToken cancellation = default)
+    public static string Check(string file, string? checksum, CancellationToken cancellation = default)
     {
         SqliteConnections.CheckLibrary();
         using var run = new CopyRun(cancellation);
-        return SnapshotFile.Check(file, run: run).Applied.ToString();
+        var content = checksum is null ? SnapshotFile.Check(file, run: run) : SnapshotFile.CheckReceived(file, checksum, run);
+        return content.Applied.ToString();
     }
 }

@@ -38,9 +38,14 @@ internal static class SnapshotFile
         Read(file, expected, connection => WatchCheck(connection, run ?? new CopyRun(), () => CheckContent(connection)));
 
     /// <summary>Like <see cref="Check"/>, for a snapshot that its sender has checked. The checksum shows any change.</summary>
-    public static StoredLog CheckReceived(string file, Snapshot expected, CopyRun run) => Checksum(file, run) == expected.Checksum
-        ? Read(file, expected, check: _ => { })
-        : throw new InvalidDataException("The checksum of the snapshot differs.");
+    public static StoredLog CheckReceived(string file, Snapshot expected, CopyRun run) =>
+        CheckReceived(file, expected.Checksum, run, expected);
+
+    /// <inheritdoc cref="CheckReceived(string, Snapshot, CopyRun)"/>
+    public static StoredLog CheckReceived(string file, string checksum, CopyRun run, Snapshot? expected = null) =>
+        Checksum(file, run) == checksum
+            ? Read(file, expected, check: _ => { })
+            : throw new InvalidDataException("The checksum of the snapshot differs.");
 
     /// <summary>Runs the checks of a database's pages and rows as a step of a copy.</summary>
     public static void WatchCheck(SqliteConnection connection, CopyRun run, Action check)
@@ -70,6 +75,8 @@ internal static class SnapshotFile
     /// </summary>
     public static void CheckRows(SqliteConnection connection)
     {
+        using var readAhead = new ReadAhead(connection, CheckedChunkBytes);
+        readAhead.Begin();
         var names = new NameIndexSum();
         ReadAll(names);
         if (!names.MatchesIndex(connection))
