@@ -204,7 +204,7 @@ internal sealed class WholeSource : IRecordSource
         public long Nulls { get; private set; }
 
         /// <summary>Whether the member is itself an array or an object.</summary>
-        public bool IsOpened => first.Depth > 1;
+        public bool IsOpened { get; } = first.Depth > 1;
 
         public bool IsNamed { get; } = first.Name is not null;
 

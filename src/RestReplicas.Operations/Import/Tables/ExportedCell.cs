@@ -26,6 +26,15 @@ internal static partial class ExportedCell
     /// <summary>A text that begins with one of these is a formula.</summary>
     private const string FormulaStarts = "=+-@\t\r＝＋－＠";
 
+    /// <summary>More than the length of any text that <see cref="DatePattern"/> matches.</summary>
+    private const int MaxDateLength = 80;
+
+    /// <summary>Printable ASCII, except for the characters at which some spreadsheets begin a new cell.</summary>
+    private static readonly SearchValues<char> PlainCharacters =
+        SearchValues.Create([.. Enumerable.Sequence(' ', '~', (char)1).Except(";|")]);
+
+    private static readonly SearchValues<byte> NumberCharacters = SearchValues.Create("0123456789+-.eE"u8);
+
     private static readonly SearchValues<byte> EnglishValue = SearchValues.Create("0123456789/:.,- APM"u8);
 
     /// <param name="value">Any JSON value.</param>
@@ -38,7 +47,7 @@ internal static partial class ExportedCell
 
     public static string OfText(string text)
     {
-        var isSafe = StaysAsItIs(text) && !MayBecomeDate().IsMatch(text) && ReferenceEquals(Printable.Lines(text), text);
+        var isSafe = StaysAsItIs(text) && !MayBecomeDate(text) && ReferenceEquals(EscapeControls(text), text);
         return isSafe ? text : EscapeFormulas(Quoted(text));
     }
 
@@ -48,7 +57,7 @@ internal static partial class ExportedCell
         var isSafe = text.Length > 0
             && text.Trim() == text
             && text != ExpiryColumn
-            && !NotForXml().IsMatch(text)
+            && (IsPlain(text) || !NotForXml().IsMatch(text))
             && !IsJson(Encoding.UTF8.GetBytes(text))
             && !IsReadAsValue(text);
         return isSafe ? text : Quoted(text);
@@ -120,7 +129,7 @@ internal static partial class ExportedCell
         // Most texts that begin like JSON are dates or words. They are ruled out here, because an exception takes long.
         if (cell[0] is not ((byte)'"' or (byte)'{' or (byte)'['))
         {
-            return Literal().IsMatch(Encoding.UTF8.GetString(cell));
+            return IsLiteral(cell.TrimEnd(" \t\r\n"u8));
         }
 
         var reader = new Utf8JsonReader(cell, new JsonReaderOptions { MaxDepth = 1024 });
@@ -135,6 +144,13 @@ internal static partial class ExportedCell
             return false;
         }
     }
+
+    private static bool IsLiteral(ReadOnlySpan<byte> cell) => cell.ContainsAnyExcept(NumberCharacters)
+        ? cell.SequenceEqual("true"u8) || cell.SequenceEqual("false"u8) || cell.SequenceEqual("null"u8)
+        : JsonNumber().IsMatch(Encoding.ASCII.GetString(cell));
+
+    /// <summary>Whether the text needs no escapes. Most texts are plain, and this test is much faster than the patterns.</summary>
+    private static bool IsPlain(string text) => !text.AsSpan().ContainsAnyExcept(PlainCharacters);
 
     /// <summary>After a tab, spreadsheets take a number for text, and keep its digits. Other programs skip the tab.</summary>
     private static string OfNumber(string json) =>
@@ -188,9 +204,17 @@ internal static partial class ExportedCell
     }
 
     private static string Raw(JsonElement value) =>
-        Printable.Lines(Encoding.UTF8.GetString(ReadableJson.Compact(JsonMarshal.GetRawUtf8Value(value))));
+        EscapeControls(Encoding.UTF8.GetString(ReadableJson.Compact(JsonMarshal.GetRawUtf8Value(value))));
 
-    private static string Quoted(string text) => Printable.Lines($"\"{JsonEncodedText.Encode(text, ReadableJson.Encoder)}\"");
+    private static string Quoted(string text) => EscapeControls($"\"{JsonEncodedText.Encode(text, ReadableJson.Encoder)}\"");
+
+    private static string EscapeControls(string text) => IsPlain(text) ? text : Printable.Lines(text);
+
+    private static bool MayBecomeDate(string text)
+    {
+        var mayHaveDigit = text.AsSpan().ContainsAnyInRange('0', '9') || !Ascii.IsValid(text);
+        return text.Length < MaxDateLength && mayHaveDigit && DatePattern().IsMatch(text);
+    }
 
     /// <summary>
     /// Matches text that a spreadsheet may take for a date: digits and separators, with at most one month's name, such as <c>8-10</c>,
@@ -201,18 +225,19 @@ internal static partial class ExportedCell
         + @"((jan|ene|gen|f[eé][bv]|m[aä]r|ma[giy]|a[pb]r|avr|ju[ln]|jui|giu|lug|a[ug][go]|ao[uû]|sep|set|o[ckut]t|nov|de[cz]|d[ié]c)"
         + @"\p{L}{0,9})?[\d\s./:,-]{0,30}|[\d\s:]{1,12}[ap]m?)$).*\d",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex MayBecomeDate();
+    private static partial Regex DatePattern();
 
-    [GeneratedRegex(@"^(true|false|null|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?)[ \t\r\n]*\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex Literal();
+    [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex JsonNumber();
 
     [GeneratedRegex(@"[\p{Cc}\ufffe\uffff-[\n]]")]
     private static partial Regex NotForXml();
 
-    private static bool IsFormula(string text) => FormulaStarts.Contains(text[0], StringComparison.Ordinal) || LaterFormula().IsMatch(text);
+    private static bool IsFormula(string text) =>
+        FormulaStarts.Contains(text[0], StringComparison.Ordinal) || (!IsPlain(text) && LaterFormula().IsMatch(text));
 
     /// <summary>Escapes characters that would start a formula after another country's separator: <c>=</c> becomes <c>\u003d</c>.</summary>
-    private static string EscapeFormulas(string text) => LaterFormula().Replace(text, Printable.Escape);
+    private static string EscapeFormulas(string text) => IsPlain(text) ? text : LaterFormula().Replace(text, Printable.Escape);
 
     /// <summary>
     /// Matches one of <see cref="FormulaStarts"/> after a character at which the spreadsheets of some countries begin a new cell.
