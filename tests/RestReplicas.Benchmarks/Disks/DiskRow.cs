@@ -15,6 +15,7 @@ internal sealed record DiskRow(string Word, string Title, int Seconds = 0, bool 
     [
         new("idle", "none", Seconds: 10),
         Count,
+        new("scan", "find one order without an index"),
         new("updates", "64 clients update random orders", Seconds: 60),
         new("scan-updates", "the same, just after a scan on each member", Seconds: 60, HasMongo: false),
         new("import", "one client imports batches", Seconds: 30),

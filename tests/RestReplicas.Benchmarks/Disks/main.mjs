@@ -35,6 +35,7 @@ const rows = {
   },
   idle: { measure: () => sleep(1_000 * step.seconds, 0) },
   count: { measure: async () => expect(Math.floor(step.documents * 2 / 3), await store.count('paid')) },
+  scan: { measure: async () => step.documents * expect(1, await store.countWithName(entryOf(0)[1].name)) },
   updates: { measure: update },
   'scan-updates': { before: () => bulk.scanOnEachNode(), measure: update },
   import: { measure: importBatches },

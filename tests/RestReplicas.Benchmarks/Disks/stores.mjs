@@ -12,6 +12,7 @@ import { ReplicaStore } from 'restreplicas/node';
  * @property {(orders: Entry[], expires?: Date) => Promise<unknown>} load
  * @property {(entry: Entry) => Promise<unknown>} put
  * @property {(status: string) => Promise<number>} count
+ * @property {(name: string) => Promise<number>} countWithName Lists the orders.
  * @property {(name: string, unique: boolean) => Promise<unknown>} createIndex Ends when all nodes have the index.
  *   Its name consists of its paths, with hyphens between them.
  * @property {(path: string) => Promise<unknown>} deleteIndex
@@ -65,6 +66,7 @@ export function ourStore(nodes) {
       some.reduce((batch, [id, order]) => batch.put(orders, id, order, { expires }), store.batch()).execute(),
     put: ([id, order]) => orders.put(id, order),
     count: status => orders.where({ status }).count(),
+    countWithName: async name => (await orders.where({ name }).all()).length,
     async createIndex(name, unique) {
       await orders.putIndex(name, { paths: name.split('-'), unique });
       for (const node of nodes) {
@@ -112,6 +114,7 @@ export async function mongoStore(hosts) {
     load: some => orders.insertMany(some.map(([id, order]) => ({ _id: id, ...order }))),
     put: ([id, order]) => orders.replaceOne({ _id: id }, order, { upsert: true }),
     count: status => orders.countDocuments({ status }),
+    countWithName: async name => (await orders.find({ name }).toArray()).length,
     createIndex: (name, unique) => orders.createIndex(name.split('-'), { name, unique }),
     deleteIndex: path => orders.dropIndex(path),
     async readCounters() {

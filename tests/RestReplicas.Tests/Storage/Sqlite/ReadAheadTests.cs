@@ -41,6 +41,28 @@ public sealed class ReadAheadTests : FolderTest
         }
     }
 
+    [Fact]
+    public void A_scan_that_reads_whole_blocks_returns_each_row_in_both_directions()
+    {
+        const int ManyRows = 5000;
+        var file = Path.Combine(Directory.CreateDirectory(Folder).FullName, "test.db");
+        using var writer = SqliteConnections.OpenWriter(file, create: true);
+        writer.Run($"""
+            CREATE TABLE t (v, padding);
+            CREATE INDEX between_the_pages ON t (v);
+            WITH n (i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n LIMIT {ManyRows}) INSERT INTO t SELECT i, zeroblob(500) FROM n;
+            PRAGMA wal_checkpoint(TRUNCATE)
+            """);
+        using var reader = SqliteConnections.OpenReader(file);
+        using var readAhead = new ReadAhead(reader) { DiskTime = TimeSpan.MinValue };
+        reader.Run("BEGIN; SELECT 1 FROM t LIMIT 1");
+        readAhead.Begin();
+
+        var expected = Enumerable.Sequence(1L, ManyRows, 1L).ToList();
+        Assert.Equal(expected, Values(reader, from: 1, ManyRows));
+        Assert.Equal(expected.AsEnumerable().Reverse(), reader.Query<long>("SELECT v FROM t ORDER BY rowid DESC"));
+    }
+
     private static List<long> Values(SqliteConnection connection, int from, int count) =>
         [.. connection.Query<long>("SELECT v FROM t WHERE rowid >= @from LIMIT @count", new { from, count })];
 
