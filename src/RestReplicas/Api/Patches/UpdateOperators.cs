@@ -1,3 +1,5 @@
+using RestReplicas.Model.Json;
+
 namespace RestReplicas.Api.Patches;
 
 /// <summary>The names of our update operators and of MongoDB's others. Other names with $, such as <c>$type</c>, are data.</summary>
@@ -12,21 +14,21 @@ internal static class UpdateOperators
     /// <summary>False if no name in the JSON begins with $.</summary>
     public static bool MayBeIn(ReadOnlySpan<byte> json) => json.IndexOf("\"$"u8) >= 0 || json.IndexOf(@"\u0024"u8) >= 0;
 
-    /// <summary>Returns an operator among the fields of the value itself; null if there is none, or the value is not an object.</summary>
-    /// <param name="json">Valid JSON.</param>
-    public static string? FindAtTop(ReadOnlySpan<byte> json)
+    /// <summary>Returns an operator among the fields of the document itself; null if there is none.</summary>
+    /// <param name="document">A valid JSON object.</param>
+    public static string? FindAtTop(ReadOnlyMemory<byte> document)
     {
-        if (!MayBeIn(json))
+        if (!MayBeIn(document.Span))
         {
             return null;
         }
 
-        var reader = new Utf8JsonReader(json, ValueKey.Deep);
-        while (reader.Read())
+        using var top = JsonTree.ParseTop(document);
+        foreach (var name in top.ChildrenOf(JsonTree.Root))
         {
-            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && Names.Contains(reader.GetString()))
+            if (top.TextOf(name) is [(byte)'$', ..] && Names.Contains(top.StringOf(name)))
             {
-                return reader.GetString();
+                return top.StringOf(name);
             }
         }
 
