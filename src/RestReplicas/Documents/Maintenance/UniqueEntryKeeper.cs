@@ -17,8 +17,11 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    /// <summary>The last <see cref="ConstraintSet.Epoch"/> in which no unique entries were left to remove.</summary>
-    private object? _cleanEpoch;
+    /// <summary>The <see cref="ConstraintSet.Epoch"/> in which the search for abandoned unique entries began.</summary>
+    private object? _searchedEpoch;
+
+    /// <summary>The number of the constraint that the search has reached; null after its end.</summary>
+    private long? _reached;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -74,17 +77,17 @@ internal sealed partial class UniqueEntryKeeper(Node node, DocumentReader reader
         return null;
     }
 
-    /// <summary>Searches only after an index has ended, because the search visits every unique index.</summary>
+    /// <summary>Continues the search, which visits every unique index. It begins again only after an index has ended.</summary>
     private long? FindAbandoned(ConstraintSet constraints)
     {
-        if (constraints.Epoch == _cleanEpoch)
+        if (constraints.Epoch != _searchedEpoch)
         {
-            return null;
+            _searchedEpoch = constraints.Epoch;
+            _reached = 0;
         }
 
-        var abandoned = reader.FindAbandonedUniqueEntries();
-        _cleanEpoch = abandoned is null ? constraints.Epoch : null;
-        return abandoned;
+        _reached = _reached is { } from ? reader.FindAbandonedUniqueEntries(from) : null;
+        return _reached;
     }
 
     /// <summary>Proposes one step at a time, so that clients' writes wait for at most one. Returns whether all were applied.</summary>

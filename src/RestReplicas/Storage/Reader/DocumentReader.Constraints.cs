@@ -55,9 +55,10 @@ public sealed partial class DocumentReader
         Read((reader, _) => UniqueEntryRow.NextConstraint(reader.Connection, after: constraint - 1) == constraint);
 
     /// <summary>Returns the number of a constraint that has unique entries although it is not enforced; null if there is none.</summary>
-    internal long? FindAbandonedUniqueEntries() => Read((reader, state) =>
+    /// <param name="from">The lowest number to consider.</param>
+    internal long? FindAbandonedUniqueEntries(long from) => Read((reader, state) =>
     {
-        var constraint = UniqueEntryRow.NextConstraint(reader.Connection, after: 0);
+        var constraint = UniqueEntryRow.NextConstraint(reader.Connection, after: from - 1);
         while (constraint is { } number && state.Constraints.IsEnforced(number))
         {
             constraint = UniqueEntryRow.NextConstraint(reader.Connection, number);
