@@ -28,6 +28,9 @@ internal static class Needed
             ? newest
             : throw Missing("PostgreSQL", "postgresql", " Its own service need not run. Or leave it out: --without-postgresql.");
 
+    public static void MongoTools() => _ = Needs.Find("mongoexport") ?? throw new Refusal(
+        "MongoDB's tools are not on the PATH: micromamba install -p ~/mongodb -c conda-forge mongo-tools.");
+
     private static string Find(string program, string package, string advice = "") => Needs.Find(program) ?? throw Missing(program, package, advice);
 
     private static Refusal Missing(string program, string package, string advice) =>

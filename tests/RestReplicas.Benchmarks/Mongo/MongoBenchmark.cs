@@ -7,6 +7,9 @@ internal sealed record MongoPlan(int Documents, int Rounds, int Milliseconds, IR
     /// <summary>The RestReplicas.dll of a build that runs beside this one; null for none.</summary>
     public string? OtherBuild { get; init; }
 
+    /// <summary>That build's node.js, for the rows of the group "tasks"; null to use this build's client.</summary>
+    public string? OtherClient { get; init; }
+
     /// <summary>The number of nodes of each store.</summary>
     public required int Nodes { get; init; }
 }
@@ -34,7 +37,8 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         var machine = Machine.InWords;
         var node = Needed.NodeWithMongoDriver;
         var versions = $"Node.js {await FirstLine(node)}, MongoDB {(await FirstLine(Needed.Mongo)).Split(' ')[^1]}";
-        var results = await Measure([.. plan.Rows.Where(row => !row.NeedsNewStores)], cancelled);
+        var results = await Measure([.. plan.Rows.Where(row => !row.NeedsNewStores && !row.IsTask)], cancelled);
+        results.AddRange(await Measure([.. plan.Rows.Where(row => row.IsTask)], cancelled));
         var steps = new List<MongoResult>();
         for (var round = 0; round < plan.Rounds; round++)
         {
@@ -45,7 +49,7 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
         var method = string.Create(
             CultureInfo.InvariantCulture,
-            $"Calls a second; for loading, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
+            $"Calls a second; for loading, and where a row says so, documents. {plan.Documents:N0} orders, medians of {plan.Rounds} rounds "
             + $"of {plan.Milliseconds} ms, of 5,000 calls for workers, or of one call for whole answers.");
         var text = $"{method} Nodes of each store: {plan.Nodes}. {versions}. {machine}\n\n{MongoTable.Of(results)}\n{DescribeDiskUse()}";
         var file = Path.Combine(plan.Folder, "mongodb.md");
@@ -57,12 +61,20 @@ internal sealed class MongoBenchmark(MongoPlan plan)
 
     private static IEnumerable<string> AddressesOf(Ours cluster) => cluster.Urls.Select(url => url.GetLeftPart(UriPartial.Authority));
 
+    private static string[] ToolBeside(string program) =>
+        [Programs.DotNet, Path.Combine(Path.GetDirectoryName(program)!, "RestReplicas.Local.dll")];
+
     /// <summary>Measures rows on new stores.</summary>
     private async Task<List<MongoResult>> Measure(List<MongoRow> rows, CancellationToken cancelled)
     {
         if (rows is [])
         {
             return [];
+        }
+
+        if (rows[0].IsTask)
+        {
+            Needed.MongoTools();
         }
 
         await using var ours = new Ours(new Loopback(), LogFolder("restreplicas")) { Members = plan.Nodes };
@@ -78,7 +90,10 @@ internal sealed class MongoBenchmark(MongoPlan plan)
         var argument = new
         {
             Nodes = AddressesOf(ours),
+            Tool = ToolBeside(Programs.Local),
             OtherNodes = other is null ? null : AddressesOf(other),
+            OtherTool = ToolBeside(plan.OtherBuild ?? Programs.Local),
+            OtherClient = plan.OtherClient is null ? null : new Uri(plan.OtherClient),
             MongoHosts = mongo.Hosts,
             plan.Documents,
             plan.Rounds,

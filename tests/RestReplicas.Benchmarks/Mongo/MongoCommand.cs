@@ -9,6 +9,7 @@ internal static class MongoCommand
         mongodb --only get-1,get-64 --thousands 20 --rounds 5    two rows, with 20,000 orders
         mongodb --only whole --thousands 1000                    counts, scans, totals and bulk changes of a million orders
         mongodb --only indexes --thousands 1000 --nodes 1        new indexes and the calls after them, with one node for each store
+        mongodb --only tasks --thousands 300 --nodes 1           lists, large documents, export, import and backup
         mongodb --only everyday --beside old/RestReplicas.dll    the other rows, also beside another build
         """;
 
@@ -21,6 +22,8 @@ internal static class MongoCommand
         var only = command.Only("Only these rows", "ROWS", MongoRow.All, row => row.Word, row => row.Group);
         var nodes = command.Number("--nodes", "Nodes of each store", 1, Testbed.Members, Testbed.Members);
         var beside = command.Beside();
+        var otherClient = command.Takes(
+            new Option<FileInfo>("--beside-client") { Description = "The other build's node.js, for tasks" }.AcceptExistingOnly());
         return command.Runs((parsed, folder, cancelled) =>
         {
             var plan = new MongoPlan(
@@ -32,6 +35,7 @@ internal static class MongoCommand
             {
                 Nodes = parsed.GetValue(nodes),
                 OtherBuild = parsed.GetValue(beside)?.FullName,
+                OtherClient = parsed.GetValue(otherClient)?.FullName,
             };
             return new MongoBenchmark(plan).Run(cancelled);
         });

@@ -2,7 +2,7 @@ namespace RestReplicas.Benchmarks.Mongo;
 
 /// <summary>A row of the comparison with MongoDB.</summary>
 /// <param name="Word">The row's name for <c>--only</c>.</param>
-/// <param name="Call">The name of its call in orders.mjs, workers.mjs, whole-answers.mjs or new-collection.mjs.</param>
+/// <param name="Call">The name of its call in orders.mjs, workers.mjs, whole-answers.mjs, tasks.mjs or new-collection.mjs.</param>
 internal sealed record MongoRow(string Word, string Name, string Call, int Callers)
 {
     /// <summary>Reads come before writes, so that no store is measured while it cleans up after a burst of them.</summary>
@@ -35,6 +35,20 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
         Whole("top-customers", "the top ten customers"),
         Whole("bulk-patch", "patch 2 % by an index"),
         Whole("bulk-delete", "delete the newest 10 % by an index"),
+        Task("list-sorted", "documents of a list of a tenth, sorted without an index"),
+        Task("list", "documents of a list of the whole collection"),
+        Task("get-many", "get 100 by id"),
+        Task("export-csv", "documents exported as CSV"),
+        Task("export-ndjson", "documents exported as NDJSON"),
+        Task("backup", "documents in a backup"),
+        Task("put-large", "put a document of 400 KB"),
+        Task("patch-large", "patch one field of a document of 400 KB"),
+        Task("upsert-unique", "upsert by a unique value") with { Callers = 16 },
+        Task("increment", "increment a field") with { Callers = 16 },
+        Task("load-schema", "documents loaded in batches under a schema"),
+        Task("import-few", "records imported from a file of 20"),
+        Task("import-csv", "records imported from CSV"),
+        Task("import-ndjson", "records imported from NDJSON"),
         Step("index", "after the load: an index on status and time"),
         Step("unique-index", "then a unique index on a number that grows with the ids"),
         Step("unique-random", "then a unique index on an e-mail address, which is random"),
@@ -49,10 +63,15 @@ internal sealed record MongoRow(string Word, string Name, string Call, int Calle
     /// <summary>Whether a round takes a fixed time. In the other rows, it has a fixed amount of work.</summary>
     public bool IsEveryday => Group == "everyday";
 
+    /// <summary>Whether the row needs MongoDB's tools, and stores that have no other documents.</summary>
+    public bool IsTask => Group == "tasks";
+
     /// <summary>Whether each round needs empty stores.</summary>
     public bool NeedsNewStores => Group == "indexes";
 
     private static MongoRow Step(string word, string name) => new(word, name, word, Callers: 1) { Group = "indexes" };
+
+    private static MongoRow Task(string word, string name) => new(word, name, word, Callers: 1) { Group = "tasks" };
 
     private static MongoRow Whole(string word, string name) => new(word, name, word, Callers: 1) { Group = "whole" };
 }

@@ -2,10 +2,12 @@
 import { MongoClient } from 'mongodb';
 import { or } from 'restreplicas';
 import { mongoArchive, ourArchive } from './archives.mjs';
+import { mongoDepot } from './depots.mjs';
 import { mongoWorkshop, ourWorkshop } from './workers.mjs';
 
 /** @import { Document, ReplicaQuery, ReplicaStore } from 'restreplicas' */
 /** @import { Archive } from './archives.mjs' */
+/** @import { Depot } from './depots.mjs' */
 /** @import { Workshop } from './workers.mjs' */
 /** @typedef {{ customer: string, name: string, status: string, total: number, at: string, note: string }} Order */
 /** @typedef {Order & { lines: { sku: string, count: number, cents: number }[] }} OrderWithLines */
@@ -88,7 +90,7 @@ export function ourShop(store) {
 
 /**
  * @param {string} url
- * @returns {Promise<Shop>}
+ * @returns {Promise<Shop & { depot: Depot }>}
  */
 export async function mongoShop(url) {
   const client = await MongoClient.connect(url, { writeConcern: { w: 'majority', journal: true } });
@@ -144,6 +146,7 @@ export async function mongoShop(url) {
     sumByStatus: () => /** @type {Promise<{ count: number }[]>} */ (orders.aggregate(totals).toArray()),
     archive: mongoArchive(client.db('shop')),
     workshop: mongoWorkshop(client.db('shop')),
+    depot: mongoDepot(client.db('depot'), url),
     close: () => client.close(),
   };
 }

@@ -1,9 +1,14 @@
 // Measures the plan that MongoBenchmark passes as JSON. Prints each row's rates, by round and side, as JSON.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ReplicaStore as FetchingStore } from 'restreplicas';
-import { ReplicaStore as NodeStore } from 'restreplicas/node';
+import * as client from 'restreplicas/node';
 import { initiateReplicaSet, mongoShop, ourShop } from './contestants.mjs';
+import { ourDepot } from './depots.mjs';
 import { measureNewCollection } from './new-collection.mjs';
 import { callsFor, compareAnswers, idOf, orderOf, orderWithLinesOf } from './orders.mjs';
+import { prepareTasks } from './tasks.mjs';
 import { prepareArchives } from './whole-answers.mjs';
 import { workerRounds } from './workers.mjs';
 
@@ -13,7 +18,10 @@ import { workerRounds } from './workers.mjs';
 /**
  * @typedef {object} Plan
  * @property {string[]} nodes
+ * @property {string[]} tool The words that start the tool.
  * @property {string[] | null} otherNodes The cluster of another build.
+ * @property {string[]} otherTool
+ * @property {string | null} otherClient The URL of that build's node.js.
  * @property {string[]} mongoHosts
  * @property {number} documents
  * @property {number} rounds
@@ -30,9 +38,9 @@ const SESSION_READS = /** @type {const} */ ({ consistency: 'session' });
 /** @type {Plan} */
 const plan = JSON.parse(process.argv[2]);
 const mongo = await mongoShop(await initiateReplicaSet(plan.mongoHosts));
-const ours = ourShop(new NodeStore(plan.nodes, SESSION_READS));
+const ours = ourShop(new client.ReplicaStore(plan.nodes, SESSION_READS));
 const fetching = ourShop(new FetchingStore(plan.nodes, SESSION_READS));
-const otherBuilds = plan.otherNodes ? [ourShop(new NodeStore(plan.otherNodes, SESSION_READS))] : [];
+const otherBuilds = plan.otherNodes ? [ourShop(new client.ReplicaStore(plan.otherNodes, SESSION_READS))] : [];
 
 /** In the order of MongoSide. */
 const sides = [mongo, ours, fetching, ...otherBuilds];
@@ -43,6 +51,7 @@ try {
   await measureEverydayRows(plan.rows.filter(row => row.group === 'everyday'));
   await measureWorkers(plan.rows.filter(row => row.group === 'workers'));
   await measureWholeAnswers(plan.rows.filter(row => row.group === 'whole'));
+  await measureTasks(plan.rows.filter(row => row.group === 'tasks'));
   await measureNewCollections(plan.rows.filter(row => row.group === 'indexes'));
 } finally {
   await mongo.close();
@@ -90,6 +99,28 @@ async function measureWholeAnswers(rows) {
   const measureCall = await prepareArchives(stores.map(shop => shop.archive), plan);
   for (const { word, call } of rows) {
     printByStore(word, await measureCall(call));
+  }
+}
+
+/** @param {Row[]} rows */
+async function measureTasks(rows) {
+  if (!rows.length) {
+    return;
+  }
+
+  const depots = [mongo.depot, ourDepot(client, plan.nodes, plan.tool)];
+  if (plan.otherNodes) {
+    depots.push(ourDepot(plan.otherClient ? await import(plan.otherClient) : client, plan.otherNodes, plan.otherTool));
+  }
+
+  const folder = await mkdtemp(join(tmpdir(), 'restreplicas-bench-'));
+  try {
+    const rounds = await prepareTasks(depots, plan.documents, folder);
+    for (const { word, call, callers } of rows) {
+      printByStore(word, await takeTurns(depots, depot => rounds[call](depot, each => measure(each, callers))));
+    }
+  } finally {
+    await rm(folder, { recursive: true });
   }
 }
 
@@ -155,8 +186,9 @@ function numbersOf(batch) {
 
 /**
  * Returns the calls a second, by round and side. Another side begins each round, and the first round is not counted.
- * @param {Shop[]} shops
- * @param {(shop: Shop) => Promise<number>} measureShop
+ * @template T
+ * @param {T[]} shops
+ * @param {(shop: T) => Promise<number>} measureShop
  */
 async function takeTurns(shops, measureShop) {
   const rounds = [];
@@ -175,7 +207,7 @@ async function takeTurns(shops, measureShop) {
 
 /**
  * Returns the calls a second. The time counts until the last call has ended.
- * @param {() => Promise<void>} call
+ * @param {() => Promise<unknown>} call
  * @param {number} callers each makes one call at a time
  */
 async function measure(call, callers) {
