@@ -5,6 +5,7 @@ using RestReplicas.Benchmarks.Catching;
 using RestReplicas.Benchmarks.Comparing;
 using RestReplicas.Benchmarks.Disks;
 using RestReplicas.Benchmarks.Failover;
+using RestReplicas.Benchmarks.Growth;
 using RestReplicas.Benchmarks.Mongo;
 using RestReplicas.Benchmarks.Neighbours;
 using RestReplicas.Benchmarks.Quotas;
@@ -28,10 +29,16 @@ internal static class CommandLine
             return 0;
         }
 
+        if (args is [TicketCalls.Command, var call, var node, var documents])
+        {
+            await TicketCalls.Run(call, node, int.Parse(documents, CultureInfo.InvariantCulture));
+            return 0;
+        }
+
         var root = new RootCommand("Benchmarks of RestReplicas, beside its peers, on this machine.")
         {
             CompareCommand.Make(), YcsbCommand.Make(), FailoverCommand.Make(), CatchUpCommand.Make(), QuotaCommand.Make(),
-            MongoCommand.Make(), DiskCommand.Make(), ClustersCommand.Make(),
+            MongoCommand.Make(), DiskCommand.Make(), ClustersCommand.Make(), GrowthCommand.Make(),
         };
         foreach (var help in root.Options.OfType<HelpOption>())
         {
