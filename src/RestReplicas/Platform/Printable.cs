@@ -15,6 +15,11 @@ internal static partial class Printable
     /// <param name="json">Returned as it is if there is nothing to escape.</param>
     public static ReadOnlyMemory<byte> Json(ReadOnlyMemory<byte> json)
     {
+        if (!json.Span.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
+        {
+            return json;
+        }
+
         var text = Encoding.UTF8.GetString(json.Span);
         var safe = Lines(text);
         return ReferenceEquals(safe, text) ? json : Encoding.UTF8.GetBytes(safe);

@@ -20,7 +20,7 @@ export async function readMany(connection, collectionPath, given, options) {
     throw invalid('The argument for the ids', given, 'Pass an array or a Set.');
   }
 
-  const ids = [...new Set([...given].flatMap(id => possibleId(id) ?? []))];
+  const ids = [...new Set([...given].map(id => possibleId(id)).filter(id => id !== undefined))];
 
   /** @type {Map<string, api.Document<any>>} */
   const found = new Map();
@@ -32,5 +32,5 @@ export async function readMany(connection, collectionPath, given, options) {
     }
   }
 
-  return ids.flatMap(id => found.get(id) ?? []);
+  return ids.map(id => found.get(id)).filter(document => document !== undefined);
 }
