@@ -52,9 +52,6 @@ public sealed class EditableValue
     /// <summary>The number of bytes that are parsed when the members are used next.</summary>
     public int UnreadBytes => _members is null ? Text.Length : 0;
 
-    /// <summary>The number of members that are copied when the value is edited next.</summary>
-    public int UnsharedMembers => Members is ImmutableList<EditableMember> ? 0 : Members.Count;
-
     public bool IsContainer => Kind is JsonValueKind.Object or JsonValueKind.Array;
 
     /// <summary>The members of an object, or the elements of an array, which have no names.</summary>

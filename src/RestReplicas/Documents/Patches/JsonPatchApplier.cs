@@ -154,7 +154,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
             return null;
         }
 
-        work.Read(target.UnsharedMembers);
+        work.Read(target.IsEdited ? 0 : target.Members.Count);
         if (isLast && verb == PatchVerb.Remove)
         {
             return target.RemoveAt(at);
