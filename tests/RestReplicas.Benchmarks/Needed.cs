@@ -15,7 +15,7 @@ internal static class Needed
 
     public static string Mongo => Needs.Find("mongod") ?? throw new Refusal(
         "mongod is not on the PATH. Debian has no package of it, but conda-forge has: "
-        + "micromamba create -p ~/mongodb -c conda-forge mongodb, and then PATH=$PATH:~/mongodb/bin.");
+        + "micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools, and then PATH=$PATH:~/mongodb/bin.");
 
     public static string NodeWithMongoDriver => Directory.Exists(Path.Combine(Programs.Repository, "tests", "node_modules", "mongodb"))
         ? Find("node", "nodejs")

@@ -22,6 +22,8 @@ leave_out() {
         filters+=(-method- "*.$(basename "$file" .cs).$2")
     elif [[ $text == *"test('$2',"* ]]; then
         echo "${text/"test('$2',"/void (0,}" >"$file"
+    elif [[ $text == *"test(\`$2\`,"* ]]; then
+        echo "${text/"test(\`$2\`,"/void (0,}" >"$file"
     else # a row of the file's table
         [[ $text == *"  '$2',"* && $text == *"test(name,"* ]]
         echo "${text/"test(name,"/"if (name !== '$2') test(name,"}" >"$file"
