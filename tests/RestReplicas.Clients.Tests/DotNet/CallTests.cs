@@ -169,7 +169,7 @@ public sealed class CallTests
 
         Assert.Equal(Enumerable.Repeat(new Document<Counter>("a", One, "1.7") { ExpiresAt = Noon, UpdatedAt = Noon }, 2), listed);
         Assert.Equal(
-            [$"?consistency=local&{Sent}", $"?consistency=local&cursor=x%3D1&{Sent}", "", "?cursor=x%3D1"],
+            [$"?consistency=local&{Sent}", $"?consistency=local&cursor=x%3D1&limit=1000&{Sent}", "", "?cursor=x%3D1&limit=1000"],
             nodes.Received.Select(got => got.Target["/v1/counters".Length..]));
     }
 
