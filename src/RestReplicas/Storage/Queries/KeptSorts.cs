@@ -7,7 +7,7 @@ internal sealed class KeptSorts(long maxBytes)
     /// <summary>
     /// A list's next sort keeps this many times as much as its last one. So a person who reads a few pages pays for little.
     /// </summary>
-    private const int Growth = 32;
+    private const int Growth = 8;
 
     private const int MaxCount = 256;
 
