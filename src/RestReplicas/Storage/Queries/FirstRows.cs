@@ -11,6 +11,7 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
     private readonly PriorityQueue<RowAddress, byte[]> _lastFirst = new(new LastFirst(new(order)));
     private QueryPosition? _last;
     private long _bytes;
+    private long _maxRows = long.MaxValue;
 
     public long Offered { get; private set; }
 
@@ -23,6 +24,8 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
 
     /// <summary>The position that a row must precede to be kept; null while there is room.</summary>
     public QueryPosition? Bound => IsFull ? Last : null;
+
+    private bool IsTooLarge => _bytes > maxBytes || _lastFirst.Count > _maxRows;
 
     /// <param name="document">The document. It needs to have only the first value of the sort, which rules out most rows.</param>
     public void Offer(DocumentRow row, in ListedDocument document)
@@ -38,6 +41,23 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
         {
             Add(row.Address, PackedOrder.Pack(position));
         }
+    }
+
+    /// <summary>Keeps at most this many rows from now on, unless more are needed.</summary>
+    public void Limit(long rows)
+    {
+        _maxRows = Math.Max(count, rows);
+        if (_lastFirst.Count <= _maxRows)
+        {
+            return;
+        }
+
+        var first = _lastFirst.UnorderedItems.OrderBy(item => item.Priority, _order).Take((int)_maxRows).ToList();
+        _lastFirst.Clear();
+        _lastFirst.EnqueueRange(first);
+        _bytes = first.Sum(item => PackedOrder.SizeOf(item.Priority));
+        _last = null;
+        IsFull = true;
     }
 
     /// <summary>Removes all rows, and returns them in order.</summary>
@@ -62,8 +82,8 @@ internal sealed class FirstRows(QueryOrder order, QueryPosition? after, int coun
         _lastFirst.Enqueue(address, position);
         _bytes += PackedOrder.SizeOf(position);
         _last = null;
-        IsFull |= _lastFirst.Count >= count && _bytes >= maxBytes;
-        while (_lastFirst.Count > count && _bytes > maxBytes && _lastFirst.TryDequeue(out _, out var dropped))
+        IsFull |= _lastFirst.Count >= count && IsTooLarge;
+        while (_lastFirst.Count > count && IsTooLarge && _lastFirst.TryDequeue(out _, out var dropped))
         {
             _bytes -= PackedOrder.SizeOf(dropped);
         }

@@ -6,6 +6,12 @@ namespace RestReplicas.Storage.Queries;
 // Sorts the documents of a list that no index has in the right order.
 internal sealed partial class QueryExecutor
 {
+    /// <summary>The part of its time for which a sort may be slowed down by the rows that it keeps for later pages.</summary>
+    private const double ShareForKeeping = 1.0 / 3;
+
+    /// <summary>A sort that keeps one of this many rows drops nearly all others by their first value, and so is hardly slower.</summary>
+    private const int RowsPerCheaplyKept = 32;
+
     /// <summary>The number of matches on all pages, if a sort has read them all.</summary>
     private long? _sortedMatches;
 
@@ -88,8 +94,16 @@ internal sealed partial class QueryExecutor
     /// <param name="isBeyond">Whether a row and all rows that follow it belong after a position in the list.</param>
     private bool Collect(IEnumerable<DocumentRow> rows, FirstRows first, Func<DocumentRow, QueryPosition, bool>? isBeyond)
     {
+        var keepsMany = _sortBytes > 0;
+        var timeLeftAfterKeeping = _deadline.Remaining * (1 - ShareForKeeping);
         foreach (var row in rows)
         {
+            if (keepsMany && _deadline.Remaining <= timeLeftAfterKeeping)
+            {
+                first.Limit(_budget.Rows / RowsPerCheaplyKept);
+                keepsMany = false;
+            }
+
             if (isBeyond is not null && first.Last is { } last && isBeyond(row, last))
             {
                 break;
