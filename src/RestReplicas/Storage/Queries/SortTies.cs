@@ -12,6 +12,9 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
 {
     private QueryResult? _stopped;
 
+    /// <summary>Reads another page of the same list, which may have a kept sort; null if it has none.</summary>
+    public Func<DocumentQuery, QueryResult>? ReadList { get; init; }
+
     private QueryOrder Reversed =>
         query.Order with { Paths = [.. query.Order.Paths.Select(by => by with { Descending = !by.Descending })] };
 
@@ -32,9 +35,10 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
                 CompareWithOthers(first, Reversed, part);
             }
 
-            if (cut is [.., var last] && last.Id == page.Items[^1].Id && page.Next is not null && !WasChecked(page, part))
+            var endsInCut = cut is [.., var last] && last.Id == page.Items[^1].Id && page.Next is not null;
+            if (endsInCut && NextMayTie(page.Items[^1], part) && !WasChecked(page, part))
             {
-                CompareWithOthers(last, query.Order, part);
+                CompareWithOthers(page.Items[^1], query.Order, part);
             }
         }
 
@@ -64,6 +68,13 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
     private bool Ties(StoredDocument one, StoredDocument other, int part) =>
         PositionOf(one).Keys.Take(part + 1).SequenceEqual(PositionOf(other).Keys.Take(part + 1), ValueKey.Comparer);
 
+    /// <summary>Looks at the next document of the list. Without an index, a search for ties reads the whole collection.</summary>
+    private bool NextMayTie(StoredDocument document, int part) =>
+        ReadList?.Invoke(OneAfter(PositionOf(document))) is not QueryResult.Page { Items: [var next] } || Ties(next, document, part);
+
+    private DocumentQuery OneAfter(QueryPosition position) =>
+        query with { After = position, Offset = 0, IsCounted = false, MustBeWhole = true, Limits = query.Limits with { Documents = 1 } };
+
     /// <summary>Whether the ties of the last document began on an earlier page, which has searched them all.</summary>
     private bool WasChecked(QueryResult.Page page, int part) =>
         query.After is not null
@@ -86,16 +97,7 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
     {
         var position = PositionOf(document);
         var tying = Enumerable.Range(0, part + 1).Select(each => Tying(document, order.Paths[each].Path, position.Keys[each]));
-        var result = read(query with
-        {
-            Filters = [.. tying.OfType<Filter>(), .. filters, .. query.Filters],
-            Order = order,
-            After = position,
-            Offset = 0,
-            IsCounted = false,
-            MustBeWhole = true,
-            Limits = query.Limits with { Documents = 1 },
-        });
+        var result = read(OneAfter(position) with { Filters = [.. tying.OfType<Filter>(), .. filters, .. query.Filters], Order = order });
         if (result is QueryResult.Page { Items: [var next] })
         {
             return next;

@@ -44,13 +44,21 @@ public sealed partial class DocumentReader
 
         if (!query.Order.IsById && result is QueryResult.Page sorted)
         {
-            result = new SortTies(query with { Order = query.Order with { Instants = InstantForms.ShortOffsets } }, ReadMore).Check(sorted);
+            var withInstants = query with { Order = query.Order with { Instants = InstantForms.ShortOffsets } };
+            var ties = new SortTies(withInstants, other => ReadMore(other, key: default))
+            {
+                ReadList = queryKey.IsEmpty || query.After is null ? null : next => ReadMore(next, queryKey),
+            };
+            result = ties.Check(sorted);
         }
 
         return (applied, result with { At = view?.RestorePoint, Gap = view?.Gap });
 
-        QueryResult ReadMore(DocumentQuery more) =>
-            Execute(more with { Limits = more.Limits with { Time = deadline.Remaining } }, executor => executor.Read(), cancelled).Result;
+        QueryResult ReadMore(DocumentQuery more, ReadOnlyMemory<byte> key)
+        {
+            var inTime = more with { Limits = more.Limits with { Time = deadline.Remaining } };
+            return Execute(inTime, executor => executor.Read(), cancelled, key).Result;
+        }
     }
 
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>

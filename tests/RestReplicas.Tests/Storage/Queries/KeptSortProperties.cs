@@ -12,6 +12,7 @@ public sealed class KeptSortProperties : StoreTest
     private const int Documents = 600;
 
     private readonly Dictionary<string, Thing> _things = [];
+    private TimeSpan _time = TimeSpan.MaxValue;
 
     /// <summary>The seed, the memory for kept sorts, and whether an index has the first path of the sort.</summary>
     public static MatrixTheoryData<int, int, bool> Cases => new([1, 2], [0, 8_000, 1 << 26], [false, true]);
@@ -31,6 +32,7 @@ public sealed class KeptSortProperties : StoreTest
         {
             var reader = random.Next(2);
             var limit = random.Next(1, 20);
+            _time = random.Next(3) > 0 ? TimeSpan.MaxValue : TimeSpan.FromMicroseconds(random.Next(3000)); // small sorts never stop
             var page = Read(list, cursors[reader], limit);
 
             var expected = list.Of(_things.Values, lasts[reader]).Take(limit + 1).ToList();
@@ -105,11 +107,42 @@ public sealed class KeptSortProperties : StoreTest
         Assert.Equal($"{last.Id}-next", Read(list, cursor, limit: 5).Items[0].Id);
     }
 
+    [Fact]
+    public async Task A_sort_that_is_short_of_time_keeps_no_more_than_its_page()
+    {
+        await Load(new Random(1), isIndexed: false);
+        var list = new Listing(IsDescending: false, Least: 0);
+        _time = TimeSpan.Zero;
+
+        var second = Read(list, Read(list, after: null, limit: 5).Next, limit: 5);
+
+        Assert.InRange(Read(list, second.Next, limit: 5).Cost.Rows, Documents, Documents + 1);
+    }
+
+    [Fact]
+    public async Task A_later_page_of_long_strings_searches_for_no_ties_if_its_next_document_differs()
+    {
+        var padding = new string('x', 300);
+        var bodies = Enumerable.Range(0, Documents).Select(n => $$"""{"name":"{{n:D4}}{{padding}}"}""");
+        await World.RunAll([.. bodies.Select((body, n) => StoreWorld.Put($"t{n}", body))]);
+        var order = new QueryOrder([new(FieldPath.Of("name"), Descending: false)]);
+        var second = ReadAfter(ReadAfter(after: null, maxRows: null).Next, maxRows: null);
+
+        Assert.Equal(["t4", "t5"], ReadAfter(second.Next, maxRows: 10).Items.Select(item => item.Id));
+
+        QueryResult.Page ReadAfter(QueryPosition? after, long? maxRows)
+        {
+            var query = new DocumentQuery("things", [], order, after) { Limits = new(Documents: 2, maxRows, Bytes: null) };
+            return Assert.IsType<QueryResult.Page>(World.Reader.List(query, "key"u8.ToArray(), Cancelled).Result);
+        }
+    }
+
     private QueryResult.Page Read(Listing list, QueryPosition? after, int limit, PointInTime? at = null)
     {
         var filter = UrlFilter.Parse("size[gte]", $"{list.Least}", FilterRules.OfQuery, out _)!;
         var order = new QueryOrder([new(FieldPath.Of("kind"), Descending: false), new(FieldPath.Of("rank"), list.IsDescending)]);
-        var query = new DocumentQuery("things", [filter], order, after) { At = at, Limits = new(limit, Rows: null, Bytes: null) };
+        var limits = new QueryLimits(limit, Rows: null, Bytes: null) { Time = _time };
+        var query = new DocumentQuery("things", [filter], order, after) { At = at, Limits = limits };
         return Assert.IsType<QueryResult.Page>(World.Reader.List(query, Encoding.UTF8.GetBytes($"{list}"), Cancelled).Result);
     }
 
