@@ -24,6 +24,7 @@ public sealed partial class ReplicaCollection<T>
         {
             foreach (var document in DocumentsOf(page, answer, id: null))
             {
+                cancelled.ThrowIfCancellationRequested();
                 wanted--;
                 if (unskipped > 0)
                 {

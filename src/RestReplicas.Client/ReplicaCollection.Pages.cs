@@ -83,6 +83,7 @@ public sealed partial class ReplicaCollection<T>
         {
             foreach (var document in DocumentsOf(page, answer, id))
             {
+                cancelled.ThrowIfCancellationRequested();
                 yield return document;
             }
         }

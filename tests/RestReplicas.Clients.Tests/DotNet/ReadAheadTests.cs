@@ -54,6 +54,25 @@ public sealed class ReadAheadTests
         Assert.Equal(["d1", "d2"], ids);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cancelled_list_returns_no_document_of_a_page_that_was_read_ahead(bool isTyped)
+    {
+        using var nodes = new ScriptedNodes(request => Page(request.Number, isLast: request.Number == 3));
+        using var cancellation = new CancellationTokenSource();
+        var counters = nodes.Counters();
+        var all = isTyped ? counters.Where("count[gte]=0") : counters.ListAsync(cancellationToken: Cancelled);
+        await using var list = all.GetAsyncEnumerator(cancellation.Token);
+        await list.MoveNextAsync();
+        await list.MoveNextAsync();
+        await Eventually.Holds(() => nodes.Received.Count == 3);
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await list.MoveNextAsync());
+    }
+
     private static HttpResponseMessage Page(int number, bool isLast = false)
     {
         var next = isLast ? "null" : $"\"c{number}\"";

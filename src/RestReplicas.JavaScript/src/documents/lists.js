@@ -1,8 +1,8 @@
 import { limitOfList } from '../arguments/options.js';
 import { replaceParameter, valueOf } from '../arguments/query.js';
 import { checkNotAborted } from '../shared/errors.js';
-import { onAbort, pause } from '../shared/waiting.js';
-import { inParts, MAX_PAGE_SIZE, pageRequest } from './pages.js';
+import { Deadline, onAbort, pause } from '../shared/waiting.js';
+import { inParts, LAST_SHARE, MAX_PAGE_SIZE, pageRequest } from './pages.js';
 import { documentOfItem } from './reading.js';
 
 /** @import * as api from '../../restreplicas.js' */
@@ -41,7 +41,7 @@ class ListReader {
   /** False if the program has chosen the size of pages, or a node has refused a large one. */
   #mayBeLarge;
 
-  /** @type {{ reply: Promise<Reply | undefined>, ending: AbortController } | undefined} */
+  /** @type {{ reply: Promise<Reply>, ending: AbortController } | undefined} */
   #ahead;
 
   /**
@@ -65,7 +65,7 @@ class ListReader {
   async* items(beginsLarge) {
     const { signal } = this.#options;
     const subject = `The list of ${this.#route.path}`;
-    let reply = await this.#send(this.#parameters, beginsLarge, signal);
+    let reply = await this.#send(this.#parameters, beginsLarge, this.#options);
     try {
       for (;;) {
         const page = reply.json();
@@ -79,7 +79,7 @@ class ListReader {
           return;
         }
 
-        reply = await this.#ahead?.reply ?? await this.#sendAfter(page.next, signal);
+        reply = await this.#replyAfter(page.next);
         await this.#readAhead(reply);
       }
     } finally {
@@ -88,8 +88,30 @@ class ListReader {
   }
 
   /**
-   * Asks for the page after a reply, before that is parsed. A failed request is made again when its page is needed,
-   * because a busy program may have kept it from getting its response in time.
+   * Returns the next page within the call's time. If reading ahead has failed, the page is asked for again, because a
+   * busy program may have kept that request from getting its response in time.
+   * @param {string} cursor
+   */
+  async #replyAfter(cursor) {
+    if (!this.#ahead) {
+      return this.#sendAfter(cursor, this.#options);
+    }
+
+    const timeout = this.#options.timeout ?? this.#connection.timeout;
+    const deadline = new Deadline(timeout);
+    try {
+      return await this.#ahead.reply;
+    } catch (error) {
+      if (deadline.left < timeout * LAST_SHARE) {
+        throw error;
+      }
+
+      return this.#sendAfter(cursor, { ...this.#options, timeout: deadline.left });
+    }
+  }
+
+  /**
+   * Asks for the page after a reply, before that is parsed.
    * @param {Reply} previous
    */
   async #readAhead(previous) {
@@ -101,26 +123,25 @@ class ListReader {
 
     const ending = new AbortController();
     const stopWatching = this.#options.signal && onAbort(this.#options.signal, () => ending.abort());
-    const reply = this.#sendAfter(cursor, ending.signal).catch(() => undefined).finally(stopWatching);
+    const reply = this.#sendAfter(cursor, { ...this.#options, signal: ending.signal }).finally(stopWatching);
     this.#ahead = { reply, ending };
-    await pause(0, undefined, reply.then(() => {})); // the event loop sends the request
+    await pause(0, undefined, reply.then(() => {}, () => {})); // the event loop sends the request
   }
 
   /**
    * @param {string} cursor
-   * @param {AbortSignal | undefined} signal
+   * @param {Options} options
    */
-  #sendAfter(cursor, signal) {
-    return this.#send(replaceParameter(this.#parameters, 'cursor', cursor), true, signal);
+  #sendAfter(cursor, options) {
+    return this.#send(replaceParameter(this.#parameters, 'cursor', cursor), true, options);
   }
 
   /**
    * @param {Parameter[]} query
    * @param {boolean} isLarge
-   * @param {AbortSignal | undefined} signal
+   * @param {Options} options
    */
-  async #send(query, isLarge, signal) {
-    const options = { ...this.#options, signal };
+  async #send(query, isLarge, options) {
     if (isLarge && this.#mayBeLarge) {
       const request = pageRequest(this.#route, replaceParameter(query, 'limit', String(MAX_PAGE_SIZE)), options);
       const reply = await this.#connection.send({ ...inParts(request), accepts: refusesLimit });

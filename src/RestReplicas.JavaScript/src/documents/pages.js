@@ -11,7 +11,7 @@ import { documentOfItem } from './reading.js';
 export const PAGE_WORK = 1_000;
 
 /** No further part is requested in this last share of a call's time. */
-const LAST_SHARE = 0.1;
+export const LAST_SHARE = 0.1;
 
 /** As many documents as a node returns in one response, by default. */
 export const MAX_PAGE_SIZE = 1_000;

@@ -34,6 +34,12 @@ test('list asks again for a page that has failed while it was read ahead', async
   same(sent.length, 4);
 });
 
+test('list does not ask again for a page that it has awaited for the whole timeout', async () => {
+  const { books, sent } = stubbed(each => each.number < 3 ? page('a', `c${each.number}`) : neverAnswer(each));
+  const failure = await idsOf(books.list({}, { timeout: 2_000 })).catch(error => error);
+  same([failure.name, sent.length], ['ReplicaStoreError', 3]);
+});
+
 test('list with a pageSize asks for each page only when it is needed', async () => {
   const { books, sent } = stubbed(({ number }) => page('a', `c${number}`));
   const list = books.list({}, { pageSize: 1 });
