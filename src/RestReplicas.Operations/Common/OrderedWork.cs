@@ -1,6 +1,6 @@
 namespace RestReplicas.Operations.Common;
 
-/// <summary>Converts a sequence on several processors, and keeps its order. Unlike PLINQ, it limits the bytes that it reads ahead.</summary>
+/// <summary>Converts a sequence on several processors, in order. Unlike PLINQ, it limits the bytes that it reads ahead.</summary>
 internal static class OrderedWork
 {
     /// <summary>Large enough to outweigh the cost of a task, and small enough that few results survive a garbage collection.</summary>

@@ -35,7 +35,8 @@ public sealed class RestoreTests(ServedCluster served) : FolderTest
         using var intact = new HttpClient(new Proxy(hasChecksum, changedText: null)) { Timeout = Eventually.Limit };
         using var damaging = new HttpClient(new Proxy(hasChecksum, value)) { Timeout = Eventually.Limit };
 
-        var refusal = await Assert.ThrowsAsync<UserErrorException>(() => new BackupDownload(damaging, served.Urls[0], Folder).Run(Cancelled));
+        var download = new BackupDownload(damaging, served.Urls[0], Folder);
+        var refusal = await Assert.ThrowsAsync<UserErrorException>(() => download.Run(Cancelled));
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(Folder));
