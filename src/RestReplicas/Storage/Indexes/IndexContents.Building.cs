@@ -15,7 +15,7 @@ internal sealed partial class IndexContents
     public void Continue(Func<bool> isOver)
     {
         Load();
-        var content = _unfinished.Min ?? _unchecked.Min;
+        var content = _unfinished.FirstOrDefault() ?? _unchecked.FirstOrDefault();
         switch (content?.State)
         {
             case null:
@@ -78,8 +78,8 @@ internal sealed partial class IndexContents
 
         if (build is { HasReadAll: true, IsMerging: false })
         {
-            EndBuild(content);
             Complete(content);
+            EndBuild(content);
         }
 
         content.Documents = build.Progress;
@@ -160,12 +160,14 @@ internal sealed partial class IndexContents
     {
         var scratchFile = string.Create(CultureInfo.InvariantCulture, $"{connection.DataSource}-index{content.Number}");
         content.Build = new IndexBuild(scratchFile, RunBytes, RoomForRuns);
+        _builds.Add(content.Number, content.Build);
         SaveShape(content, IndexShape.Flat);
         return content.Build;
     }
 
-    private static void EndBuild(Content content)
+    private void EndBuild(Content content)
     {
+        _builds.Remove(content.Number);
         content.Build?.Dispose();
         content.Build = null;
     }
