@@ -3,7 +3,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
-/// <summary>What a query needs to use and keep the sorts of its list.</summary>
+/// <summary>The kept sorts of a node, with the list and the state that a query reads.</summary>
 /// <param name="Applied">The position of the state that the query reads.</param>
 /// <param name="Log">The log in that state.</param>
 internal sealed record SortKeeping(KeptSorts Sorts, ListName List, Position Applied, ChangeLogReader Log);
@@ -21,7 +21,7 @@ internal sealed partial class QueryExecutor
     /// <summary>The work to find out that a position is outdated.</summary>
     private const int WorkPerPosition = 256;
 
-    /// <summary>Null if each page is sorted anew.</summary>
+    /// <summary>Null if each page needs a new sort.</summary>
     public SortKeeping? Keeping { get; init; }
 
     /// <summary>Fills the page from a kept sort. Returns whether the page is complete; null if the plans must fill the rest.</summary>
