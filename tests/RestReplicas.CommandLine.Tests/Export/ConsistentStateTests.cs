@@ -45,7 +45,9 @@ public sealed class ConsistentStateTests
     {
         using var state = new ConsistentState();
         var now = DateTimeOffset.UnixEpoch.AddDays(1);
-        foreach (var (id, expires) in ((string, DateTimeOffset?)[])[("gone", now), ("there", now.AddSeconds(1)), ("always", null), ("epoch", DateTimeOffset.UnixEpoch)])
+        (string, DateTimeOffset?)[] expiries =
+            [("gone", now), ("there", now.AddSeconds(1)), ("always", null), ("epoch", DateTimeOffset.UnixEpoch)];
+        foreach (var (id, expires) in expiries)
         {
             state.AddRead(new("c", id, "{}"u8.ToArray(), now.AddDays(-1), expires));
         }

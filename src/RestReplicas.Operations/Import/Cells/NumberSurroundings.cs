@@ -49,7 +49,7 @@ internal readonly partial record struct NumberSurroundings(bool IsNegative, Cave
     }
 
     /// <summary>
-    /// Whether a unit is a percent sign or a currency, which is dropped without asking the user: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.
+    /// Whether a unit is a percent sign or a currency, which is dropped without a question: <c>%</c>, <c>€</c>, <c>R$</c>, <c>EUR</c>.
     /// </summary>
     public static bool IsAmount(string unit) => unit == "%" || Currencies.Contains(unit) || IsCurrencySign(unit);
 

@@ -15,7 +15,7 @@ internal sealed partial class IndexContents
     public void Continue(Func<bool> isOver)
     {
         Load();
-        var content = _unfinished.FirstOrDefault() ?? _unchecked.FirstOrDefault();
+        var content = _unfinished.Min ?? _unchecked.Min;
         switch (content?.State)
         {
             case null:
@@ -78,8 +78,8 @@ internal sealed partial class IndexContents
 
         if (build is { HasReadAll: true, IsMerging: false })
         {
-            Complete(content);
             EndBuild(content);
+            Complete(content);
         }
 
         content.Documents = build.Progress;
@@ -160,14 +160,12 @@ internal sealed partial class IndexContents
     {
         var scratchFile = string.Create(CultureInfo.InvariantCulture, $"{connection.DataSource}-index{content.Number}");
         content.Build = new IndexBuild(scratchFile, RunBytes, RoomForRuns);
-        _builds.Add(content.Number, content.Build);
         SaveShape(content, IndexShape.Flat);
         return content.Build;
     }
 
-    private void EndBuild(Content content)
+    private static void EndBuild(Content content)
     {
-        _builds.Remove(content.Number);
         content.Build?.Dispose();
         content.Build = null;
     }

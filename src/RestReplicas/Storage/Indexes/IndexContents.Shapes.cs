@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Indexes;
 internal sealed partial class IndexContents
 {
     /// <summary>The indexes of unknown shape. It is empty while the file cannot record shapes.</summary>
-    private readonly List<Content> _unchecked = [];
+    private readonly SortedSet<Content> _unchecked = new(OldestFirst);
     private bool _hasShapes;
 
     private void LoadShapes()

@@ -13,6 +13,7 @@ namespace RestReplicas.Storage.Indexes;
 internal sealed partial class IndexContents(SqliteConnection connection)
 {
     private static readonly List<Content> NoIndexes = [];
+    private static readonly Comparer<Content> OldestFirst = Comparer<Content>.Create((one, other) => one.Number.CompareTo(other.Number));
 
     private readonly IndexEntryTable _entries = new(connection);
     private readonly RowFinder _rows = RowFinder.Prepare(connection);
@@ -22,10 +23,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly SqliteStatement _documentsAfter = connection.Prepare(
         $"SELECT {DocumentRow.Present} FROM documents d WHERE collection = ?1 AND id > ?2 ORDER BY id");
     private readonly Dictionary<string, List<Content>> _contents = [];
-    private readonly List<Content> _unfinished = [];
-
-    /// <summary>The running builds, by index number. They outlast <see cref="ForgetDefinitions"/>.</summary>
-    private readonly Dictionary<long, IndexBuild> _builds = [];
+    private readonly SortedSet<Content> _unfinished = new(OldestFirst);
     private bool _isLoaded;
     private InstantForms _instants;
 
@@ -33,10 +31,40 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     public bool MayHaveWork => !_isLoaded || _unfinished.Count > 0 || _unchecked.Count > 0;
 
     /// <summary>Starts to build a new index.</summary>
-    public void Begin(long number) => Rebuild(new Content(number));
+    public void Begin(IndexDefinition index)
+    {
+        Load();
+        var content = new Content(index.Number) { Collection = index.Collection, Paths = index.Paths };
+        Register(content);
+        Rebuild(content);
+        if (_hasShapes)
+        {
+            _unchecked.Add(content);
+        }
+    }
 
-    /// <summary>Discards the cached definitions and states of the indexes, which are read again when needed.</summary>
-    public void ForgetDefinitions() => _isLoaded = false;
+    /// <summary>Starts to remove the entries of a deleted index.</summary>
+    public void End(IndexDefinition index)
+    {
+        Load();
+        var contents = _contents.GetValueOrDefault(index.Collection, NoIndexes);
+        if (contents.Find(each => each.Number == index.Number) is not { } content)
+        {
+            return;
+        }
+
+        contents.Remove(content);
+        if (contents is [])
+        {
+            _contents.Remove(index.Collection);
+        }
+
+        EndBuild(content);
+        content.Collection = null;
+        content.State = IndexState.Clearing;
+        _unchecked.Remove(content);
+        _unfinished.Add(content);
+    }
 
     /// <summary>
     /// Discards the cached definitions and the builds. Must be called after a rollback, after a change of the level, and before the file is
@@ -44,13 +72,12 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     /// </summary>
     public void Reset()
     {
-        foreach (var build in _builds.Values)
+        foreach (var content in _unfinished)
         {
-            build.Dispose();
+            EndBuild(content);
         }
 
-        _builds.Clear();
-        ForgetDefinitions();
+        _isLoaded = false;
     }
 
     public void Insert(string collection, long number, in ListedDocument document)
@@ -158,18 +185,15 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         foreach (var row in rows)
         {
             var content = new Content(row.Number) { State = (IndexState)row.State, Documents = row.Documents };
-            content.Build = _builds.GetValueOrDefault(row.Number);
             if (row.Collection is not null && IndexPaths.Parse(row.Path!) is { } paths)
             {
                 content.Collection = row.Collection;
                 content.Paths = paths;
-                _contents.TryAdd(row.Collection, []);
-                _contents[row.Collection].Add(content);
+                Register(content);
             }
             else
             {
                 content.State = IndexState.Clearing;
-                EndBuild(content);
             }
 
             if (content.State == IndexState.Building)
@@ -186,6 +210,12 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
         LoadShapes();
         _isLoaded = true;
+    }
+
+    private void Register(Content content)
+    {
+        _contents.TryAdd(content.Collection!, []);
+        _contents[content.Collection!].Add(content);
     }
 
     private void Save(Content content) =>
@@ -217,7 +247,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         content.State = IndexState.Clearing;
         content.Documents = 0;
         Save(content);
-        ForgetDefinitions();
+        _unfinished.Add(content);
     }
 
     /// <summary>Returns the keys of the stored document. While the index is converted, a time has two: its instant and its text.</summary>

@@ -65,7 +65,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
         _insert.Bind(1, index.Number).Bind(2, index.Collection).Bind(3, index.Name).Bind(4, index.Paths.Text)
             .Bind(5, index.Version.Term.Value).Bind(6, index.UpdatedAt).Bind(7, index.Hash).Run();
         digest.Add(DigestTable.Indexes, index.Number, index.Hash);
-        contents.Begin(index.Number);
+        contents.Begin(index);
     }
 
     private void Remove(IndexDefinition? index)
@@ -74,7 +74,7 @@ internal sealed class IndexTable(SqliteConnection connection, RunningDigest dige
         {
             _delete.Bind(1, index.Number).Run();
             digest.Remove(DigestTable.Indexes, index.Number, index.Hash);
-            contents.ForgetDefinitions();
+            contents.End(index);
         }
     }
 }

@@ -110,6 +110,49 @@ public sealed class IndexBuildTests : IDisposable
     }
 
     [Fact]
+    public void Creating_and_deleting_an_index_takes_the_same_steps_beside_many_others()
+    {
+        StepsOfOneIndex();
+        var alone = StepsOfOneIndex();
+        for (var n = 0; n < 100; n++)
+        {
+            Apply(new Command(null, [new Change.PutIndex($"tenant{n}", "other", "n")]));
+        }
+
+        Finish();
+
+        Assert.InRange(StepsOfOneIndex(), 0, alone + 10);
+        Assert.Equal(100, _connection.QuerySingle<int>("SELECT count(*) FROM index_contents"));
+
+        int StepsOfOneIndex()
+        {
+            var steps = SqliteConnections.StepsOf(_connection)!;
+            var before = steps.Count;
+            Apply(IndexOn("built"));
+            Finish();
+            Apply(new Command(null, [new Change.DeleteIndex("things", "built")]));
+            Finish();
+            return steps.Count - before;
+        }
+    }
+
+    [Fact]
+    public void An_index_that_is_deleted_during_its_build_leaves_nothing()
+    {
+        Apply(Put("a", """{"n":1}"""));
+        Apply(Put("b", """{"n":2}"""));
+        Apply(IndexOn("built"));
+        _state.Indexes.Continue(isOver: () => true);
+        Apply(Put("a", """{"n":3}"""));
+
+        Apply(new Command(null, [new Change.DeleteIndex("things", "built")]));
+        Apply(Put("a", """{"n":4}"""));
+        Finish();
+
+        Assert.Empty(_connection.Query<long>("SELECT number FROM index_contents UNION ALL SELECT number FROM index_entries"));
+    }
+
+    [Fact]
     public void A_run_that_could_not_be_stored_fails_the_merge()
     {
         using var sorter = new EntrySorter(Path.Combine(_world.Path, "no such folder", "runs"), runBytes: 1);
