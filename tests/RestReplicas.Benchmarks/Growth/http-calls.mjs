@@ -49,8 +49,9 @@ export function httpCalls(url, documents) {
     const headers = { 'content-type': 'application/json' };
     const response = await fetch(`${url}/v1/tickets${target}`, { method, headers, body: JSON.stringify(body) });
     const text = await response.text();
-    ok(response.ok, text);
-    return JSON.parse(text);
+    const result = JSON.parse(text);
+    ok(response.ok || result.type === 'unfinished', text); // an unfinished bulk change has a count and a cursor, too
+    return result;
   }
 
   /**
