@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the commands of a page literally. To add a page, write tests/e2e/NAME.sh:
+# Follows the commands of a page literally. To add a page, write tests/e2e/SUBJECT/NAME.sh:
 #
 #   source tests/e2e/lib.bash
 #   here() { sed 's/one thing that differs here/its replacement/'; }   # if there is any

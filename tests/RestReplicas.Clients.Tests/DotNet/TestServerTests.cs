@@ -5,7 +5,7 @@ using RestReplicas.Testing;
 
 namespace RestReplicas.Clients.Tests.DotNet;
 
-/// <summary>The package RestReplicas.Testing. tests/e2e/dotnet-client.sh uses it as a package.</summary>
+/// <summary>The package RestReplicas.Testing. tests/e2e/clients/dotnet-client.sh uses it as a package.</summary>
 [Tier(Tier.Full)]
 public sealed class TestServerTests
 {

@@ -181,7 +181,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         Assert.False(original.Pending());
     }
 
-    /// <summary>tests/e2e/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
+    /// <summary>upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
     [Fact, Tier(Tier.Release)]
     public async Task A_cluster_that_grew_under_the_release_fails_over_after_a_rolling_upgrade()
     {

@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// Applying the log must not depend on the runtime. tests/e2e/upgrade-newest.sh provides a release, and the runtime that it is built for.
+/// Applying the log must not depend on the runtime. upgrade-newest.sh provides a release, and the runtime that it is built for.
 /// </summary>
 [Tier(Tier.Release)]
 public sealed class MixedRuntimeTests : ClusterTest
@@ -42,7 +42,7 @@ public sealed class MixedRuntimeTests : ClusterTest
     public async Task Nodes_on_two_runtimes_reach_equal_digests_whichever_leads()
     {
         var otherDotNet = Environment.GetEnvironmentVariable("RESTREPLICAS_OTHER_DOTNET");
-        Assert.SkipWhen(otherDotNet is null, "RESTREPLICAS_OTHER_DOTNET names no second runtime. tests/e2e/upgrade-newest.sh sets it.");
+        Assert.SkipWhen(otherDotNet is null, "RESTREPLICAS_OTHER_DOTNET names no second runtime. upgrade-newest.sh sets it.");
         var cluster = PrepareCluster(new() { RedisServers = 0, HasStableLeader = true, Settings = { ["Writes__OnFollower"] = "Forward" } });
         var usual = cluster.Nodes[0];
         var other = cluster.Nodes[1];

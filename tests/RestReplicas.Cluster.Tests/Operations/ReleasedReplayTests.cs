@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// This build and a release store the same for the same log. tests/e2e/upgrade-newest.sh runs this with the path of the release's
+/// This build and a release store the same for the same log. tests/e2e/upgrades/upgrade-newest.sh runs this with the path of the release's
 /// RestReplicas.dll in RESTREPLICAS_EARLIER.
 /// </summary>
 public sealed class ReleasedReplayTests : ClusterTest

@@ -1,6 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
-/// <summary>tests/e2e/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
+/// <summary>tests/e2e/upgrades/upgrade-newest.sh runs this with the path of a release's RestReplicas.dll in RESTREPLICAS_EARLIER.</summary>
 public sealed class ReleasedSnapshotTests : ClusterTest
 {
     private static string Earlier => Needs.EarlierRelease();

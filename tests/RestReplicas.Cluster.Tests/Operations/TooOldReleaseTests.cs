@@ -1,6 +1,6 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
-/// <summary>tests/e2e/upgrade-too-old.sh runs this with a release before the previous one in RESTREPLICAS_EARLIER.</summary>
+/// <summary>tests/e2e/upgrades/upgrade-too-old.sh runs this with a release before the previous one in RESTREPLICAS_EARLIER.</summary>
 [Collection(TimeLimits.Name)]
 public sealed class TooOldReleaseTests : ClusterTest
 {

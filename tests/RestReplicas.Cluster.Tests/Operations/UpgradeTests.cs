@@ -1,7 +1,7 @@
 namespace RestReplicas.Cluster.Tests.Operations;
 
 /// <summary>
-/// Nodes of the previous release and of this one are one cluster, in any mixture, whoever leads. tests/e2e/upgrade.bash builds that
+/// Nodes of the previous release and of this one are one cluster, in any mixture, whoever leads. upgrade.bash builds that
 /// release from the history, and runs these with the path of its RestReplicas.dll in RESTREPLICAS_EARLIER.
 /// </summary>
 [Collection(TimeLimits.Name)]

@@ -5,7 +5,7 @@ using RestReplicas.Operations.Deployment;
 
 namespace RestReplicas.CommandLine.Tests.Deployment;
 
-/// <summary>Answers as <see cref="MachineSession"/> does. <c>tests/e2e/ssh-deployment.sh</c> tests the real one.</summary>
+/// <summary>Answers as <see cref="MachineSession"/> does. <c>tests/e2e/deployment/ssh-deployment.sh</c> tests the real one.</summary>
 internal sealed class SimulatedSession : IMachineConnection
 {
     public const string FirstStart = $"{FileNames.Data}/first-start";

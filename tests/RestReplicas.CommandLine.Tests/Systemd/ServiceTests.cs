@@ -18,7 +18,7 @@ public sealed class ServiceTests : FolderTest
         Assert.Equal((0, ""), await Shell.Try(Needs.Program("systemd-analyze"), $"verify {file}"));
     }
 
-    /// <summary>tests/e2e/stale-mount.sh shows the reason with a real systemd.</summary>
+    /// <summary>tests/e2e/backups/stale-mount.sh shows the reason with a real systemd.</summary>
     [Theory]
     [InlineData("/mnt/backups", false)]
     [InlineData("/var/backups/restreplicas", false)]

@@ -6,7 +6,7 @@ internal static class Xfs
     /// <summary>mkfs.xfs refuses a smaller image. Every image has this size in addition to its free space.</summary>
     private const long MinBytes = 300 << 20;
 
-    /// <summary>Whether <see cref="SmallDisk"/> and <see cref="Disk"/> use XFS. tests/e2e/xfs.sh sets the variable.</summary>
+    /// <summary>Whether <see cref="SmallDisk"/> and <see cref="Disk"/> use XFS. tests/e2e/suites/xfs.sh sets the variable.</summary>
     public static bool IsSelected => Environment.GetEnvironmentVariable("RESTREPLICAS_TEST_FILE_SYSTEM") == "xfs";
 
     /// <summary>

@@ -7,7 +7,7 @@ public sealed class ScriptTests
 
     private readonly List<BlockReference> _references =
     [
-        .. Directory.EnumerateFiles(ManualPage.InRepository("tests/e2e"), "*sh")
+        .. Directory.EnumerateFiles(ManualPage.InRepository("tests/e2e"), "*sh", SearchOption.AllDirectories)
             .SelectMany(script => BlockReference.InScript(File.ReadAllText(script))),
         .. File.ReadLines(ManualPage.InRepository("tests/e2e/not-run")).Select(BlockReference.InSkipListLine),
     ];

@@ -3,7 +3,7 @@ using RestReplicas.Tests.ReferenceModel.Naive;
 
 namespace RestReplicas.Tests.Api.Queries;
 
-/// <summary>Compares JSON filters and updates with a real MongoDB. tests/e2e/mongodb.sh installs it, and runs these tests.</summary>
+/// <summary>Compares JSON filters and updates with a real MongoDB. tests/e2e/suites/mongodb.sh installs it, and runs these tests.</summary>
 public sealed class MongoDbTests : FolderTest
 {
     private const int Seeds = 20;

@@ -2,7 +2,7 @@
 # TIER Extended
 # LIMIT 4200
 source tests/e2e/lib.bash
-source tests/e2e/engine.bash
+source tests/e2e/containers/engine.bash
 # The containers of docs/operate/containers.md.
 installed
 step "An engine and images"

@@ -9,7 +9,7 @@ source tests/e2e/lib.bash
 if [[ ! -e artifacts/balanced ]]; then
     dotnet restore tests/RestReplicas.Harness # for Playwright
     dotnet new console --output /tmp/balanced --no-restore
-    cp tests/e2e/balanced-program.cs /tmp/balanced/Program.cs
+    cp tests/e2e/balancing/balanced-program.cs /tmp/balanced/Program.cs
     dotnet add /tmp/balanced reference src/RestReplicas.Client
     dotnet build /tmp/balanced --configuration Release --output artifacts/balanced
 fi
@@ -109,7 +109,7 @@ for i in 0 1; do
 done
 as_client SSL_CERT_FILE=authority.pem nice dotnet "$clone/artifacts/balanced/balanced.dll" "${urls[@]}" &
 programs+=($!)
-as_client HOME=/tmp/browser NODE_EXTRA_CA_CERTS=authority.pem nice node "$clone/tests/e2e/balanced-program.mjs" "$playwright" "${urls[@]}" &
+as_client HOME=/tmp/browser NODE_EXTRA_CA_CERTS=authority.pem nice node "$clone/tests/e2e/balancing/balanced-program.mjs" "$playwright" "${urls[@]}" &
 programs+=($!)
 all_go_on
 

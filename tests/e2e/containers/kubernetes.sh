@@ -4,8 +4,8 @@
 # ALONE
 # shellcheck disable=SC2154 # The page sets "namespace", "domain" and "tag".
 source tests/e2e/lib.bash
-source tests/e2e/engine.bash
-source tests/e2e/kubernetes.bash
+source tests/e2e/containers/engine.bash
+source tests/e2e/containers/kubernetes.bash
 # docs/operate/kubernetes.md, in a real Kubernetes, beside a client that writes. The log has the output that the page shows.
 
 if ! command -v micromamba >/dev/null; then

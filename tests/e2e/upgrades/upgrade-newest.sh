@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # LIMIT 3600
 source tests/e2e/lib.bash
-source tests/e2e/upgrade.bash
+source tests/e2e/upgrades/upgrade.bash
 # docs/operate/upgrade.md, from the newest release.
 
 released=c4245fe1

@@ -2,7 +2,7 @@
 # TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
-source tests/e2e/upgrade.bash
+source tests/e2e/upgrades/upgrade.bash
 # docs/reference/upgrade-notes.md, Older data.
 
 step "A rolling upgrade from 1.0.1931 stops at its first node, and replacing all nodes together loses nothing"

@@ -13,7 +13,7 @@ validate_package() {
     dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
     package=$(echo "$release"/artifacts/packages/*.nupkg)
     rm -f src/RestReplicas.Client/obj/Release/net11.0/*.semaphore # or a package that exists already is not validated
-    CompatibilitySuppressionFilePath=$PWD/tests/e2e/released-clients.suppressions.xml \
+    CompatibilitySuppressionFilePath=$PWD/tests/e2e/upgrades/released-clients.suppressions.xml \
         EnablePackageValidation=true ApiCompatEnableRuleCannotChangeParameterName=true PackageValidationBaselinePath=$package \
         dotnet pack src/RestReplicas.Client --nologo --verbosity quiet
     compgen -G 'src/RestReplicas.Client/obj/Release/net11.0/*ValidatePackage.semaphore'

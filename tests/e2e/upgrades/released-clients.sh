@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # LIMIT 3000
 source tests/e2e/lib.bash
-source tests/e2e/released-clients.bash
+source tests/e2e/upgrades/released-clients.bash
 # Programs that were written for the newest release keep working. Its own tests of both clients stand for them.
 
 if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
@@ -9,7 +9,7 @@ if [[ $(git rev-parse --is-shallow-repository) == true ]]; then
     exit
 fi
 
-released=$(sed -n 's/^released=//p' tests/e2e/upgrade-newest.sh)
+released=$(sed -n 's/^released=//p' tests/e2e/upgrades/upgrade-newest.sh)
 project=tests/RestReplicas.Clients.Tests
 filters=(-class '*.Tests.DotNet.*' -class '*.Tests.JavaScript*' -class '*.Tests.KeyedClientsTests' -trait- Tier=Release -trait- Tier=Extended)
 
@@ -63,7 +63,7 @@ sed -i '/body\.Earlier/d' $project/DotNet/Queries/TranslationTests.cs # an inter
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"
-done < <(sed '/^#/d; s/ *| */|/g' tests/e2e/released-clients.exceptions)
+done < <(sed '/^#/d; s/ *| */|/g' tests/e2e/upgrades/released-clients.exceptions)
 
 unset "${patience[@]%=*}" # the tests set their own timing
 [[ -d tests/node_modules ]] || (cd tests && nsenter --net=/proc/1/ns/net npm ci --no-progress --loglevel=error)
