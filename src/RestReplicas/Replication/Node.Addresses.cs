@@ -18,9 +18,6 @@ public sealed partial class Node
 
     internal AddressFile AddressFile { get; }
 
-    /// <summary>Called on the loop when the leader or the configuration has changed. Must not block.</summary>
-    internal Action? MembersChanged { get; set; }
-
     /// <summary>Brings the addresses up to date, and tells the replica to whom it can announce itself.</summary>
     /// <param name="leader">The status of another node that leads; null if there is none.</param>
     internal void UpdateAddresses(PeerStatus? leader) => Post(() =>

@@ -69,7 +69,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _log = logs.CreateLogger<Node>();
 
         Warnings = new NodeWarnings(_log);
-        Warnings.Changed = PublishWarnings;
+        Warnings.Changed += PublishWarnings;
         _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
         _writeGate = BacklogGate.ForThreadPool(Post);
         _readGate = BacklogGate.ForThreadPool(Post);
@@ -93,6 +93,17 @@ public sealed partial class Node : IHostedService, IDisposable
         _thread = new Thread(Run) { Name = "replica", IsBackground = true };
     }
 
+    /// <summary>Raised with the duration of each synced transaction, on the store's thread. Handlers must not block.</summary>
+    internal event Action<TimeSpan>? SaveCompleted;
+
+    /// <summary>
+    /// Raised with the successor and the reason when this leader transfers leadership without being asked. Handlers must not block.
+    /// </summary>
+    internal event Action<NodeName, string>? HandoverStarted;
+
+    /// <summary>Raised on the loop when the leader or the configuration has changed. Handlers must not block.</summary>
+    internal event Action? MembersChanged;
+
     /// <summary>
     /// The status after the latest iteration of the loop. If that is older than <c>QuorumTimeout</c>, this process was suspended,
     /// so the status no longer claims a leader. Throws <see cref="InvalidOperationException"/> before the node has started.
@@ -104,14 +115,6 @@ public sealed partial class Node : IHostedService, IDisposable
 
     /// <summary>The time since this node noticed that it has no leader; zero if it has one.</summary>
     public TimeSpan TimeWithoutLeader => NodeClock.Elapsed - Status.LeaderLostAt ?? TimeSpan.Zero;
-
-    /// <summary>Called with the duration of each synced transaction, on the store's thread. Must not block.</summary>
-    public Action<TimeSpan>? SaveCompleted { get; set; }
-
-    /// <summary>
-    /// Called with the successor and the reason when this leader transfers leadership without being asked. Must not block.
-    /// </summary>
-    public Action<NodeName, string>? HandoverStarted { get; set; }
 
     /// <summary>The number of writes that wait for their result.</summary>
     public int PendingWriteCount => _proposer.Inbox.PendingCount;

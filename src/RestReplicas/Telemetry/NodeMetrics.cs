@@ -145,7 +145,7 @@ internal static class NodeMetrics
 
         var saves = meter.CreateHistogram<double>(
             "restreplicas.save.duration", "s", "The duration of synced transactions, each with all writes that were queued.");
-        node.SaveCompleted = took => saves.Record(took.TotalSeconds);
+        node.SaveCompleted += took => saves.Record(took.TotalSeconds);
 
         void Gauge(string name, string help, Func<NodeStatus, double?> value, string? unit = null) =>
             Observe(name, help, unit, null, status => [("", value(status))]);

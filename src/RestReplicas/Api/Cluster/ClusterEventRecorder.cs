@@ -24,7 +24,7 @@ public sealed class ClusterEventRecorder(Node node, EventJournal journal, Replic
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
         journal.Add(EventJournal.Process, new { state = "started", version = ProductVersion.Version });
-        node.HandoverStarted = (to, why) => journal.Add(EventJournal.Transfer, new { to = to.Value, why });
+        node.HandoverStarted += (to, why) => journal.Add(EventJournal.Transfer, new { to = to.Value, why });
         return base.ExecuteAsync(stoppingToken);
     }
 

@@ -12,8 +12,8 @@ public sealed class NodeWarnings(ILogger log)
     private volatile ImmutableSortedDictionary<string, Finding> _current = ImmutableSortedDictionary<string, Finding>.Empty;
     private volatile IReadOnlyList<string> _messages = [];
 
-    /// <summary>Called after every change of a warning, on the thread that made it.</summary>
-    public Action? Changed { get; set; }
+    /// <summary>Raised after every change of a warning, on the thread that made it.</summary>
+    internal event Action? Changed;
 
     /// <summary>The texts of the warnings, at which released tools fail. The list is the same object until a warning changes.</summary>
     public IReadOnlyList<string> Messages => _messages;

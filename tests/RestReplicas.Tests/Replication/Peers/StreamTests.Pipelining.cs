@@ -15,7 +15,7 @@ public sealed partial class StreamTests
     {
         var proxy = await StartAndHoldBatches(UpgradeSupport.Full);
         var syncs = 0;
-        _follower.Node.SaveCompleted = _ => Interlocked.Increment(ref syncs);
+        _follower.Node.SaveCompleted += _ => Interlocked.Increment(ref syncs);
 
         var writes = await SendOneByOne(proxy, Window, bytes: 10);
         Assert.DoesNotContain(writes, write => write.IsCompleted);
