@@ -70,7 +70,6 @@ public static class AccessRegistration
         app.Services.GetRequiredService<KeysFile>().Load();
         if (app.Services.GetRequiredService<AccessOptions>().NeedsKey)
         {
-            app.Services.GetRequiredService<Node>().NeedsRevokedKeys = true;
             app.Use(app.Services.GetRequiredService<KeyMiddleware>().Serve);
         }
 

@@ -46,12 +46,6 @@ public sealed partial class Node
     /// <summary>The time when an operator last transferred leadership away from this node.</summary>
     internal DateTime? HandedOver { get; set; }
 
-    /// <summary>Whether a disk without a cluster waits for <see cref="HoldBootstrap"/> to release it. Set before the start.</summary>
-    internal bool StartsWithBootstrapHeld { get; set; }
-
-    /// <summary>Whether clients need API keys, so that the node must know the revoked ones. Set before the start.</summary>
-    internal bool NeedsRevokedKeys { get; set; }
-
     /// <summary>
     /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
     /// documents that exist, and lacks revocations. Nobody reads a state below <see cref="ClusterLevel.OldestServed"/> either.

@@ -194,7 +194,7 @@ public sealed partial class Node
         if (incarnation == 1)
         {
             _identity.YieldUntilChecked(state);
-            _identity.HoldsBootstrap = StartsWithBootstrapHeld && state.Cluster is null;
+            _identity.HoldsBootstrap = _mode.HoldsBootstrap && state.Cluster is null;
         }
 
         var options = _replicaOptions with { StopsTime = StopsTime, MaxLevel = _cluster.MaxLevel, MinLevel = _cluster.MinLevel };

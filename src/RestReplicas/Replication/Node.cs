@@ -17,6 +17,8 @@ namespace RestReplicas.Replication;
 public sealed partial class Node : IHostedService, IDisposable
 {
     private readonly NodeName _name;
+    private readonly NodeMode _mode;
+    private readonly TimeProvider _time;
     private readonly ClusterOptions _cluster;
     private readonly ReplicationOptions _options;
     private readonly StorageOptions _storageOptions;
@@ -40,6 +42,7 @@ public sealed partial class Node : IHostedService, IDisposable
     private readonly LeaderFinder _leaderFinder;
 
     public Node(
+        NodeMode mode,
         NodeOptions node,
         ClusterOptions cluster,
         ReplicationOptions replication,
@@ -49,10 +52,13 @@ public sealed partial class Node : IHostedService, IDisposable
         SnapshotCreator snapshots,
         SnapshotFetcher fetcher,
         PeerClient peers,
+        TimeProvider time,
         IHostApplicationLifetime lifetime,
         ILoggerFactory logs)
     {
         _name = new NodeName(node.Name);
+        _mode = mode;
+        _time = time;
         _cluster = cluster;
         _options = replication;
         _storageOptions = storage;
@@ -123,25 +129,15 @@ public sealed partial class Node : IHostedService, IDisposable
     internal IoGauge? IoGauge => Store?.Flow.Gauge;
 
     /// <summary>The current time of this node's two clocks.</summary>
-    public ClockReading Now
-    {
-        get
-        {
-            var (clock, wall) = NodeClock.Now;
-            return new ClockReading(clock, wall + WallOffset);
-        }
-    }
+    public ClockReading Now => new(NodeClock.Elapsed, _time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <inheritdoc cref="ExpiryClock.Read"/>
     internal long ExpiryTime => StopsTime ? 0 : ExpiryClock.Read(Status, Now);
 
     internal ExpiryClock ExpiryClock { get; } = new();
 
-    /// <summary>Whether the cluster's time stands still, so that no document expires. Set before the start.</summary>
-    internal bool StopsTime { get; set; }
-
-    /// <summary>Milliseconds that are added to the wall clock, for tests.</summary>
-    internal long WallOffset { get; set; }
+    /// <inheritdoc cref="NodeMode.StopsTime"/>
+    internal bool StopsTime => _mode.StopsTime;
 
     /// <summary>
     /// Replicates a command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. Waits if it leads but does

@@ -16,6 +16,8 @@ public static class NodeRegistration
     {
         var services = builder.Services;
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(provider =>
+            new NodeMode(HoldsBootstrap: provider.GetRequiredService<BackupOptions>().IsGuarded, StopsTime: false));
         services.AddSingleton(provider => DataDirectory.Open(
             provider.GetRequiredService<NodeOptions>().DataDirectory,
             provider.GetRequiredService<ClusterOptions>().Name,

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RestReplicas.CommandLine;
 using RestReplicas.CommandLine.Serve;
+using RestReplicas.Documents.Maintenance;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Peers.Transport;
@@ -47,6 +48,7 @@ internal sealed class WebNode : IAsyncDisposable
 
         // The services are resolved now, because a test's hooks use them on the node's threads, also while the node is disposed.
         Node = app.Services.GetRequiredService<Node>();
+        Clock = (WallClock)app.Services.GetRequiredService<TimeProvider>();
         Data = app.Services.GetRequiredService<DataDirectory>();
         Reader = app.Services.GetRequiredService<DocumentReader>();
         Snapshots = app.Services.GetRequiredService<SnapshotCreator>();
@@ -59,6 +61,8 @@ internal sealed class WebNode : IAsyncDisposable
     public IServiceProvider Services => _app.Services;
 
     public Node Node { get; }
+
+    public WallClock Clock { get; }
 
     public DataDirectory Data { get; }
 
@@ -110,10 +114,10 @@ internal sealed class WebNode : IAsyncDisposable
         var host = new CommandHost(Program.Host.Invocation, (builder, arguments) =>
         {
             builder.Host.ConfigureContainer<IServiceCollection>((_, services) => OverrideOptions(services, settings, voters.Count));
+            builder.Services.AddSingleton<TimeProvider>(new WallClock { MillisecondsAhead = (long)ahead.TotalMilliseconds });
             return Program.Compose(builder, arguments);
         });
         var app = ServeCommand.Build(host, args);
-        app.Services.GetRequiredService<Node>().WallOffset = (long)ahead.TotalMilliseconds;
         var background = new BackgroundWork();
         try
         {
@@ -171,6 +175,14 @@ internal sealed class WebNode : IAsyncDisposable
         await Eventually.Holds(() => !Reader.Emptied().Collections.Any());
         var applied = Reader.Applied;
         return (await Until(status => status.Applied >= applied)).View.Last;
+    }
+
+    /// <summary>From now on, the rows of expired documents and of emptied collections stay in the file.</summary>
+    public Task KeepHiddenRows()
+    {
+        // The host would take the cancelled service for a failure, and stop.
+        _hostOptions.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.Ignore;
+        return Services.GetServices<IHostedService>().OfType<HiddenDocumentRemover>().Single().StopAsync(Cancelled);
     }
 
     /// <summary>It has applied what the other one has at this moment; what that applies meanwhile is not waited for.</summary>

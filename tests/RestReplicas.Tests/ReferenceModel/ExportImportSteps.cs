@@ -17,7 +17,7 @@ internal sealed class ExportImportSteps(World world) : IAsyncDisposable
         _other ??= await WebCluster.Start(1);
         var isFirst = _other["n1"].Reader.Collections().Collections is [];
         var (target, file) = (_other["n1"], Path.Combine(_other.Folder, "moved.ndjson"));
-        target.Node.WallOffset = (long)(world.Nodes.Now - DateTimeOffset.UtcNow).TotalMilliseconds;
+        target.Clock.MillisecondsAhead = (long)(world.Nodes.Now - DateTimeOffset.UtcNow).TotalMilliseconds;
         string[] since = _copied.Remove(step.Collection, out var last) && world.Model.SentSince(last) < WorldNodes.LogBytes ? ["--since", last] : [];
         if (since is [])
         {

@@ -250,7 +250,7 @@ internal sealed class WorldNodes : IAsyncDisposable
     {
         foreach (var node in _cluster.Nodes)
         {
-            node.Node.WallOffset = (long)_ahead.TotalMilliseconds;
+            node.Clock.MillisecondsAhead = (long)_ahead.TotalMilliseconds;
         }
     }
 

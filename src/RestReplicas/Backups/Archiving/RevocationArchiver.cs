@@ -9,7 +9,8 @@ namespace RestReplicas.Backups.Archiving;
 /// Gives the backup location and this node the revoked API keys of each other, so that a restore to any time finds all of them. Every node
 /// does this, because each may have a location of its own.
 /// </summary>
-internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions cluster, Node node, RevokedKeys revoked)
+internal sealed class RevocationArchiver(
+    BackupOptions options, ClusterOptions cluster, AccessOptions access, Node node, RevokedKeys revoked)
     : PollingService(TimeSpan.FromSeconds(0.25))
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -27,7 +28,7 @@ internal sealed class RevocationArchiver(BackupOptions options, ClusterOptions c
     private int _tried;
     private int _archived;
 
-    private bool IsNeeded => options.To is not null && node.NeedsRevokedKeys;
+    private bool IsNeeded => options.To is not null && access.NeedsKey;
 
     /// <summary>People stop the nodes for a restore right after they have revoked a leaked key.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken)

@@ -11,7 +11,8 @@ namespace RestReplicas.Backups.Restore;
 /// Keeps nodes that have lost all disks from starting an empty cluster (<c>Backups:GuardBootstrap</c>). The node only does not campaign,
 /// so it still joins a cluster that exists. It also still votes, so no node campaigns while any voter has one of this class's warnings.
 /// </summary>
-internal sealed class BootstrapGuard : BackgroundService
+internal sealed class BootstrapGuard(BackupOptions options, ClusterOptions cluster, Node node, PeerClient peers, DataDirectory directory)
+    : BackgroundService
 {
     private const string StartsNothing = "This node has no data, and starts no empty cluster";
 
@@ -23,32 +24,17 @@ internal sealed class BootstrapGuard : BackgroundService
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly BackupOptions _options;
-    private readonly ClusterOptions _cluster;
-    private readonly Node _node;
-    private readonly PeerClient _peers;
-    private readonly BootstrapPermits _permits;
+    private readonly BootstrapPermits _permits = new(directory.Root);
 
     /// <summary>The listing under way. A mount that hangs blocks a thread for each, so there is only one.</summary>
     private Task<Catalog>? _listing;
 
-    /// <summary>The host creates all its services before it starts the node, so the node cannot campaign before the first check.</summary>
-    public BootstrapGuard(BackupOptions options, ClusterOptions cluster, Node node, PeerClient peers, DataDirectory directory)
-    {
-        _options = options;
-        _cluster = cluster;
-        _node = node;
-        _peers = peers;
-        _permits = new BootstrapPermits(directory.Root);
-        node.StartsWithBootstrapHeld = options.IsGuarded;
-    }
-
     /// <summary>Runs after the node has started, and before peers can ask for its status.</summary>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_options.IsGuarded && _node.Status.View.Configuration is null)
+        if (options.IsGuarded && node.Status.View.Configuration is null)
         {
-            _node.Warnings.Set(Topics.Bootstrap, Checking);
+            node.Warnings.Set(Topics.Bootstrap, Checking);
         }
 
         return base.StartAsync(cancellationToken);
@@ -56,24 +42,24 @@ internal sealed class BootstrapGuard : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!_options.IsGuarded)
+        if (!options.IsGuarded)
         {
             return;
         }
 
         using var joined = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         var checking = CheckRepeatedly(joined.Token);
-        while (_node.Status.View.Configuration is null && !stoppingToken.IsCancellationRequested && !checking.IsFaulted)
+        while (node.Status.View.Configuration is null && !stoppingToken.IsCancellationRequested && !checking.IsFaulted)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), CancellationToken.None);
         }
 
         await joined.CancelAsync();
         await checking;
-        if (_node.Status.View.Configuration is not null)
+        if (node.Status.View.Configuration is not null)
         {
-            _node.HoldBootstrap(false);
-            _node.Warnings.Set(Topics.Bootstrap, null);
+            node.HoldBootstrap(false);
+            node.Warnings.Set(Topics.Bootstrap, null);
             _permits.Revoke();
         }
     }
@@ -82,9 +68,9 @@ internal sealed class BootstrapGuard : BackgroundService
     {
         try
         {
-            while (_node.Status.View.Configuration is null)
+            while (node.Status.View.Configuration is null)
             {
-                _node.HoldBootstrap(!await MayBootstrap(stop));
+                node.HoldBootstrap(!await MayBootstrap(stop));
                 await Task.Delay(Interval, stop);
             }
         }
@@ -96,19 +82,19 @@ internal sealed class BootstrapGuard : BackgroundService
 
     private async Task<bool> MayBootstrap(CancellationToken stop)
     {
-        var own = _node.Status.Name;
-        var others = _cluster.VoterNames.Where(name => name != own);
-        var replies = await Task.WhenAll(others.Select(name => _peers.GetStatus(name, PeerTimeout, stop)));
-        var isJoining = !_cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
+        var own = node.Status.Name;
+        var others = cluster.VoterNames.Where(name => name != own);
+        var replies = await Task.WhenAll(others.Select(name => peers.GetStatus(name, PeerTimeout, stop)));
+        var isJoining = !cluster.VoterNames.Contains(own) || replies.Any(reply => reply?.Cluster is not null);
         if (isJoining || File.Exists(_permits.StartEmpty))
         {
-            _node.Warnings.Set(Topics.Bootstrap, null);
+            node.Warnings.Set(Topics.Bootstrap, null);
             return !isJoining;
         }
 
-        var refusing = others.Where(_peers.RefusesSecret).Select(name => name.Value).ToList();
+        var refusing = others.Where(peers.RefusesSecret).Select(name => name.Value).ToList();
         var obstacle = refusing.Count > 0 ? DescribeRefusal(refusing) : await FindObstacle(stop);
-        _node.Warnings.Set(Topics.Bootstrap, obstacle);
+        node.Warnings.Set(Topics.Bootstrap, obstacle);
         return obstacle is null && replies.All(reply => reply is not null && !Holds(reply));
     }
 
@@ -136,14 +122,14 @@ internal sealed class BootstrapGuard : BackgroundService
             {
                 const string OfAnother = "If they are of another 'cluster init', use that cluster's folder, or give this cluster its own "
                     + "location or name.";
-                return Warning($"has backups of '{_cluster.Name}'.", _permits.IsFirstStart ? OfAnother : null);
+                return Warning($"has backups of '{cluster.Name}'.", _permits.IsFirstStart ? OfAnother : null);
             }
 
-            var mayBeNew = _options.GuardBootstrap == BootstrapGuardMode.UnlessEmpty || _permits.IsFirstStart;
+            var mayBeNew = options.GuardBootstrap == BootstrapGuardMode.UnlessEmpty || _permits.IsFirstStart;
             return catalog.Clusters.Count > 0 || mayBeNew
                 ? null
                 : Warning(
-                    $"has no backups of '{_cluster.Name}', although this node is not new.",
+                    $"has no backups of '{cluster.Name}', although this node is not new.",
                     "Check the location, and that its disk is mounted.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StartupException or TimeoutException)
@@ -154,13 +140,13 @@ internal sealed class BootstrapGuard : BackgroundService
 
     private async Task<Catalog> List(CancellationToken stop)
     {
-        using var store = BackupStores.Open(_options.To!, _options);
-        var catalog = new Catalog(await store.ListBackupsAndRecords(_cluster.Name, stop), DateTime.UtcNow);
+        using var store = BackupStores.Open(options.To!, options);
+        var catalog = new Catalog(await store.ListBackupsAndRecords(cluster.Name, stop), DateTime.UtcNow);
 
         // The log can have a hundred thousand files, so it is listed only if the backups leave the question open.
-        return catalog.Clusters.Any(cluster => cluster.HasBackupWithData)
+        return catalog.Clusters.Any(each => each.HasBackupWithData)
             ? catalog
-            : new Catalog(await store.ListAll(_cluster.Name, stop), DateTime.UtcNow);
+            : new Catalog(await store.ListAll(cluster.Name, stop), DateTime.UtcNow);
     }
 
     /// <param name="obstacle">The words that follow the location's name.</param>
@@ -171,7 +157,7 @@ internal sealed class BootstrapGuard : BackgroundService
         var advice = $"{firstAdvice} If other nodes still have their data, start them. To restore the backups, run '{Recover}' for one "
             + "node: with sudo for a service, or else in the stopped node's folder, or in a container with its volume and settings. "
             + $"To start empty this once, run as root or as the node's user: {startEmpty}";
-        return new($"{StartsNothing}, because {_options.To} {obstacle}", advice.TrimStart(), Severity.Critical)
+        return new($"{StartsNothing}, because {options.To} {obstacle}", advice.TrimStart(), Severity.Critical)
         {
             Effect = Effects.HoldsBootstrap,
             Commands = [Recover, startEmpty],

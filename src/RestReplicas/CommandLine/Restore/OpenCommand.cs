@@ -114,7 +114,6 @@ internal static class OpenCommand
             var app = Build(host, temporary.Data, key);
             try
             {
-                app.Services.GetRequiredService<Node>().StopsTime = true;
                 app.Use(ReadOnlyMiddleware.Serve);
                 ShutdownTimeout.Start(app);
                 temporary.StopOnSignal(app.Lifetime.StopApplication);
@@ -152,6 +151,7 @@ internal static class OpenCommand
             ["Node:DataDirectory"] = data,
             ["Logging:LogLevel:Default"] = "Warning",
         });
+        builder.Services.AddSingleton(new NodeMode(HoldsBootstrap: false, StopsTime: true));
         return host.Compose(builder);
     }
 

@@ -48,7 +48,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
     {
         await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
-        node.Node.StopsTime = true; // so that it does not remove the rows
+        await node.KeepHiddenRows();
         (await node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
         await node.FillWith(_c, 5, _ => "{}");
         var mistake = (await node.Batch(Enumerable.Range(0, 5).Select(i => $$"""
@@ -98,7 +98,7 @@ public sealed class BulkChangeStepTests(ConstraintNode fixture) : IClassFixture<
         // The end must be the entry after the step. The shared node may write between them, to remove what other tests have emptied.
         await using var cluster = await HistoryRequests.StartCluster(1);
         var node = await cluster.Leader();
-        node.Node.StopsTime = true;
+        await node.KeepHiddenRows();
         (await node.DefineIndex(_c)).Is(201);
         await node.FillNumbered(_c, 3);
         var change = (await node.Send("PATCH", $"/v1/{_c}?n[gte]=0", WebNode.Content(N(7)), ("Idempotency-Key", _c))).Is(200);

@@ -37,7 +37,7 @@ public sealed class CutOffExpiryTests
         await follower.CatchesUpWith(leader);
         foreach (var node in cluster.Nodes)
         {
-            node.Node.WallOffset += 3_600_000;
+            node.Clock.MillisecondsAhead += 3_600_000;
         }
 
         await leader.Until(status => status.View.Time.Milliseconds > leader.Reader.Time + 3_601_000);
@@ -57,7 +57,7 @@ public sealed class CutOffExpiryTests
         await follower.CatchesUpWith(leader);
         await Isolate(cluster, follower);
 
-        follower.Node.WallOffset += 7_200_000;
+        follower.Clock.MillisecondsAhead += 7_200_000;
 
         Assert.Equal("unknown", (await follower.Get("/v1/sessions/s")).Is(200)["Replica-Staleness"]);
     }

@@ -73,7 +73,7 @@ public sealed class BusyUndoProperties : FolderTest
     {
         for (var i = 0; i < count; i++)
         {
-            _node.Node.WallOffset += _dice.Pick(0, 40, 80);
+            _node.Clock.MillisecondsAhead += _dice.Pick(0, 40, 80);
             var id = Ids[_dice.Below(_dice.Pick(3, 10, Ids.Length))];
             var number = ++_serial;
             var json = $$"""{"n":{{number}},"isEven":{{(number % 2 == 0 ? "true" : "false")}}}""";

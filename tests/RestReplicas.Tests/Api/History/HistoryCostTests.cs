@@ -15,7 +15,7 @@ public sealed partial class HistoryCostTests
         var node = await cluster.Leader();
         await node.Fill("few", 3);
         await node.Fill("emptied", 50);
-        node.Node.StopsTime = true; // so that the hidden rows stay
+        await node.KeepHiddenRows();
         var at = (await node.Send("DELETE", "/v1/emptied?all=true")).Is(200)["Replica-At"];
 
         Assert.Null(node.Services.GetRequiredService<Admission>().Hold(new DefaultHttpContext(), Resource.Lists));

@@ -14,7 +14,7 @@ internal static class HistoryRequests
     {
         foreach (var node in cluster.Nodes)
         {
-            node.Node.WallOffset += (long)time.TotalMilliseconds;
+            node.Clock.MillisecondsAhead += (long)time.TotalMilliseconds;
         }
 
         var leader = await cluster.Leader();

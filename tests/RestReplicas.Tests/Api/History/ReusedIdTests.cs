@@ -28,7 +28,11 @@ public sealed class ReusedIdTests : IAsyncLifetime
     [MemberData(nameof(Cases))]
     public async Task The_deleted_document_stays_readable_and_an_undo_restores_it_alone(string query, int versions, bool removesRows)
     {
-        _node.Node.StopsTime = !removesRows;
+        if (!removesRows)
+        {
+            await _node.KeepHiddenRows();
+        }
+
         var deletion = (await _node.Send("DELETE", $"/v1/nights?{query}")).Is(200);
         for (var hold = 0; hold < 2; hold++)
         {

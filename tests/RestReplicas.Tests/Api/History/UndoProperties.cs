@@ -37,7 +37,7 @@ public sealed class UndoProperties
         _random = new Random(seed);
         for (var step = 0; step < Steps; step++)
         {
-            _node.Node.WallOffset += 1000;
+            _node.Clock.MillisecondsAhead += 1000;
             _actor = Actors[_random.Next(Actors.Length)];
             await (_random.Next(10) switch
             {
