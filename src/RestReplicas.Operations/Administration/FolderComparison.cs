@@ -1,6 +1,5 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Hosting;
 using RestReplicas.CommandLine.Keys;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;

@@ -1,5 +1,4 @@
 using RestReplicas.Api.Cluster;
-using RestReplicas.Api.Hosting;
 using RestReplicas.Configuration;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Operations.ClusterFolders;

@@ -1,4 +1,4 @@
-using RestReplicas.Api.Hosting;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Common.Credentials;
 
 namespace RestReplicas.Operations.ClusterFolders;

@@ -16,7 +16,10 @@ public static class ClusterEndpoints
         builder.Services.AddSingleton<NeighbourClusters>();
         builder.Services.AddHostedService<LeaderSpreader>();
         builder.Services.AddSingleton<ClusterStatusCollector>();
-        builder.Services.AddHostedService<SettingsMonitor>();
+        builder.Services.AddSingleton<NodeReporter>();
+        builder.Services.AddSingleton<FolderReporter>();
+        builder.Services.AddSingleton<SettingsMonitor>();
+        builder.Services.AddHostedService(provider => provider.GetRequiredService<SettingsMonitor>());
         builder.Services.AddSingleton<EventJournal>();
         builder.Services.AddHostedService<ClusterEventRecorder>();
         builder.Services.AddSingleton<ClusterEventsHandler>();

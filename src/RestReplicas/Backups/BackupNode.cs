@@ -15,7 +15,8 @@ using RestReplicas.Storage.Snapshots;
 namespace RestReplicas.Backups;
 
 /// <summary>The running node, as the schedule and the archiver see it.</summary>
-internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator creator, DataDirectory directory, DocumentReader reader)
+internal sealed class BackupNode(
+    BackupOptions options, Node node, BackupFacts facts, BackupCreator creator, DataDirectory directory, DocumentReader reader)
     : IBackupNode
 {
     /// <summary>The maximum size of a log file's payloads, unless it has a single new entry.</summary>
@@ -145,7 +146,7 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
         {
             using (run)
             {
-                node.BackupRunsUntil = TimeSpan.Zero;
+                facts.RunsUntil = TimeSpan.Zero;
                 prepared?.Dispose();
             }
         }
@@ -181,13 +182,13 @@ internal sealed class BackupNode(BackupOptions options, Node node, BackupCreator
 
     public void Warn(Topic topic, Diagnostic? diagnostic) => node.Warnings.Set(topic, diagnostic);
 
-    public void ReportNewest(KnownBackup? backup) => node.Backup = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
+    public void ReportNewest(KnownBackup? backup) => facts.Newest = new(backup?.Name.ToString(), backup?.Made) { CheckedAt = LastCheck };
 
-    public void ReportRestorable(DateTime? until) => node.RestorableUntil = until;
+    public void ReportRestorable(DateTime? until) => facts.RestorableUntil = until;
 
     /// <summary>Marks the backup as running for a limited time, so that another node makes a backup if this node hangs.</summary>
     private void CountAsRunning(long bytesToStore) =>
-        node.BackupRunsUntil = NodeClock.Elapsed + options.Turn + TimeSpan.FromSeconds(bytesToStore / SlowestBytesPerSecond);
+        facts.RunsUntil = NodeClock.Elapsed + options.Turn + TimeSpan.FromSeconds(bytesToStore / SlowestBytesPerSecond);
 
     private static string Encrypt(string plain, string secret, CopyRun run)
     {

@@ -11,6 +11,7 @@ public static class BackupRegistration
     {
         builder.Services
             .AddSingleton<BackupCreator>()
+            .AddSingleton<BackupFacts>()
             .AddSingleton<ScheduledBackups>()
             .AddHostedService<BootstrapGuard>()
             .AddHostedService<RevocationArchiver>()

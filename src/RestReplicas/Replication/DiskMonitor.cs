@@ -4,10 +4,13 @@ using RestReplicas.Storage.DataDirectories;
 
 namespace RestReplicas.Replication;
 
-/// <summary>Keeps the disk's free space in the node's status, and notes if the data directory is only in memory.</summary>
+/// <summary>Measures the disk's free space, and notes if the data directory is only in memory.</summary>
 internal sealed class DiskMonitor(Node node, DataDirectory directory) : PollingService(TimeSpan.FromSeconds(5))
 {
     private bool _knowsFormat;
+
+    /// <summary>The last measurement; null before the first.</summary>
+    public NodeReport.DiskSpace? Space { get; private set; }
 
     /// <summary>Looks on another thread, so that a disk that hangs does not delay the node's stop.</summary>
     protected internal override async Task Poll(CancellationToken stopping) =>
@@ -24,7 +27,7 @@ internal sealed class DiskMonitor(Node node, DataDirectory directory) : PollingS
     private void Look()
     {
         var drive = new DriveInfo(directory.Root);
-        node.Space = new NodeReport.DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
+        Space = new NodeReport.DiskSpace(drive.AvailableFreeSpace, drive.TotalSize);
         if (!_knowsFormat)
         {
             node.Warnings.Set(Topics.StorageInMemory, Judge(drive.DriveFormat));

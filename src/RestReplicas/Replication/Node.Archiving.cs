@@ -3,13 +3,10 @@ using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
 
-/// <summary>Gives <c>Backups/LogArchiver</c> access to the log, and holds what this node knows about the archived log.</summary>
+/// <summary>Gives <c>Backups/LogArchiver</c> access to the log, and keeps the entries that are not archived yet.</summary>
 public sealed partial class Node
 {
     private long _keepLogAfter;
-
-    /// <summary>The time up to which all writes can be restored, as far as this node knows; null if unknown.</summary>
-    internal DateTime? RestorableUntil { get; set; }
 
     /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
     internal ClusterLineage? Lineage => _identity.Related.LineageOf(Status.View.Configuration?.Cluster);

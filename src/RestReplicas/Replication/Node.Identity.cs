@@ -6,20 +6,14 @@ namespace RestReplicas.Replication;
 /// <summary>The node's description for its peers, and the reasons why it cannot lead.</summary>
 public sealed partial class Node
 {
-    /// <summary>The status that this node reports to its peers.</summary>
+    /// <summary>What the replica knows of this node. The report to peers adds the facts of other services.</summary>
     internal PeerStatus Report => _identity.Related.Report(Status, Now) with
     {
-        Backup = BackupToReport(),
-        HandedOver = HandedOver,
         LostFile = LostFile,
         Findings = ListFindings(),
-        Reach = Reach,
-        Space = Space,
-        Settings = SharedSettings,
         AwaitsVote = AwaitsVote(Status) ? true : null,
         AutomaticVoters = [.. AutomaticVoters(Status).Select(name => name.Value)],
         KnownPeers = KnownPeers,
-        Folder = DescribeFolder?.Invoke(),
         Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
         Pushes = Pushes is [_, ..] pushes ? pushes : null,
     };
@@ -27,24 +21,6 @@ public sealed partial class Node
     /// <summary>The retries of this node's pushes to each follower; empty unless it leads.</summary>
     internal IReadOnlyList<PushStatus> Pushes =>
         [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
-
-    internal PeerReach Reach { get; set; } = new(Reached: [], Blocked: []);
-
-    internal NodeReport.DiskSpace? Space { get; set; }
-
-    internal SharedSettings? SharedSettings { get; set; }
-
-    /// <summary>Returns the part of the report that describes the node's folder. Set before the start.</summary>
-    internal Func<FolderStatus?>? DescribeFolder { get; set; }
-
-    /// <summary>The newest scheduled backup that this node knows of; null if none are scheduled here.</summary>
-    internal PeerStatus.BackupStatus? Backup { get; set; }
-
-    /// <summary>The time on the node's clock until which a scheduled backup counts as running here.</summary>
-    internal TimeSpan BackupRunsUntil { get; set; }
-
-    /// <summary>The time when an operator last transferred leadership away from this node.</summary>
-    internal DateTime? HandedOver { get; set; }
 
     /// <summary>
     /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
@@ -95,20 +71,6 @@ public sealed partial class Node
         }
 
         return findings;
-    }
-
-    private PeerStatus.BackupStatus? BackupToReport()
-    {
-        if (Backup is null)
-        {
-            return null;
-        }
-
-        return Backup with
-        {
-            RestorableUntil = Backup.Name is null ? null : RestorableUntil,
-            Running = NodeClock.Elapsed < BackupRunsUntil ? true : null,
-        };
     }
 
     private void OnYieldChanged(string? reason) => Post(() =>

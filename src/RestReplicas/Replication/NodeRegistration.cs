@@ -43,7 +43,8 @@ public static class NodeRegistration
         services.AddHostedService<RevocationKeeper>();
         services.AddHostedService<AddressKeeper>();
         services.AddHostedService<LostFileWatch>();
-        services.AddHostedService<DiskMonitor>();
+        services.AddSingleton<DiskMonitor>();
+        services.AddHostedService(provider => provider.GetRequiredService<DiskMonitor>());
         services.AddHostedService<LearnerMonitor>();
         services.AddSingleton<OtherClusterMonitor>();
         services.AddHostedService(provider => provider.GetRequiredService<OtherClusterMonitor>());

@@ -27,6 +27,9 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     private readonly ConcurrentDictionary<string, Voter> _voters = [];
     private TimeSpan _dueAt;
 
+    /// <summary>The result of the last check.</summary>
+    internal PeerReach Reach { get; private set; } = new(Reached: [], Blocked: []);
+
     /// <summary>The statuses of the other voters that answered the last check.</summary>
     internal IEnumerable<PeerStatus> Replies => _voters.Values.Select(voter => voter.Status).OfType<PeerStatus>();
 
@@ -42,7 +45,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
     protected internal override async Task Poll(CancellationToken stopping)
     {
         var names = OtherVoters(node.Status);
-        if (NodeClock.Elapsed >= _dueAt || !names.SequenceEqual(node.Reach.Reached))
+        if (NodeClock.Elapsed >= _dueAt || !names.SequenceEqual(Reach.Reached))
         {
             await Check(names).WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -75,7 +78,7 @@ public sealed class PortMonitor(Node node, PeerClient peers, WriteOptions writes
         }
 
         _dueAt = now + Interval;
-        node.Reach = new PeerReach(
+        Reach = new PeerReach(
             Reached: [.. voters.Where(voter => voter.Status is not null).Select(voter => voter.Name)],
             Blocked: [.. voters.Where(voter => HasLasted(voter.BlockedSince)).Select(voter => voter.Name)]);
     }

@@ -111,18 +111,18 @@ internal static class NodeMetrics
             Gauge(
                 "backup.success.timestamp",
                 "When the newest backup in Backups:To was begun, in seconds since 1970; 0: none is known.",
-                _ => Timestamp(node.Backup?.At),
+                _ => Timestamp(backups.Facts.Newest?.At),
                 "s");
             Gauge(
                 "backup.check.timestamp",
                 "When this node last read a backup back and verified that it can be restored, in seconds since 1970; 0: not yet.",
-                _ => backups.Checks ? Timestamp(node.Backup?.CheckedAt) : null,
+                _ => backups.Checks ? Timestamp(backups.Facts.Newest?.CheckedAt) : null,
                 "s");
             Gauge(
                 "backup.restorable.timestamp",
                 "The time up to which all writes can be restored, as far as this node knows, in seconds since 1970; 0: unknown. "
                     + "Missing if the log is not archived.",
-                _ => backups.WritesLog ? Timestamp(node.RestorableUntil) : null,
+                _ => backups.WritesLog ? Timestamp(backups.Facts.RestorableUntil) : null,
                 "s");
             meter.CreateObservableCounter(
                 "restreplicas.backup.failures",

@@ -41,7 +41,7 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
         {
             await IsLogged(node);
             await node.Write("invoice", """{"amount":1200}""");
-            await Eventually.Holds(() => node.Node.Backup!.Name!.EndsWith($"-{node.Status.Applied}.db", StringComparison.Ordinal));
+            await Eventually.Holds(() => node.Backups.Newest!.Name!.EndsWith($"-{node.Status.Applied}.db", StringComparison.Ordinal));
             await IsLogged(node);
         }
 

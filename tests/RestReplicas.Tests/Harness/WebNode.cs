@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RestReplicas.Api.Cluster;
+using RestReplicas.Backups;
 using RestReplicas.CommandLine;
 using RestReplicas.CommandLine.Serve;
 using RestReplicas.Documents.Maintenance;
@@ -49,6 +51,8 @@ internal sealed class WebNode : IAsyncDisposable
         // The services are resolved now, because a test's hooks use them on the node's threads, also while the node is disposed.
         Node = app.Services.GetRequiredService<Node>();
         Clock = (WallClock)app.Services.GetRequiredService<TimeProvider>();
+        Reporter = app.Services.GetRequiredService<NodeReporter>();
+        Backups = app.Services.GetRequiredService<BackupFacts>();
         Data = app.Services.GetRequiredService<DataDirectory>();
         Reader = app.Services.GetRequiredService<DocumentReader>();
         Snapshots = app.Services.GetRequiredService<SnapshotCreator>();
@@ -63,6 +67,10 @@ internal sealed class WebNode : IAsyncDisposable
     public Node Node { get; }
 
     public WallClock Clock { get; }
+
+    public NodeReporter Reporter { get; }
+
+    public BackupFacts Backups { get; }
 
     public DataDirectory Data { get; }
 

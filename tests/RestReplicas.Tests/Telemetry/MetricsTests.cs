@@ -52,7 +52,7 @@ public class MetricsTests
         Assert.Contains(await Scrape(old), line => line.Key.StartsWith("restreplicas_follower_", StringComparison.Ordinal));
 
         (await old.Post("/cluster/transfer", "")).Is(200);
-        Assert.NotNull(old.Node.HandedOver); // so that no leader undoes it
+        Assert.NotNull(old.Reporter.HandedOver); // so that no leader undoes it
 
         Assert.DoesNotContain(await Scrape(old), line => line.Key.StartsWith("restreplicas_follower_", StringComparison.Ordinal));
     }

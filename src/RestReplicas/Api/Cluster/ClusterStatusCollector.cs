@@ -6,7 +6,8 @@ using RestReplicas.Replication.Status;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>Collects the status of every node and derives the status of the cluster.</summary>
-public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterOptions options, NeighbourClusters neighbours)
+internal sealed class ClusterStatusCollector(
+    Node node, NodeReporter reporter, PeerClient peers, ClusterOptions options, NeighbourClusters neighbours)
 {
     /// <summary>
     /// The time limit for a node's status. Slower nodes are reported as unreachable: operators need a quick response when something is
@@ -96,7 +97,7 @@ public sealed class ClusterStatusCollector(Node node, PeerClient peers, ClusterO
     }
 
     private Task<Answer[]> AskAll(NodeStatus own) =>
-        Task.WhenAll(Names(own).Select(async name => new Answer(name.Value, name == own.Name ? node.Report : await Ask(name))));
+        Task.WhenAll(Names(own).Select(async name => new Answer(name.Value, name == own.Name ? reporter.Describe() : await Ask(name))));
 
     /// <summary>Followers send learners nothing, so a firewall between them is no fault.</summary>
     private async Task<Answer> AskLearner(PeerStatus.FollowerStatus learner)

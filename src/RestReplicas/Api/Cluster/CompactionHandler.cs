@@ -15,7 +15,7 @@ namespace RestReplicas.Api.Cluster;
 public sealed record CompactionBody(string Node, long BytesBefore, long BytesAfter);
 
 /// <summary>Handles POST <c>/cluster/compact/{name}</c>. Once the store is closed, the work goes on even if the client leaves.</summary>
-public sealed class CompactionHandler(
+internal sealed class CompactionHandler(
     Node node, DataDirectory directory, ClusterStatusCollector statuses, IHostApplicationLifetime lifetime)
 {
     /// <summary>The parameter that accepts a pause of all writes. A refusal names the parameter if a pause would help.</summary>

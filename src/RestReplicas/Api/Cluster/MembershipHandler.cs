@@ -20,8 +20,8 @@ public sealed record VotersBody(string Position, IReadOnlyList<string> Voters);
 public sealed record LevelBody(string Position, int Level);
 
 /// <summary>Handles changes of the leader, the voters and the level.</summary>
-public sealed class MembershipHandler(
-    Node node, WriteOptions options, LeaderRouter router, ClusterStatusCollector statuses, EventJournal journal)
+internal sealed class MembershipHandler(
+    Node node, NodeReporter reporter, WriteOptions options, LeaderRouter router, ClusterStatusCollector statuses, EventJournal journal)
 {
     /// <summary>Transfers leadership to the voter in <c>?to=n2</c>, or to the most up-to-date one.</summary>
     public async Task<IResult> Transfer(HttpContext context)
@@ -42,7 +42,7 @@ public sealed class MembershipHandler(
         if (result is TransferResult.Done(var successor))
         {
             journal.Add(EventJournal.Transfer, new { to = successor.Value, why = "An administrator has asked for it." });
-            node.HandedOver = DateTime.UtcNow; // so that LeaderSpreader does not undo the transfer
+            reporter.HandedOver = DateTime.UtcNow; // so that LeaderSpreader does not undo the transfer
         }
 
         return result switch

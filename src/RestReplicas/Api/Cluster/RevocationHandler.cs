@@ -11,7 +11,7 @@ using RestReplicas.Storage.Revocations;
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>Handles <c>/cluster/revocations</c>: revokes API keys on all nodes, and lists the revoked ones.</summary>
-public sealed class RevocationHandler(
+internal sealed class RevocationHandler(
     Node node,
     WriteCoordinator coordinator,
     ClusterStatusCollector cluster,

@@ -6,7 +6,7 @@ using RestReplicas.Replication.Peers.Reports;
 
 namespace RestReplicas.Api.Cluster;
 
-/// <summary>Reports this node's settings to its peers, and notes those that differ from theirs, or that the node has ignored.</summary>
+/// <summary>Notes the settings that differ from those of the peers, or that the node has ignored.</summary>
 internal sealed class SettingsMonitor(
     Node node,
     PortMonitor ports,
@@ -24,6 +24,9 @@ internal sealed class SettingsMonitor(
     private readonly Dictionary<Topic, TimeSpan> _differsSince = [];
     private TimeSpan _keysChangedAt;
 
+    /// <summary>The settings that this node reports to its peers; null before the first poll.</summary>
+    public SharedSettings? Own { get; private set; }
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         node.Warnings.Set(Topics.IgnoredSettings, Diagnostic.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
@@ -34,13 +37,13 @@ internal sealed class SettingsMonitor(
     {
         var now = NodeClock.Elapsed;
         var fingerprint = access.NeedsKey ? keys.Fingerprint() : null;
-        if (node.SharedSettings is not { } before || fingerprint != before.Keys)
+        if (Own is not { } before || fingerprint != before.Keys)
         {
             _keysChangedAt = now;
         }
 
         var own = new SharedSettings(lease.Redis.Count > 0, backups.To is not null, reads.Current, fingerprint, now - _keysChangedAt);
-        node.SharedSettings = own;
+        Own = own;
         var others = ports.Replies.Where(reply => reply.Settings is not null).ToDictionary(reply => reply.Name, reply => reply.Settings!);
         foreach (var (topic, diagnostic) in new SettingsComparison(own, others).Run())
         {

@@ -1,7 +1,7 @@
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Replication;
-using RestReplicas.Storage.Revocations;
 
 namespace RestReplicas.Api.Hosting;
 
@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Hosting;
 /// expire soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
 /// </summary>
 internal sealed class CredentialMonitor(
-    NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations, RevokedKeys revoked, IConfiguration configuration)
+    NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations, FolderReporter folder)
     : BackgroundService
 {
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
@@ -28,14 +28,12 @@ internal sealed class CredentialMonitor(
     /// </summary>
     private const double WarnBeforePart = 0.2;
 
-    private readonly FolderReporter? _folder = FolderReporter.Attach(node, configuration, keys, revoked);
-
     private void Poll()
     {
         credentials.Refresh();
         node.Warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Diagnostic(ofList) : null);
         node.Warnings.Set(Topics.Keys, keys.Refresh());
-        _folder?.Refresh();
+        folder.Refresh();
 
         var ofFiles = Diagnostic.Join([.. credentials.Problems.Select(problem => new Diagnostic(problem))]);
         var stillInUse = $"{ofFiles?.Advice} The previous content stays in use.".TrimStart();

@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Neighbours;
 /// Keeps the leaders of neighbouring clusters on different machines, because a leader has more work than a follower. Each leader decides
 /// only for itself (<see cref="LeaderBalance"/>), and transfers leadership as an operator would.
 /// </summary>
-public sealed partial class LeaderSpreader(
+internal sealed partial class LeaderSpreader(
     Node node, ClusterOptions options, NeighbourClusters neighbours, ClusterStatusCollector cluster, EventJournal journal,
     ILogger<LeaderSpreader> log) : PollingService(TimeSpan.FromSeconds(5))
 {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using RestReplicas.Api.Access;
+using RestReplicas.Api.Cluster;
 using RestReplicas.Api.Limits;
 using RestReplicas.Common.Credentials;
 using RestReplicas.Common.Tracing;
@@ -17,6 +18,7 @@ namespace RestReplicas.Api.Peers;
 /// <summary>Handles requests of peers: authenticates them, decodes the message and passes it to the node.</summary>
 internal sealed class PeerRequestHandler(
     Node node,
+    NodeReporter reporter,
     DocumentReader reader,
     SnapshotCreator snapshots,
     StreamUpgradeHandler upgrades,
@@ -55,7 +57,7 @@ internal sealed class PeerRequestHandler(
         if (isGet && path == PeerRoutes.Status)
         {
             ports.RecordCall(context.Request.Headers[PeerClient.CallerHeader].ToString());
-            var status = node.Report;
+            var status = reporter.Describe();
             PeerStatusHeaders.Write(status, context.Response.Headers);
             var question = RestorePointQuestion.Parse(context.Request.Headers[RestorePointQuestion.Header]);
             if (question is not null && status.Damage is null && reader.HasRestorePoint(question.Collection, question.At))

@@ -15,7 +15,7 @@ namespace RestReplicas.Api.Swagger;
 /// Generates the document once, on the pool for reads, because that can take seconds. Only its servers are listed for each request.
 /// </summary>
 /// <param name="services">Provides the generator, whose creation is costly, too.</param>
-public sealed class OpenApiDocuments(
+internal sealed class OpenApiDocuments(
     IServiceProvider services, ClusterStatusCollector collector, Scheduler scheduler, AccessOptions access, ForwardedPorts ports)
 {
     /// <summary>The maximum number of servers in the document, because Swagger UI shows them in a menu.</summary>

@@ -32,6 +32,7 @@ public sealed class ScheduledBackups : BackgroundService
         BackupOptions options,
         ClusterOptions cluster,
         Node node,
+        BackupFacts facts,
         BackupCreator creator,
         DataDirectory directory,
         DocumentReader reader,
@@ -39,7 +40,8 @@ public sealed class ScheduledBackups : BackgroundService
     {
         _options = options;
         _node = node;
-        var own = new BackupNode(options, node, creator, directory, reader);
+        Facts = facts;
+        var own = new BackupNode(options, node, facts, creator, directory, reader);
         _location = new(options, cluster, TimeProvider.System);
         _schedule = new(options, own, _location, TimeProvider.System, logs.CreateLogger<BackupSchedule>());
         _archiver = new(options, own, _location, TimeProvider.System);
@@ -49,6 +51,8 @@ public sealed class ScheduledBackups : BackgroundService
             _ = BackupEncryption.ReadKey(options);
         }
     }
+
+    public BackupFacts Facts { get; }
 
     /// <summary>The length of a period; null if this node makes no backups.</summary>
     public TimeSpan? Period => _options.To is null ? null : _options.Every;
@@ -93,7 +97,7 @@ public sealed class ScheduledBackups : BackgroundService
             return;
         }
 
-        _node.Backup = new(null, null);
+        Facts.Newest = new(null, null);
         _archiving = WritesLog ? ArchiveLog(stoppingToken) : null;
         await WaitForLeader();
         var backupLimit = _options.Every < TimeSpan.FromDays(1) ? _options.Every : TimeSpan.FromDays(1);

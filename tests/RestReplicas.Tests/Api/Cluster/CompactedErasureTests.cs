@@ -34,7 +34,7 @@ public sealed class CompactedErasureTests : FolderTest
     {
         var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         await using var node = await WebNode.StartAlone(Folder, ("Backups:To", location), ("Backups:LogEvery", "01:00:00"));
-        await Eventually.Holds(() => node.Node.Backup?.Name is not null);
+        await Eventually.Holds(() => node.Backups.Newest?.Name is not null);
         var before = (await node.Put("/v1/patients/first", "{}")).Is(201)["Replica-Position"];
         await StoreAndErase(node, versions: 1, padding: 10);
 
@@ -50,7 +50,7 @@ public sealed class CompactedErasureTests : FolderTest
         var location = Directory.CreateDirectory(Path.Combine(Folder, "backups")).FullName;
         await using var cluster = await WebCluster.Start(3, ("Backups:To", location), ("Backups:LogEvery", "00:00:08"));
         var (leader, follower) = (await cluster.Leader(), await cluster.Follower());
-        await Eventually.Holds(() => cluster.Nodes.Any(node => node.Node.Backup?.Name is not null));
+        await Eventually.Holds(() => cluster.Nodes.Any(node => node.Backups.Newest?.Name is not null));
         await StoreAndErase(leader, versions: 1, padding: 10);
 
         await Eventually.Holds(async () =>

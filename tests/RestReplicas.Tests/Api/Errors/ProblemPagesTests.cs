@@ -1,10 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
-using RestReplicas.Api;
-using RestReplicas.Api.Hosting;
-using RestReplicas.Configuration.Loading;
-using RestReplicas.Replication;
 
 namespace RestReplicas.Tests.Api.Errors;
 
@@ -27,13 +23,7 @@ public sealed class ProblemPagesTests : FolderTest
             ],
         });
         builder.Logging.ClearProviders();
-        builder.AddSettings();
-        NodeRegistration.AddNode(builder);
-        builder.AddPeers();
-        builder.AddDocuments();
-        await using var app = builder.Build();
-        app.UseReplicaHeaders();
-        app.UseProblems();
+        await using var app = Program.Compose(builder);
         app.Run(_ => throw new InvalidOperationException("the secret inside"));
         await app.StartAsync(TestContext.Current.CancellationToken);
         using var http = new HttpClient { BaseAddress = new(url) };

@@ -48,7 +48,7 @@ public sealed class LeaderSpreaderTests : FolderTest, IAsyncLifetime
             });
         Assert.Equal("n1", (await _cluster.Leader()).Name);
 
-        leader.Node.HandedOver = null; // as after an hour
+        leader.Reporter.HandedOver = null; // as after an hour
         await spreader.Poll(new(canceled: true)); // no neighbour answers, so its patience begins anew
         await Task.Delay(spreader.Patience, Cancelled);
         await spreader.Poll(Cancelled);

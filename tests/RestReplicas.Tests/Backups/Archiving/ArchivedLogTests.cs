@@ -22,7 +22,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
             first = $"{node.Status.View.Configuration!.Cluster}";
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await Eventually.Holds(() => node.Backups.Newest?.At is not null);
             await node.Write("a", "1");
             await node.Write("b", "2");
             (before, digest) = (await Pause(), node.Status.Digest.Digest);
@@ -62,7 +62,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         var settings = Settings(isBucket: false);
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await Eventually.Holds(() => node.Backups.Newest?.At is not null);
             await IsLogged(node);
             foreach (var id in (string[])["a", "b", "c", "d"])
             {
@@ -102,7 +102,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         var (location, away) = (settings[0].Item2, Path.Combine(Folder, "away"));
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await Eventually.Holds(() => node.Backups.Newest?.At is not null);
             await IsLogged(node);
             var archived = node.Status.Applied.Index;
             Directory.Move(location, away);
@@ -143,7 +143,7 @@ public sealed class ArchivedLogTests(CephServer ceph) : RestoreTest(ceph)
         (string Key, string Value)[] through = [.. settings.Where(setting => setting.Key != "Backups:S3Endpoint"), ("Backups:S3Endpoint", proxy.Url)];
         await using (var node = await WebNode.StartAlone(Folder, through))
         {
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await Eventually.Holds(() => node.Backups.Newest?.At is not null);
             foreach (var next in (string[])["refuses", "breaks off", "slow"])
             {
                 await IsLogged(node);

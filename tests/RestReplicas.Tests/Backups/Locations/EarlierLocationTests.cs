@@ -93,9 +93,9 @@ public sealed class EarlierLocationTests : BackupTest
         {
             await node.Write("z");
             var written = DateTime.UtcNow;
-            await Eventually.Holds(() => node.Node.Report.Backup?.RestorableUntil > written, Warnings);
+            await Eventually.Holds(() => node.Reporter.Describe().Backup?.RestorableUntil > written, Warnings);
             await Eventually.Holds(() => backups.IsProperSubsetOf(RecordedBackups()), Warnings);
-            await Eventually.Holds(() => node.Node.Report.Backup?.CheckedAt is not null, Warnings);
+            await Eventually.Holds(() => node.Reporter.Describe().Backup?.CheckedAt is not null, Warnings);
             await Eventually.Holds(() => Warnings() == "", Warnings);
 
             string Warnings() => string.Join('\n', WarningsOf(node));

@@ -23,7 +23,7 @@ public sealed class LostVolumeTests : BackupTest
 
         var log = node.CaptureLog();
         await File.WriteAllTextAsync(Path.Combine(Data, "start-empty"), "", Cancelled);
-        await Eventually.Holds(() => node.Status.Leads && node.Node.Backup?.Name is not null && HasNoPermit());
+        await Eventually.Holds(() => node.Status.Leads && node.Backups.Newest?.Name is not null && HasNoPermit());
         Assert.Empty(WarningsOf(node));
         Assert.DoesNotContain(BeganEmpty, log.Text, StringComparison.Ordinal);
     }
@@ -66,7 +66,7 @@ public sealed class LostVolumeTests : BackupTest
 
         await using var node = await WebNode.StartAlone(folder, ("Backups:To", Location));
 
-        await Eventually.Holds(() => node.Node.Backup?.Name is not null && WarningsOf(node).Count > 0);
+        await Eventually.Holds(() => node.Backups.Newest?.Name is not null && WarningsOf(node).Count > 0);
         Assert.Contains("also has files of the cluster", Assert.Single(WarningsOf(node)), StringComparison.Ordinal);
     }
 
@@ -85,7 +85,7 @@ public sealed class LostVolumeTests : BackupTest
         await node.Until(status => status.Leads);
         (await node.Put("/v1/books/edda", "{}")).Is(201);
         var written = DateTime.UtcNow;
-        await Eventually.Holds(() => node.Node.Report.Backup?.RestorableUntil > written);
+        await Eventually.Holds(() => node.Reporter.Describe().Backup?.RestorableUntil > written);
         await node.Stop();
         Directory.Delete(Data, recursive: true);
     }

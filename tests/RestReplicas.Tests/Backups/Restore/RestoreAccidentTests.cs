@@ -41,7 +41,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
             real = IdOf(original);
             await using var copy = await Restore(settings);
             await Write(copy, "test");
-            var first = copy.Node.Backup!.Name!;
+            var first = copy.Backups.Newest!.Name!;
             await Eventually.Holds(() => !File.Exists(Path.Combine(settings[0].Value, first)));
             await copy.Shutdown();
             await Warns(original, IdOf(copy), $"--line {real}");
@@ -148,7 +148,7 @@ public sealed class RestoreAccidentTests(CephServer ceph) : RestoreTest(ceph)
         (string Key, string Value)[] settings = [.. Settings(isBucket), ("Backups:LogEvery", "01:00:00")];
         await using (var node = await WebNode.StartAlone(Folder, settings))
         {
-            await Eventually.Holds(() => node.Node.Backup?.At is not null);
+            await Eventually.Holds(() => node.Backups.Newest?.At is not null);
             await node.Write("last");
             node.Services.GetRequiredService<ScheduledBackups>().LastWriteLimit = Eventually.Limit;
             await node.Shutdown();

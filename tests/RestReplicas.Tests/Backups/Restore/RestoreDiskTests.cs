@@ -26,7 +26,7 @@ public sealed class RestoreDiskTests() : RestoreTest(ceph: null!)
             await using var node = await WebNode.StartAlone(Folder, settings);
             await node.Write(id);
             await Warns(node, "put back", $"'restreplicas recover --data {Disk} --name n1' on n1");
-            Assert.Null(node.Node.Report.Backup?.RestorableUntil);
+            Assert.Null(node.Reporter.Describe().Backup?.RestorableUntil);
             await node.Shutdown();
         }
 

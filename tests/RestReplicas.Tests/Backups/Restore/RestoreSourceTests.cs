@@ -97,7 +97,7 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
         {
             await IsLogged(node);
             await Write(node, "a");
-            await Eventually.Holds(() => node.Node.Backup!.Name!.EndsWith($"-{node.Status.Applied}.db", StringComparison.Ordinal));
+            await Eventually.Holds(() => node.Backups.Newest!.Name!.EndsWith($"-{node.Status.Applied}.db", StringComparison.Ordinal));
         }
 
         var backups = Directory.GetFiles(settings[0].Value, "*.db").Order(StringComparer.Ordinal).ToList();
@@ -117,6 +117,6 @@ public sealed class RestoreSourceTests(CephServer ceph) : RestoreTest(ceph)
         await using var node = await WebNode.StartAlone(Folder, [.. settings, ("Backups:Every", "366.00:00:00")]);
         await IsLogged(node);
         await Write(node, id);
-        return node.Node.Backup!.Name!;
+        return node.Backups.Newest!.Name!;
     }
 }

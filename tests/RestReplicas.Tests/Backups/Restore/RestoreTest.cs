@@ -16,7 +16,7 @@ public abstract class RestoreTest(CephServer ceph) : BackupTest
     private protected static Task IsLogged(WebNode node)
     {
         var now = DateTime.UtcNow;
-        return Eventually.Holds(() => node.Node.Report.Backup?.RestorableUntil > now, () => string.Join('\n', node.Status.Warnings));
+        return Eventually.Holds(() => node.Reporter.Describe().Backup?.RestorableUntil > now, () => string.Join('\n', node.Status.Warnings));
     }
 
     private protected static async Task Write(WebNode node, params string[] ids)

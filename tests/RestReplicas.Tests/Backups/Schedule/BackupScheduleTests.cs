@@ -17,7 +17,7 @@ public sealed class BackupScheduleTests : BackupTest
         await using var cluster = await WebCluster.Start(2, WebCluster.LongTimeouts);
         var maker = await cluster.Follower();
         var other = Of(await cluster.Leader());
-        maker.Node.Backup = new(Name: null, At: null);
+        maker.Backups.Newest = new(Name: null, At: null);
 
         using (await Of(maker).CopyState(other.ReadKey(), Cancelled))
         {
@@ -27,7 +27,7 @@ public sealed class BackupScheduleTests : BackupTest
         Assert.False(await other.IsBackupRunningElsewhere(Cancelled));
 
         static BackupNode Of(WebNode node) =>
-            new(new(), node.Node, node.Services.GetRequiredService<BackupCreator>(), node.Data, node.Reader);
+            new(new(), node.Node, node.Backups, node.Services.GetRequiredService<BackupCreator>(), node.Data, node.Reader);
     }
 
     [Fact]
@@ -35,13 +35,14 @@ public sealed class BackupScheduleTests : BackupTest
     {
         await using var node = await WebNode.StartAlone(Folder);
         var creator = node.Services.GetRequiredService<BackupCreator>();
-        var backups = new BackupNode(new() { Every = TimeSpan.FromSeconds(2) }, node.Node, creator, node.Data, node.Reader);
-        node.Node.Backup = new(Name: null, At: null);
+        var options = new BackupOptions { Every = TimeSpan.FromSeconds(2) };
+        var backups = new BackupNode(options, node.Node, node.Backups, creator, node.Data, node.Reader);
+        node.Backups.Newest = new(Name: null, At: null);
         using var held = new HeldCopy(node.Data);
         var copying = backups.CopyState(backups.ReadKey(), Cancelled);
         await held.Reached;
 
-        await Eventually.Holds(() => node.Node.Report.Backup!.Running is null);
+        await Eventually.Holds(() => node.Reporter.Describe().Backup!.Running is null);
 
         held.Dispose();
         (await copying).Dispose();
@@ -185,7 +186,7 @@ public sealed class BackupScheduleTests : BackupTest
             ("Backups:LogEvery", "00:00:00.1"),
         ];
         await using var node = await WebNode.StartAlone(Folder, settings);
-        await Eventually.Holds(() => node.Node.Backup?.CheckedAt is not null);
+        await Eventually.Holds(() => node.Backups.Newest?.CheckedAt is not null);
         Assert.Equal(DateTime.UtcNow, (await Backup(node)).GetProperty("checkedAt").GetDateTime(), TimeSpan.FromMinutes(5));
 
         await Eventually.Holds(async () =>

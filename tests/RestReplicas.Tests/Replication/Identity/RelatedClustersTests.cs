@@ -37,7 +37,7 @@ public sealed class RelatedClustersTests
         await world.Stop("n2");
         world.DeleteDataDirectory("n2");
         await world.Start("n2");
-        await world.Until(() => world["n2"].Body("old") is not null && world["n2"].Node.Report.RestoredFrom.Count == 1
+        await world.Until(() => world["n2"].Body("old") is not null && world["n2"].Reporter.Describe().RestoredFrom.Count == 1
             && world["n2"].Peers.RestoredFrom is not null && world["n2"].Status.WarningsExceptSlowness().Count == 0);
     }
 

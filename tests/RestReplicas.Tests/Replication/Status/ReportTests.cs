@@ -19,8 +19,8 @@ public sealed class ReportTests
         Assert.Equal(3, disks.Values.Distinct().Count());
         foreach (var node in cluster.Nodes)
         {
-            var report = node.Node.Report;
-            await Eventually.Holds(() => (report = WithoutNoteOnMemory(node.Node.Report))
+            var report = node.Reporter.Describe();
+            await Eventually.Holds(() => (report = WithoutNoteOnMemory(node.Reporter.Describe()))
                 is { Reach.Reached.Count: 2, Findings: [], LeaderHeard: true, Space: not null, Settings: not null });
             var others = node == leader ? cluster.Nodes.Where(other => other != node) : [];
             var expected = new PeerStatus(node.Name)
@@ -35,7 +35,7 @@ public sealed class ReportTests
                 Saved = last.Index,
                 Commit = last.Index,
                 Applied = last.ToString(),
-                Digest = leader.Node.Report.Digest,
+                Digest = leader.Reporter.Describe().Digest,
                 LogFrom = 1,
                 StorageLow = false,
                 Lease = "not-configured",

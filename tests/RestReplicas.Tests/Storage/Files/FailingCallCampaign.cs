@@ -114,7 +114,7 @@ internal static class FailingCallCampaign
         {
             await node.Write("a");
             var written = DateTime.UtcNow;
-            await Eventually.Holds(() => node.Node.RestorableUntil > written);
+            await Eventually.Holds(() => node.Backups.RestorableUntil > written);
         }
     }
 }

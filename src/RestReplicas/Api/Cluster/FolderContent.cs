@@ -1,7 +1,7 @@
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication.Peers.Reports;
 
-namespace RestReplicas.Api.Hosting;
+namespace RestReplicas.Api.Cluster;
 
 /// <summary>
 /// Reads a node's folder, and makes its fingerprints: on the node, and in <c>cluster status</c>. Different releases compare them, so the
