@@ -1,4 +1,3 @@
-using RestReplicas.Storage.Files;
 using RestReplicas.Storage.Writer;
 
 namespace RestReplicas.Replication;
@@ -7,9 +6,6 @@ namespace RestReplicas.Replication;
 public sealed partial class Node
 {
     private long _keepLogAfter;
-
-    /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
-    internal ClusterLineage? Lineage => _identity.Related.LineageOf(Status.View.Configuration?.Cluster);
 
     /// <summary>The entries after this index may not be archived yet.</summary>
     internal long ArchivedThrough => Volatile.Read(ref _keepLogAfter);

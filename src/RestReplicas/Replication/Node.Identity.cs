@@ -1,40 +1,15 @@
-using RestReplicas.Replication.Peers.Reports;
-using RestReplicas.Replication.Status;
+using RestReplicas.Storage.Files;
 
 namespace RestReplicas.Replication;
 
-/// <summary>The node's description for its peers, and the reasons why it cannot lead.</summary>
+/// <summary>Which cluster the node belongs to, and whether it may lead. The decisions are in <see cref="Identity.NodeIdentity"/>.</summary>
 public sealed partial class Node
 {
-    /// <summary>What the replica knows of this node. The report to peers adds the facts of other services.</summary>
-    internal PeerStatus Report => _identity.Related.Report(Status, Now) with
-    {
-        LostFile = LostFile,
-        Findings = ListFindings(),
-        AwaitsVote = AwaitsVote(Status) ? true : null,
-        AutomaticVoters = [.. AutomaticVoters(Status).Select(name => name.Value)],
-        KnownPeers = KnownPeers,
-        Copies = _directory.Copies.Progress is [_, ..] copies ? copies : null,
-        Pushes = Pushes is [_, ..] pushes ? pushes : null,
-    };
+    /// <summary>The origin of a restored cluster; null if the cluster was not restored, or that is not known here.</summary>
+    internal ClusterLineage? Lineage => _identity.Related.LineageOf(Status.View.Configuration?.Cluster);
 
-    /// <summary>The retries of this node's pushes to each follower; empty unless it leads.</summary>
-    internal IReadOnlyList<PushStatus> Pushes =>
-        [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
-
-    /// <summary>
-    /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
-    /// documents that exist, and lacks revocations. Nobody reads a state below <see cref="ClusterLevel.OldestServed"/> either.
-    /// </summary>
-    internal bool AwaitsData => AwaitsDataIn(Status);
-
-    /// <inheritdoc cref="AwaitsData"/>
-    internal bool AwaitsDataIn(NodeStatus status) =>
-        status.Applied.Index == 0 || status.View.AwaitsRaise || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
-
-    /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
-    internal bool AwaitsVote(NodeStatus status) =>
-        AutomaticVoters(status).Contains(_name) && !status.View.Configuration!.Names(_name, status.Disk);
+    /// <summary>Records which clusters the leader's cluster was restored from.</summary>
+    internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _identity.Related.Record(cluster, restoredFrom);
 
     /// <summary>Keeps a node without a cluster from campaigning, or releases it.</summary>
     internal void HoldBootstrap(bool holds) => Post(() =>
@@ -42,36 +17,6 @@ public sealed partial class Node
         _identity.HoldsBootstrap = holds && View.Configuration is null;
         Step(new Yield(_identity.Obstacle));
     });
-
-    /// <summary>Returns the reports of the other nodes that this one knows, as far as they answer in time.</summary>
-    internal async Task<IEnumerable<PeerStatus>> AskPeers(TimeSpan limit, CancellationToken cancellation)
-    {
-        var view = Status.View;
-        var voters = view.Configuration?.Voters.Select(voter => voter.Name) ?? [];
-        var others = voters.Union(view.Followers.Select(follower => follower.Name)).Where(name => name != _name);
-        return (await Task.WhenAll(others.Select(name => _peers.GetStatus(name, limit, cancellation)))).OfType<PeerStatus>();
-    }
-
-    /// <summary>Records which clusters the leader's cluster was restored from.</summary>
-    internal void RecordLineage(ClusterId cluster, string? restoredFrom) => _identity.Related.Record(cluster, restoredFrom);
-
-    /// <inheritdoc cref="PeerStatus.AutomaticVoters"/>
-    private IEnumerable<NodeName> AutomaticVoters(NodeStatus status) =>
-        _cluster.ReplaceDisks == DiskReplacement.Automatic && status.View.Configuration is { } configuration
-            ? configuration.Voters.Select(voter => voter.Name).Concat(configuration.Replacing)
-            : [];
-
-    private List<Finding> ListFindings()
-    {
-        var findings = Warnings.Findings.ToList();
-        var hasRedisWarning = findings.Exists(finding => finding.Check == Check.Redis.Name && finding.State == CheckStates.Warning);
-        if (_lease is { IsConnected: false } && !hasRedisWarning)
-        {
-            findings.Add(new Diagnostic("The node is connecting to Redis.", Severity: Severity.Pending).Under(Topics.LeaseConnection));
-        }
-
-        return findings;
-    }
 
     private void OnYieldChanged(string? reason) => Post(() =>
     {

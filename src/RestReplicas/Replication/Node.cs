@@ -122,6 +122,16 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>The time since this node noticed that it has no leader; zero if it has one.</summary>
     public TimeSpan TimeWithoutLeader => NodeClock.Elapsed - Status.LeaderLostAt ?? TimeSpan.Zero;
 
+    /// <summary>
+    /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
+    /// documents that exist, and lacks revocations. Nobody reads a state below <see cref="ClusterLevel.OldestServed"/> either.
+    /// </summary>
+    internal bool AwaitsData => AwaitsDataIn(Status);
+
+    /// <inheritdoc cref="AwaitsData"/>
+    internal bool AwaitsDataIn(NodeStatus status) =>
+        status.Applied.Index == 0 || status.View.AwaitsRaise || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
+
     /// <summary>The number of writes that wait for their result.</summary>
     public int PendingWriteCount => _proposer.Inbox.PendingCount;
 
