@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Hosting;
 using RestReplicas.Api.Http.Headers;
-using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api;
 
@@ -57,7 +57,7 @@ public static class AccessRegistration
         var gate = app.Services.GetRequiredService<AccessGate>();
         app.UseWhen(context => NeedsCors(context.Request, gate), pages => pages.UseCors());
         app.Use((context, next) => gate.Check(context.Request) is { } problem ? problem.ExecuteAsync(context) : next(context));
-        Warn(app.Services.GetRequiredService<Node>(), app.Services.GetRequiredService<NodeOptions>());
+        Warn(app.Services.GetRequiredService<NodeWarnings>(), app.Services.GetRequiredService<NodeOptions>());
         return app;
     }
 
@@ -103,7 +103,7 @@ public static class AccessRegistration
     private static bool NeedsCors(HttpRequest request, AccessGate gate) =>
         request.Headers.Origin.Count > 0 && !(PageRequests.IsPreflight(request) && gate.Check(request) is not null);
 
-    private static void Warn(Node node, NodeOptions options)
+    private static void Warn(NodeWarnings warnings, NodeOptions options)
     {
         if (IPAddress.TryParse(new Uri(options.PublicUrl).DnsSafeHost, out var address)
             && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)))
@@ -112,7 +112,7 @@ public static class AccessRegistration
                 $"Clients are sent to {options.PublicUrl} when this node leads, but {address} is not a machine's address: "
                 + "it only means to listen on all addresses.",
                 "Set Node:PublicUrl to an address that clients reach, and Node:PublicListen to this one.");
-            node.Warnings.Set(Topics.PublicUrl, diagnostic);
+            warnings.Set(Topics.PublicUrl, diagnostic);
         }
     }
 }

@@ -111,7 +111,7 @@ public static class ApiRegistration
     /// </summary>
     public static IApplicationBuilder UseReplicaHeaders(this IApplicationBuilder app)
     {
-        var node = app.ApplicationServices.GetRequiredService<Node>();
+        var node = app.ApplicationServices.GetRequiredService<INodeView>();
         var session = app.ApplicationServices.GetRequiredService<SessionCookie>();
         session = session.IsOn ? session : null;
         var connections = app.ApplicationServices.GetRequiredService<ConnectionListenerFactory>();

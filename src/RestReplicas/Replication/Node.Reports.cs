@@ -22,8 +22,8 @@ public sealed partial class Node
     internal IReadOnlyList<PushStatus> Pushes =>
         [.. Status.View.Followers.Select(follower => _peers.PushesTo(follower.Name)).OfType<PushStatus>()];
 
-    /// <summary>Whether the leader will give this node a vote by itself, because the node replaces a voter's disk.</summary>
-    internal bool AwaitsVote(NodeStatus status) =>
+    /// <inheritdoc/>
+    public bool AwaitsVote(NodeStatus status) =>
         AutomaticVoters(status).Contains(_name) && !status.View.Configuration!.Names(_name, status.Disk);
 
     /// <summary>Returns the reports of the other nodes that this one knows, as far as they answer in time.</summary>

@@ -14,7 +14,7 @@ namespace RestReplicas.Replication;
 /// One node: the loop that passes inputs to its replica and executes the effects that the replica returns. The loop owns all
 /// mutable state. Public members may be called from any thread.
 /// </summary>
-public sealed partial class Node : IHostedService, IDisposable
+public sealed partial class Node : INodeView, IHostedService, IDisposable
 {
     private readonly NodeName _name;
     private readonly NodeMode _mode;
@@ -52,6 +52,7 @@ public sealed partial class Node : IHostedService, IDisposable
         SnapshotCreator snapshots,
         SnapshotFetcher fetcher,
         PeerClient peers,
+        NodeWarnings warnings,
         TimeProvider time,
         IHostApplicationLifetime lifetime,
         ILoggerFactory logs)
@@ -74,7 +75,7 @@ public sealed partial class Node : IHostedService, IDisposable
         _logs = logs;
         _log = logs.CreateLogger<Node>();
 
-        Warnings = new NodeWarnings(_log);
+        Warnings = warnings;
         Warnings.Changed += PublishWarnings;
         _tickEvery = TimeSpan.FromMilliseconds(Math.Clamp(_options.Heartbeat.TotalMilliseconds / 4, 1, 25));
         _writeGate = BacklogGate.ForThreadPool(Post);
@@ -110,26 +111,20 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>Raised on the loop when the leader or the configuration has changed. Handlers must not block.</summary>
     internal event Action? MembersChanged;
 
-    /// <summary>
-    /// The status after the latest iteration of the loop. If that is older than <c>QuorumTimeout</c>, this process was suspended,
-    /// so the status no longer claims a leader. Throws <see cref="InvalidOperationException"/> before the node has started.
-    /// </summary>
+    /// <inheritdoc/>
     public NodeStatus Status => _status.Current;
 
     /// <summary>Problems that an operator should fix.</summary>
-    public NodeWarnings Warnings { get; }
+    internal NodeWarnings Warnings { get; }
 
-    /// <summary>The time since this node noticed that it has no leader; zero if it has one.</summary>
+    /// <inheritdoc/>
     public TimeSpan TimeWithoutLeader => NodeClock.Elapsed - Status.LeaderLostAt ?? TimeSpan.Zero;
 
-    /// <summary>
-    /// Whether nobody must read this node's state, because the node began without data and has not caught up. An early state would deny
-    /// documents that exist, and lacks revocations. Nobody reads a state below <see cref="ClusterLevel.OldestServed"/> either.
-    /// </summary>
-    internal bool AwaitsData => AwaitsDataIn(Status);
+    /// <inheritdoc/>
+    public bool AwaitsData => AwaitsDataIn(Status);
 
-    /// <inheritdoc cref="AwaitsData"/>
-    internal bool AwaitsDataIn(NodeStatus status) =>
+    /// <inheritdoc/>
+    public bool AwaitsDataIn(NodeStatus status) =>
         status.Applied.Index == 0 || status.View.AwaitsRaise || (_directory.RevokedKeys.MayBeIncomplete && !status.HasCaughtUp);
 
     /// <summary>The number of writes that wait for their result.</summary>
@@ -138,7 +133,7 @@ public sealed partial class Node : IHostedService, IDisposable
     /// <summary>The disk's measurements; null while the store is closed.</summary>
     internal IoGauge? IoGauge => Store?.Flow.Gauge;
 
-    /// <summary>The current time of this node's two clocks.</summary>
+    /// <inheritdoc/>
     public ClockReading Now => new(NodeClock.Elapsed, _time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <inheritdoc cref="ExpiryClock.Read"/>
@@ -146,8 +141,8 @@ public sealed partial class Node : IHostedService, IDisposable
 
     internal ExpiryClock ExpiryClock { get; } = new();
 
-    /// <inheritdoc cref="NodeMode.StopsTime"/>
-    internal bool StopsTime => _mode.StopsTime;
+    /// <inheritdoc/>
+    public bool StopsTime => _mode.StopsTime;
 
     /// <summary>
     /// Replicates a command. Returns <see cref="WriteResult.NotLeader"/> immediately if this node does not lead. Waits if it leads but does
@@ -207,10 +202,7 @@ public sealed partial class Node : IHostedService, IDisposable
         return Submit(write) ? (write, null) : (null, new WriteResult.NotLeader());
     }
 
-    /// <summary>
-    /// Gets a read index from the leader, and waits until it is applied here: then a read of local data is linearizable. Works on any node.
-    /// Returns null if that takes longer than the timeout; then the read must not be served from local data.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<long?> ConfirmRead(TimeSpan timeout, CancellationToken cancellationToken) =>
         StartRead(timeout)?.Answer.WaitAsync(cancellationToken) ?? Task.FromResult<long?>(null);
 
@@ -230,7 +222,7 @@ public sealed partial class Node : IHostedService, IDisposable
         return read.HasIndex ? ReadConfirmation.Behind : ReadConfirmation.None;
     }
 
-    /// <summary>Waits until the index is applied here. Returns false if that takes longer than the timeout.</summary>
+    /// <inheritdoc/>
     public async ValueTask<bool> WaitForApplied(long index, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (Status.Applied.Index >= index)
@@ -242,8 +234,7 @@ public sealed partial class Node : IHostedService, IDisposable
         return latest.Applied.Index >= index;
     }
 
-    /// <summary>The first status that meets the condition, or the latest one: at the timeout, on shutdown, or if too many wait.</summary>
-    /// <param name="condition">Can run on the loop, so it must be fast and have no side effects.</param>
+    /// <inheritdoc/>
     public ValueTask<NodeStatus> WaitForStatus(
         Func<NodeStatus, bool> condition, TimeSpan timeout, CancellationToken cancellationToken) =>
         _status.WaitFor(condition, timeout, cancellationToken);
@@ -269,8 +260,8 @@ public sealed partial class Node : IHostedService, IDisposable
         }
     }
 
-    /// <summary>Whether a request with this key was applied here, as far as keys are remembered.</summary>
-    internal bool Knows(IdempotencyKey key) => Store?.Knows(key) == true;
+    /// <inheritdoc/>
+    public bool Knows(IdempotencyKey key) => Store?.Knows(key) == true;
 
     /// <summary>Reports that the connection to the leader <paramref name="peer"/> has ended.</summary>
     internal void ConnectionEnded(NodeName peer) => Post(() => Step(new ConnectionEnded(peer)));

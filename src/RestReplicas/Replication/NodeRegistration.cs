@@ -3,6 +3,7 @@ using RestReplicas.Common.Credentials;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Replication.Snapshots;
+using RestReplicas.Replication.Status;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Reader;
 
@@ -38,7 +39,9 @@ public static class NodeRegistration
         services.AddSingleton<NodeCredentials>();
         services.AddSingleton<PeerSecret>();
         services.AddSingleton<PeerClient>();
+        services.AddSingleton(provider => new NodeWarnings(provider.GetRequiredService<ILogger<Node>>()));
         services.AddSingleton<Node>();
+        services.AddSingleton<INodeView>(provider => provider.GetRequiredService<Node>());
         services.AddHostedService(provider => provider.GetRequiredService<Node>());
         services.AddHostedService<RevocationKeeper>();
         services.AddHostedService<AddressKeeper>();

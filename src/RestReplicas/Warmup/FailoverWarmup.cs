@@ -90,7 +90,7 @@ internal static partial class FailoverWarmup
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         try
         {
-            await WaitUntilIdle(services.GetRequiredService<Node>(), stopping);
+            await WaitUntilIdle(services.GetRequiredService<INodeView>(), stopping);
             timeout.CancelAfter(Timeout);
             var directory = Path.Combine(services.GetRequiredService<NodeOptions>().DataDirectory, "rehearsal");
             var clusterName = services.GetRequiredService<ClusterOptions>().Name;
@@ -107,7 +107,7 @@ internal static partial class FailoverWarmup
         }
     }
 
-    private static async Task WaitUntilIdle(Node node, CancellationToken stopping)
+    private static async Task WaitUntilIdle(INodeView node, CancellationToken stopping)
     {
         var cpu = TimeSpan.Zero;
         var applied = 0L;

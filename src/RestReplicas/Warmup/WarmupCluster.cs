@@ -102,5 +102,5 @@ internal sealed class WarmupCluster : IAsyncDisposable
         return compose(builder);
     }
 
-    private static Node NodeOf(WebApplication replica) => replica.Services.GetRequiredService<Node>();
+    private static INodeView NodeOf(WebApplication replica) => replica.Services.GetRequiredService<INodeView>();
 }

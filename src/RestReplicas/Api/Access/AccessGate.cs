@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Access;
 /// Refuses requests that other sites make a user's browser send: from pages of foreign origins, and with foreign host names
 /// that resolve to this address (DNS rebinding). It is not authentication, because programs can send any header.
 /// </summary>
-public sealed class AccessGate(AccessOptions access, NodeOptions options, Node node, IConfiguration settings, AccessLog log)
+public sealed class AccessGate(AccessOptions access, NodeOptions options, INodeView node, IConfiguration settings, AccessLog log)
     : PollingService(TimeSpan.FromSeconds(1))
 {
     private readonly List<OriginPattern> _origins = [.. access.Origins.Select(OriginPattern.Parse).OfType<OriginPattern>()];

@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Changes;
 /// all clients, so that a thousand idle clients cost the node's loop no more than one. Clients that are further behind read
 /// from the log.
 /// </summary>
-public sealed class ChangeTail(Node node, DocumentReader reader, ChangeOptions options)
+public sealed class ChangeTail(INodeView node, DocumentReader reader, ChangeOptions options)
 {
     /// <summary>The maximum number of log entries, or of events in memory, that one read covers.</summary>
     private const int MaxEntries = 1000;

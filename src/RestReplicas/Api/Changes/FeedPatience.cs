@@ -7,7 +7,7 @@ namespace RestReplicas.Api.Changes;
 /// Decides how long one request for changes stays at a node without a leader, with <c>Reads:Current</c>. The times are random, so that
 /// readers do not reconnect together.
 /// </summary>
-internal sealed class FeedPatience(Node node, ReadOptions reads)
+internal sealed class FeedPatience(INodeView node, ReadOptions reads)
 {
     /// <summary>The header with which a load balancer says that it will try another node after a 503.</summary>
     public const string NeedsLeaderHeader = "Replica-Needs-Leader";

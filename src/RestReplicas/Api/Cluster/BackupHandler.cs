@@ -14,7 +14,7 @@ namespace RestReplicas.Api.Cluster;
 /// needs disk space for its file until it is sent.
 /// </summary>
 public sealed partial class BackupHandler(
-    Node node, BackupCreator creator, Admission admission, ReadOptions options, ILogger<BackupHandler> log)
+    INodeView node, BackupCreator creator, Admission admission, ReadOptions options, ILogger<BackupHandler> log)
 {
     public const string OwnState = "ownState";
     public const string MediaType = "application/vnd.sqlite3";

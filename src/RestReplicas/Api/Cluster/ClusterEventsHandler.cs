@@ -11,7 +11,7 @@ namespace RestReplicas.Api.Cluster;
 /// events of the journal are sent under their names.
 /// </summary>
 public sealed class ClusterEventsHandler(
-    Node node, EventJournal journal, IHostApplicationLifetime lifetime, ChangeOptions options, Admission admission,
+    INodeView node, EventJournal journal, IHostApplicationLifetime lifetime, ChangeOptions options, Admission admission,
     ILogger<ClusterEventsHandler> log)
 {
     /// <summary>The interval for polling the status, which costs the node's loop nothing.</summary>

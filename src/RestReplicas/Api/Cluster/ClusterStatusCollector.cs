@@ -7,7 +7,7 @@ namespace RestReplicas.Api.Cluster;
 
 /// <summary>Collects the status of every node and derives the status of the cluster.</summary>
 internal sealed class ClusterStatusCollector(
-    Node node, NodeReporter reporter, PeerClient peers, ClusterOptions options, NeighbourClusters neighbours)
+    INodeView node, NodeReporter reporter, PeerClient peers, ClusterOptions options, NeighbourClusters neighbours)
 {
     /// <summary>
     /// The time limit for a node's status. Slower nodes are reported as unreachable: operators need a quick response when something is

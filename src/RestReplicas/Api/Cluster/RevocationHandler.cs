@@ -12,7 +12,7 @@ namespace RestReplicas.Api.Cluster;
 
 /// <summary>Handles <c>/cluster/revocations</c>: revokes API keys on all nodes, and lists the revoked ones.</summary>
 internal sealed class RevocationHandler(
-    Node node,
+    INodeView node,
     WriteCoordinator coordinator,
     ClusterStatusCollector cluster,
     KeyRing ring,

@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Cluster;
 /// <summary>A revocation of API keys. It needs no idempotency key, because repeating it changes nothing.</summary>
 /// <param name="Own">The key of the request.</param>
 internal sealed record RevocationRequest(
-    KeysToRevoke Keys, ApiKey Own, Node Node, KeyRing Ring, RevokedKeys Revoked, WriteConditions Conditions) : WriteRequest(Conditions)
+    KeysToRevoke Keys, ApiKey Own, INodeView Node, KeyRing Ring, RevokedKeys Revoked, WriteConditions Conditions) : WriteRequest(Conditions)
 {
     /// <summary>Each node has all revoked keys in memory, and each takes a file beside the backups.</summary>
     public const int MaxRevokedKeys = 100_000;

@@ -3,12 +3,13 @@ using RestReplicas.Common;
 using RestReplicas.Configuration.Loading;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers.Reports;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Cluster;
 
 /// <summary>Notes the settings that differ from those of the peers, or that the node has ignored.</summary>
 internal sealed class SettingsMonitor(
-    Node node,
+    NodeWarnings warnings,
     PortMonitor ports,
     KeyRing keys,
     AccessOptions access,
@@ -29,7 +30,7 @@ internal sealed class SettingsMonitor(
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        node.Warnings.Set(Topics.IgnoredSettings, Diagnostic.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
+        warnings.Set(Topics.IgnoredSettings, Diagnostic.Join([.. SettingsReader.FindIgnored(configuration).Select(Describe)]));
         return base.StartAsync(cancellationToken);
     }
 
@@ -47,7 +48,7 @@ internal sealed class SettingsMonitor(
         var others = ports.Replies.Where(reply => reply.Settings is not null).ToDictionary(reply => reply.Name, reply => reply.Settings!);
         foreach (var (topic, diagnostic) in new SettingsComparison(own, others).Run())
         {
-            node.Warnings.Set(topic, HasLasted(topic, differs: diagnostic is not null, now) ? diagnostic : null);
+            warnings.Set(topic, HasLasted(topic, differs: diagnostic is not null, now) ? diagnostic : null);
         }
 
         return Task.CompletedTask;

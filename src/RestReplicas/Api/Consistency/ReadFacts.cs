@@ -23,7 +23,7 @@ internal readonly record struct ReadFacts(Term Term, Position Applied, Position 
     /// <summary>Whether the node has closed its store, and knows the leader only from its peers.</summary>
     public bool HasFoundLeader { get; init; }
 
-    public static ReadFacts Of(Node node, NodeStatus status) =>
+    public static ReadFacts Of(INodeView node, NodeStatus status) =>
         new(status.View.Term, status.Applied, status.View.Last, status.View.Freshness?.Staleness(node.Now))
         {
             Leads = status.Leads,

@@ -9,7 +9,7 @@ namespace RestReplicas.Api.Consistency;
 /// <summary>Explains to a client why its read is not served.</summary>
 internal static class ReadRefusals
 {
-    public static Problem Of(ReadObstacle obstacle, ReadRequirements requirements, Node node) => obstacle switch
+    public static Problem Of(ReadObstacle obstacle, ReadRequirements requirements, INodeView node) => obstacle switch
     {
         ReadObstacle.NoData => Problems.NoData(),
         ReadObstacle.Damaged => Problems.DamagedState(),

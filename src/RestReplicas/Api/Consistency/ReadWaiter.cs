@@ -14,7 +14,8 @@ namespace RestReplicas.Api.Consistency;
 internal readonly record struct ReadPermit(IResult? Refusal, TimeSpan? Staleness = null, bool MayBeBehind = false);
 
 /// <summary>Executes the steps that <see cref="ReadPlanner"/> chooses, until this node may serve a read or gives it up.</summary>
-public sealed class ReadWaiter(Node node, DocumentReader reader, RestorePointWaiter restorePoints, ClusterClock clock, ReadOptions options)
+public sealed class ReadWaiter(
+    INodeView node, DocumentReader reader, RestorePointWaiter restorePoints, ClusterClock clock, ReadOptions options)
 {
     /// <param name="context">Its cancellation token is read only by rare steps: creating it costs as much as a small read.</param>
     internal async ValueTask<ReadPermit> Wait(HttpContext context, ReadRequirements requirements, ReadProgress progress, Deadline deadline)

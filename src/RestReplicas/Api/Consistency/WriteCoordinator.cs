@@ -11,7 +11,8 @@ using RestReplicas.Replication.Pending;
 namespace RestReplicas.Api.Consistency;
 
 /// <summary>Executes a write on this node, or routes it to the leader.</summary>
-public sealed class WriteCoordinator(Node node, DocumentWriter writer, Admission admission, RepeatedWrites repeated, LeaderRouter router)
+public sealed class WriteCoordinator(
+    INodeView node, DocumentWriter writer, Admission admission, RepeatedWrites repeated, LeaderRouter router)
 {
     public async Task<IResult> Execute(HttpContext context, WriteRequest write)
     {

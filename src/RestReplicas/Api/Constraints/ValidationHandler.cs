@@ -14,7 +14,7 @@ namespace RestReplicas.Api.Constraints;
 
 /// <summary>Handles POST <c>_validate</c>, which checks stored documents against a schema that is not stored.</summary>
 public sealed class ValidationHandler(
-    Node node,
+    INodeView node,
     ReadCoordinator coordinator,
     QueryBodyReader bodies,
     QueryWork work,

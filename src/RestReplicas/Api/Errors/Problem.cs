@@ -83,7 +83,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
             response.Headers[name] = value;
         }
 
-        var body = Render(httpContext.RequestServices.GetRequiredService<Node>().Status.LeaderUrl());
+        var body = Render(httpContext.RequestServices.GetRequiredService<INodeView>().Status.LeaderUrl());
         response.ContentLength = body.Length;
 
         // Not cancelled: a client that closed its sending half too early counts as disconnected, but may still read the

@@ -17,19 +17,20 @@ public static class HealthEndpoints
 
         health.MapMethods("/live", Methods, (HttpContext context) => Answer(context, whyNot: null))
             .WithMetadata(HealthDocs.Live, new NoParameters());
-        health.MapMethods("/ready", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => Unready(node, bound)))
+        health.MapMethods("/ready", Methods, (HttpContext context, INodeView node) => AnswerWithin(context, bound => Unready(node, bound)))
             .WithMetadata(HealthDocs.Ready);
-        health.MapMethods("/joined", Methods, (HttpContext context, Node node) => AnswerWithin(context, bound => NotJoined(node, bound)))
+        health.MapMethods(
+                "/joined", Methods, (HttpContext context, INodeView node) => AnswerWithin(context, bound => NotJoined(node, bound)))
             .WithMetadata(HealthDocs.Joined);
         health.MapMethods(
             "/leader",
             Methods,
-            (HttpContext context, Node node, ReplicationOptions options) => Answer(context, NotLeading(node, options)))
+            (HttpContext context, INodeView node, ReplicationOptions options) => Answer(context, NotLeading(node, options)))
             .WithMetadata(HealthDocs.Leader, new NoParameters());
         health.MapMethods("/follower", Methods, Follower).WithMetadata(HealthDocs.Follower);
     }
 
-    private static IResult Follower(HttpContext context, Node node) =>
+    private static IResult Follower(HttpContext context, INodeView node) =>
         AnswerWithin(context, bound => node.Status.View.Role == Role.Leader ? "This node leads." : Unready(node, bound));
 
     /// <param name="whyNot">Gets the request's <c>maxStaleness</c>, or null.</param>
@@ -48,16 +49,16 @@ public static class HealthEndpoints
             : new Problem("not-ready", StatusCodes.Status503ServiceUnavailable, "Not this node, now.", whyNot) { RetryAfter = 1 };
     }
 
-    private static string? Unready(Node node, TimeSpan? bound) => node.Status.WhyNotReady(node.Now, bound);
+    private static string? Unready(INodeView node, TimeSpan? bound) => node.Status.WhyNotReady(node.Now, bound);
 
-    private static string? NotJoined(Node node, TimeSpan? bound)
+    private static string? NotJoined(INodeView node, TimeSpan? bound)
     {
         var status = node.Status;
         return status.WhyNotReady(node.Now, bound)
             ?? (node.AwaitsVote(status) ? "This node has a new disk, and does not vote yet. Do not stop another voter." : null);
     }
 
-    private static string? NotLeading(Node node, ReplicationOptions options)
+    private static string? NotLeading(INodeView node, ReplicationOptions options)
     {
         var status = node.Status;
         if (!status.Leads)

@@ -20,7 +20,7 @@ namespace RestReplicas.Api.History;
 
 /// <summary>Handles POST <c>_restore</c>, and its preview.</summary>
 public sealed class RestoreHandler(
-    Node node,
+    INodeView node,
     ReadCoordinator reads,
     WriteCoordinator writes,
     QueryBodyReader bodies,

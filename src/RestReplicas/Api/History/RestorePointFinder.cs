@@ -6,7 +6,7 @@ using RestReplicas.Replication.Peers.Headers;
 namespace RestReplicas.Api.History;
 
 /// <summary>Each node trims its own history, so another voter may have a restore point that the leader has lost.</summary>
-public sealed class RestorePointFinder(Node node, PeerClient peers)
+public sealed class RestorePointFinder(INodeView node, PeerClient peers)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 

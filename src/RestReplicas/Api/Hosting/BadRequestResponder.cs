@@ -56,7 +56,7 @@ public sealed class BadRequestResponder(IServiceProvider services) : IObserver<K
         using var body = new MemoryStream();
         var context = new DefaultHttpContext(new FeatureCollection(request)) { RequestServices = services, Response = { Body = body } };
         context.Response.Headers.Connection = "close";
-        context.Response.Headers[ReplicaHeaders.NodeName] = services.GetRequiredService<Node>().Status.Name.Value;
+        context.Response.Headers[ReplicaHeaders.NodeName] = services.GetRequiredService<INodeView>().Status.Name.Value;
         _ = Explain(fault, context.Request).ExecuteAsync(context);
         _ = request.GetRequiredFeature<IHttpResponseBodyFeature>().StartAsync();
         var content = HttpMethods.IsHead(context.Request.Method) ? [] : body.ToArray();

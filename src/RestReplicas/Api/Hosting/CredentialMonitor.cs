@@ -1,7 +1,7 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Cluster;
 using RestReplicas.Common.Credentials;
-using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.Hosting;
 
@@ -10,7 +10,7 @@ namespace RestReplicas.Api.Hosting;
 /// expire soon. Reading the files notices every kind of change: in place, by rename, and behind the symlinks of container secrets.
 /// </summary>
 internal sealed class CredentialMonitor(
-    NodeCredentials credentials, Node node, KeysFile keys, RevocationSources revocations, FolderReporter folder)
+    NodeCredentials credentials, NodeWarnings warnings, KeysFile keys, RevocationSources revocations, FolderReporter folder)
     : BackgroundService
 {
     /// <summary>The time between two reads of the files. New content is used when it is found twice in a row, so within a second.</summary>
@@ -31,18 +31,18 @@ internal sealed class CredentialMonitor(
     private void Poll()
     {
         credentials.Refresh();
-        node.Warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Diagnostic(ofList) : null);
-        node.Warnings.Set(Topics.Keys, keys.Refresh());
+        warnings.Set(Topics.RevocationList, revocations.Refresh() is { } ofList ? new Diagnostic(ofList) : null);
+        warnings.Set(Topics.Keys, keys.Refresh());
         folder.Refresh();
 
         var ofFiles = Diagnostic.Join([.. credentials.Problems.Select(problem => new Diagnostic(problem))]);
         var stillInUse = $"{ofFiles?.Advice} The previous content stays in use.".TrimStart();
-        node.Warnings.Set(Topics.CredentialFiles, ofFiles is null ? null : ofFiles with { Advice = stillInUse });
-        node.Warnings.Set(Topics.Credentials, Diagnostic.Join([.. credentials.FindAdvice()]));
-        node.Warnings.Set(Topics.Forwarding, credentials.ForwardingProblem is { } ofForwarding ? new Diagnostic(ofForwarding) : null);
+        warnings.Set(Topics.CredentialFiles, ofFiles is null ? null : ofFiles with { Advice = stillInUse });
+        warnings.Set(Topics.Credentials, Diagnostic.Join([.. credentials.FindAdvice()]));
+        warnings.Set(Topics.Forwarding, credentials.ForwardingProblem is { } ofForwarding ? new Diagnostic(ofForwarding) : null);
         foreach (var (name, expires, lifetime) in credentials.Certificates)
         {
-            node.Warnings.Set(Topics.Certificate.For(name), WarningOf(name, expires, lifetime));
+            warnings.Set(Topics.Certificate.For(name), WarningOf(name, expires, lifetime));
         }
     }
 

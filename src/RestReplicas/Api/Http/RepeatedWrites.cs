@@ -8,7 +8,7 @@ namespace RestReplicas.Api.Http;
 /// Ensures that a refusal says "nothing happened" only if no earlier attempt can have written. Load balancers repeat writes without saying
 /// so, and the client gets only the last response.
 /// </summary>
-public sealed class RepeatedWrites(Node node)
+public sealed class RepeatedWrites(INodeView node)
 {
     /// <summary>The keys of the writes that are in progress on this node, by <c>Hash.Name</c>. The values are not used.</summary>
     private readonly ConcurrentDictionary<UInt128, bool> _underWay = new();

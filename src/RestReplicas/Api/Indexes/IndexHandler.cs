@@ -17,7 +17,7 @@ namespace RestReplicas.Api.Indexes;
 
 /// <summary>Index definitions are replicated like documents. Every node builds the index itself, and reports its own progress.</summary>
 public sealed class IndexHandler(
-    Node node,
+    INodeView node,
     ReadCoordinator reads,
     WriteCoordinator writes,
     DocumentReader reader,

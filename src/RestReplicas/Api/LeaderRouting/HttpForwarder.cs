@@ -14,7 +14,7 @@ namespace RestReplicas.Api.LeaderRouting;
 /// Sends a request to the leader for clients that cannot follow a redirect, because they cannot reach the leader or would drop their
 /// credentials. Sends it once, because only <see cref="LeaderRouter"/> knows which requests can be repeated.
 /// </summary>
-public sealed class HttpForwarder(Node node, WriteOptions options, NodeCredentials credentials) : IDisposable
+public sealed class HttpForwarder(INodeView node, WriteOptions options, NodeCredentials credentials) : IDisposable
 {
     /// <summary>
     /// The name of the node that forwarded the request. The receiver does not forward it again. Clients may send this header

@@ -8,7 +8,7 @@ namespace RestReplicas.Api.LeaderRouting;
 /// same node leads again after a network failure, TCP may take seconds to retransmit lost data, so a new request is faster. All requests to
 /// one leader share one waiter, because the node checks every waiter whenever its status changes.
 /// </summary>
-public sealed class LeaderChanges(Node node)
+public sealed class LeaderChanges(INodeView node)
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMinutes(1);
 

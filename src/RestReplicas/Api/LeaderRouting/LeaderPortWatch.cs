@@ -1,4 +1,5 @@
 using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Api.LeaderRouting;
 
@@ -6,7 +7,7 @@ namespace RestReplicas.Api.LeaderRouting;
 /// Finds out whether forwarding fails because the leader's client port is closed. Such a leader keeps leading, because the nodes replicate
 /// through another port.
 /// </summary>
-public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
+public sealed class LeaderPortWatch(INodeView node, NodeWarnings warnings, HttpForwarder forwarder)
 {
     /// <summary>
     /// The time before a port counts as closed. It exceeds the handover of a stopping leader, which closes its client port first.
@@ -63,7 +64,7 @@ public sealed class LeaderPortWatch(Node node, HttpForwarder forwarder)
     private void Publish(ClosedPort? closed)
     {
         _closed = closed;
-        node.Warnings.Set(Topics.LeaderPort, closed?.Diagnostic);
+        warnings.Set(Topics.LeaderPort, closed?.Diagnostic);
     }
 
     private sealed record ClosedPort(NodeAddress Leader, Diagnostic Diagnostic);

@@ -9,7 +9,8 @@ using RestReplicas.Replication.Status;
 namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>Routes requests that this node cannot answer to the leader: redirects the client, or forwards the request.</summary>
-public sealed class LeaderRouter(Node node, LeaderRedirect redirect, HttpForwarder forwarder, LeaderChanges changes, LeaderPortWatch port)
+public sealed class LeaderRouter(
+    INodeView node, LeaderRedirect redirect, HttpForwarder forwarder, LeaderChanges changes, LeaderPortWatch port)
 {
     /// <summary>The wait before the same leader is asked again.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -11,7 +11,7 @@ namespace RestReplicas.Api.Peers;
 
 /// <summary>Searches this node's versions for an erasure that the leader runs. The work takes turns with that of clients.</summary>
 internal sealed class VersionSearchHandler(
-    Node node, VersionFinder finder, DocumentReader reader, Scheduler scheduler, DocumentOptions limits)
+    INodeView node, VersionFinder finder, DocumentReader reader, Scheduler scheduler, DocumentOptions limits)
 {
     private static readonly ClientId Client = new("erasures", IsKnown: false);
 

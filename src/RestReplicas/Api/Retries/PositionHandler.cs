@@ -12,7 +12,7 @@ namespace RestReplicas.Api.Retries;
 /// Handles GET <c>/v1/_positions/{position}</c>: reports a write's outcome to clients that got no response, or got one before the commit.
 /// </summary>
 public sealed class PositionHandler(
-    Node node, ReadCoordinator coordinator, DocumentReader reader, ReadOptions options)
+    INodeView node, ReadCoordinator coordinator, DocumentReader reader, ReadOptions options)
 {
     public async Task<IResult> Get(string position, HttpContext context)
     {

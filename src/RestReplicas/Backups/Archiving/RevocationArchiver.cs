@@ -1,6 +1,6 @@
 using RestReplicas.Backups.Locations;
 using RestReplicas.Common;
-using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 using RestReplicas.Storage.Revocations;
 
 namespace RestReplicas.Backups.Archiving;
@@ -10,7 +10,7 @@ namespace RestReplicas.Backups.Archiving;
 /// does this, because each may have a location of its own.
 /// </summary>
 internal sealed class RevocationArchiver(
-    BackupOptions options, ClusterOptions cluster, AccessOptions access, Node node, RevokedKeys revoked)
+    BackupOptions options, ClusterOptions cluster, AccessOptions access, NodeWarnings warnings, RevokedKeys revoked)
     : PollingService(TimeSpan.FromSeconds(0.25))
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -61,7 +61,7 @@ internal sealed class RevocationArchiver(
     private void Report(string? failure)
     {
         var warning = new Diagnostic($"Revoked keys cannot be recorded in {options.To}, so a restore could bring them back: {failure}");
-        node.Warnings.Set(Topics.RevokedKeysBackup, failure is not null && revoked.All.Count > _archived ? warning : null);
+        warnings.Set(Topics.RevokedKeysBackup, failure is not null && revoked.All.Count > _archived ? warning : null);
     }
 
     /// <summary>Returns why it has failed; null if it has not.</summary>

@@ -1,11 +1,11 @@
 using RestReplicas.Backups.Locations;
 using RestReplicas.Common;
-using RestReplicas.Replication;
+using RestReplicas.Replication.Status;
 
 namespace RestReplicas.Backups.Schedule;
 
 /// <summary>Notes if the backups would be lost with this machine, and tells the schedule when their directory comes or goes.</summary>
-internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, ScheduledBackups backups)
+internal sealed class BackupDirectoryMonitor(BackupOptions options, NodeWarnings warnings, ScheduledBackups backups)
     : PollingService(TimeSpan.FromSeconds(3))
 {
     private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
@@ -22,7 +22,7 @@ internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, S
         var hangs = new Diagnostic(
             $"'{directory}' does not respond, so this node makes no backups.", "Check its server, and mount its disk again.");
         var looking = Task.Run(() => DirectoryPlaces.Of(directory), CancellationToken.None);
-        await using (new Timer(_ => node.Warnings.Set(Topics.BackupDirectory, hangs), null, ResponseLimit, Timeout.InfiniteTimeSpan))
+        await using (new Timer(_ => warnings.Set(Topics.BackupDirectory, hangs), null, ResponseLimit, Timeout.InfiniteTimeSpan))
         {
             await ((Task)looking).WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -41,7 +41,7 @@ internal sealed class BackupDirectoryMonitor(BackupOptions options, Node node, S
         }
 
         _place = place;
-        node.Warnings.Set(Topics.BackupDirectory, place switch
+        warnings.Set(Topics.BackupDirectory, place switch
         {
             DirectoryPlace.ThisMachine => new(
                 $"'{directory}' is on this machine's own disk, so the backups there are lost with the machine.",

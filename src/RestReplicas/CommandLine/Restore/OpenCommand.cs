@@ -86,7 +86,7 @@ internal static class OpenCommand
 
         var key = KeyEntries.Add([], Name, Scopes);
         await using var app = await Start(host, temporary, key);
-        var node = app.Services.GetRequiredService<Node>();
+        var node = app.Services.GetRequiredService<INodeView>();
         await node.WaitForStatus(status => status.Leads, TimeSpan.FromMinutes(1), app.Lifetime.ApplicationStopping);
         var url = node.Status.Address.PublicUrl;
         var time = DateTimeOffset.FromUnixTimeMilliseconds(state.LastTimestamp);

@@ -9,7 +9,7 @@ using RestReplicas.Scheduling;
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>Changes the documents of a bulk change in the order of their ids, in atomic steps.</summary>
-public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChangeReader reader, DocumentOptions limits)
+public sealed class BulkChangeWriter(INodeView node, DocumentWriter writer, BulkChangeReader reader, DocumentOptions limits)
 {
     /// <summary>
     /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
@@ -218,7 +218,7 @@ public sealed class BulkChangeWriter(Node node, DocumentWriter writer, BulkChang
     /// One step. If one of its documents changes meanwhile, it locks them all and is computed again, because a document that is written
     /// often would make every try stale.
     /// </summary>
-    private sealed class StepWrite(Node node, StepPrefetcher steps, BulkChangeProgress progress, StepBounds bounds) : ComputedWrite
+    private sealed class StepWrite(INodeView node, StepPrefetcher steps, BulkChangeProgress progress, StepBounds bounds) : ComputedWrite
     {
         private readonly BulkChange _bulkChange = progress.BulkChange;
 

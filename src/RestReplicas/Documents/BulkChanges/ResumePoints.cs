@@ -10,7 +10,7 @@ namespace RestReplicas.Documents.BulkChanges;
 /// looks for these keys.
 /// </summary>
 /// <typeparam name="T">A point. It is stored as JSON, and must have no content of documents.</typeparam>
-internal sealed class ResumePoints<T>(Node node, DocumentWriter writer, string collection, IdempotencyKey key)
+internal sealed class ResumePoints<T>(INodeView node, DocumentWriter writer, string collection, IdempotencyKey key)
     where T : class
 {
     /// <summary>A point has its own time, because the attempt may have used up the request's.</summary>

@@ -9,7 +9,7 @@ namespace RestReplicas.Documents.Erasures;
 /// <summary>
 /// Erases in steps. The log gets only ids, because a filter names the person. A step is safe to repeat, so it has no idempotency key.
 /// </summary>
-public sealed class ErasureWriter(Node node, DocumentWriter writer, VersionFinder finder)
+public sealed class ErasureWriter(INodeView node, DocumentWriter writer, VersionFinder finder)
 {
     /// <summary>Makes one attempt. If it ends early, the client continues at <see cref="Erasure.Position"/>.</summary>
     public async ValueTask<WriteResult> Write(WriteAttempt attempt, Erasure erasure)

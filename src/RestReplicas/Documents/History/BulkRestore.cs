@@ -11,7 +11,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.History;
 
 /// <summary>Writes documents of the history again. It reverts no write from outside its scope, and says why it skips a document.</summary>
-public sealed class BulkRestore(RestoreScope scope, Node node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
+public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
 {
     private static readonly Decision WrittenAgain = Decision.Skip("The document has other content, from a write that is not undone.");
     private static readonly Decision Expired = Decision.Skip("The expiry time of the earlier version has passed.");

@@ -8,7 +8,7 @@ using RestReplicas.Storage.Reader;
 namespace RestReplicas.Documents.History;
 
 /// <summary>The cluster's time, by which entries are dated (PROTOCOL.md, The life of a write).</summary>
-public sealed class ClusterClock(Node node, DocumentReader reader, DocumentWriter writer, WriteOptions options)
+public sealed class ClusterClock(INodeView node, DocumentReader reader, DocumentWriter writer, WriteOptions options)
 {
     /// <summary>The least time between two entries that only advance the log's time, so that readers cannot fill the log.</summary>
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);

@@ -7,7 +7,7 @@ using RestReplicas.Storage.Reader;
 namespace RestReplicas.Documents.History;
 
 /// <summary>Waits until a restore point has passed, because only then its state is final. Only a leader can do this.</summary>
-public sealed class RestorePointWaiter(Node node, DocumentReader reader, ClusterClock clock)
+public sealed class RestorePointWaiter(INodeView node, DocumentReader reader, ClusterClock clock)
 {
     /// <summary>Returns null once the state at the bound is final, otherwise the reason why it is not.</summary>
     public async ValueTask<WriteResult?> WaitFor(PointInTime bound, Deadline deadline)

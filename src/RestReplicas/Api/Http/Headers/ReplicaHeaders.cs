@@ -8,7 +8,7 @@ namespace RestReplicas.Api.Http.Headers;
 /// <summary>
 /// Sets the <c>Replica-*</c> headers when a response starts, so that errors have them too, even if the response was cleared.
 /// </summary>
-public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, HttpContext context)
+public sealed partial class ReplicaHeaders(INodeView node, SessionCookie? session, HttpContext context)
 {
     private Position? _position;
     private string? _acks;
@@ -19,7 +19,7 @@ public sealed partial class ReplicaHeaders(Node node, SessionCookie? session, Ht
 
     /// <summary>Registers the headers for the response to this request.</summary>
     /// <param name="session">The session cookie; null if it is disabled.</param>
-    public static void Attach(HttpContext context, Node node, SessionCookie? session)
+    public static void Attach(HttpContext context, INodeView node, SessionCookie? session)
     {
         var headers = new ReplicaHeaders(node, session, context);
         context.Features.Set(headers);

@@ -15,7 +15,7 @@ namespace RestReplicas.Api.Http.Headers;
 /// has applied them all. Only the lost write itself is missing, which one node alone had acknowledged (<c>acks=leader</c>).
 /// <c>/v1/_positions</c> reports it as lost.
 /// </remarks>
-public sealed class SessionCookie(Node node, SessionCookieOptions options)
+public sealed class SessionCookie(INodeView node, SessionCookieOptions options)
 {
     public const string Name = "replica-position";
 
