@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ArchUnitNET.Loader;
+using RestReplicas.Replication;
 
 namespace RestReplicas.Tests;
 
@@ -46,6 +47,18 @@ public sealed partial class ArchitectureTests
         var users = AllUses.Value.Where(use => use.To == typeof(Command).FullName).Select(use => use.From.Split('.'));
         var aboveReplication = users.Where(name => name[1] is "Api" or "Documents").Select(name => name[^1]).Distinct();
         Assert.Equal(["DocumentWriter", "HiddenDocumentRemover", "UniqueEntryKeeper"], aboveReplication.Order());
+    }
+
+    [Fact]
+    public void Node_has_no_property_or_field_that_other_code_can_set()
+    {
+        const BindingFlags All = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+        var properties = typeof(Node).GetProperties(All);
+        var fields = typeof(Node).GetFields(All);
+
+        Assert.Contains(properties, property => property.Name == nameof(Node.Status));
+        Assert.Empty(properties.Where(property => property.SetMethod is { IsPrivate: false }).Select(property => property.Name));
+        Assert.Empty(fields.Where(field => !field.IsPrivate).Select(field => field.Name));
     }
 
     [Theory]
