@@ -42,11 +42,11 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void Only_DocumentWriter_and_the_maintenance_use_Command_in_the_Api_and_Documents_namespaces()
+    public void Only_CommandProposer_and_the_maintenance_use_Command_in_the_Api_and_Documents_namespaces()
     {
         var users = AllUses.Value.Where(use => use.To == typeof(Command).FullName).Select(use => use.From.Split('.'));
         var aboveReplication = users.Where(name => name[1] is "Api" or "Documents").Select(name => name[^1]).Distinct();
-        Assert.Equal(["DocumentWriter", "HiddenDocumentRemover", "UniqueEntryKeeper"], aboveReplication.Order());
+        Assert.Equal(["CommandProposer", "HiddenDocumentRemover", "UniqueEntryKeeper"], aboveReplication.Order());
     }
 
     [Fact]

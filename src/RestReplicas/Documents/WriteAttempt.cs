@@ -14,6 +14,9 @@ public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, A
 
     /// <inheritdoc cref="Command.FirstStep"/>
     public Position? FirstStep { get; init; }
+
+    /// <summary>Whether the write was computed from a state that has changed since, and there is time to compute it again.</summary>
+    internal bool ShouldRepeat(WriteResult result) => result is WriteResult.Applied { Outcome: Outcome.Stale } && !Deadline.IsOver;
 }
 
 /// <summary>The client that sent a request.</summary>

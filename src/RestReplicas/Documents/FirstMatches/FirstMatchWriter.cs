@@ -32,7 +32,7 @@ public sealed class FirstMatchWriter(Node node, DocumentWriter writer, DocumentR
         }
 
         // Propose a no-op to fetch the stored outcome: an earlier request with this key may have taken the last match.
-        var none = DocumentWriter.CheckOfNothing with { Refusal = new Refusal.NotFound() };
+        var none = CommandProposer.CheckOfNothing with { Refusal = new Refusal.NotFound() };
         return await writer.Write(attempt, [none]);
     }
 
