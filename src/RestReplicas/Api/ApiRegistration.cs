@@ -50,6 +50,7 @@ public static class ApiRegistration
             .AddSingleton<ReadWaiter>()
             .AddSingleton<ReadCoordinator>()
             .AddSingleton<DocumentReadHandler>()
+            .AddSingleton<CollectionListHandler>()
             .AddSingleton<QueryHandler>()
             .AddSingleton<QueryWork>()
             .AddSingleton<QueryCosts>()

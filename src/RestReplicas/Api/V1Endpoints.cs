@@ -57,7 +57,7 @@ public static class V1Endpoints
     {
         var positions = services.GetRequiredService<PositionHandler>();
 
-        v1.MapMethods("/", Read, (HttpContext context, DocumentReadHandler reads) => reads.Collections(context))
+        v1.MapMethods("/", Read, (HttpContext context, CollectionListHandler collections) => collections.Get(context))
             .WithMetadata(DocumentDocs.Collections, KeyRequirement.Read);
         v1.MapMethods("/_positions/{position}", Read, positions.Get)
             .WithMetadata(DocumentDocs.Position, KeyRequirement.ReadOrWrite);
