@@ -125,6 +125,7 @@ public static class ApiRegistration
             connections.CloseWhenDraining(context.Response);
             if (context.Request.Path.StartsWithSegments("/v1"))
             {
+                PathPrefix.Attach(context);
                 ReplicaHeaders.Attach(context, node, session);
             }
 

@@ -1,4 +1,3 @@
-using RestReplicas.Api.Access;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Replication.Status;
@@ -61,22 +60,14 @@ public sealed partial class ReplicaHeaders(INodeView node, SessionCookie? sessio
     /// <summary>Marks the response as forwarded from the leader, so that it keeps the leader's headers.</summary>
     public void MarkForwarded() => _isForwarded = true;
 
+    /// <summary>Tells the client who has answered, who leads, and how stale the data may be.</summary>
     private void Set()
     {
-        if (!_isForwarded)
+        if (_isForwarded)
         {
-            SetOwn();
+            return;
         }
 
-        if (context.Request.PathBase is { HasValue: true } prefix)
-        {
-            AddPrefix(context.Response.Headers, prefix.ToUriComponent());
-        }
-    }
-
-    /// <summary>Tells the client who has answered, who leads, and how stale the data may be.</summary>
-    private void SetOwn()
-    {
         var status = node.Status;
         var headers = context.Response.Headers;
         headers[NodeName] = status.Name.Value;
@@ -93,56 +84,17 @@ public sealed partial class ReplicaHeaders(INodeView node, SessionCookie? sessio
             session?.Wrote(context, _position!.Value);
         }
 
-        if (_read is not { } read)
+        if (_read is { } read)
         {
-            return;
+            var setsCookie = read.InSession && session?.Read(context, _position!.Value) == true;
+            CacheHeaders.SetForRead(context, staleness, setsCookie);
         }
-
-        var setsCookie = read.InSession && session?.Read(context, _position!.Value) == true;
-        if (headers.CacheControl.Count == 0)
-        {
-            headers.CacheControl = CacheControlOf(isPrivate: setsCookie || ApiKey.Of(context) is not null, headers.Expires.Count > 0);
-        }
-
-        if (staleness is { } age)
-        {
-            headers.Age = RoundUp(age, TimeSpan.TicksPerSecond).ToString(CultureInfo.InvariantCulture);
-        }
-    }
-
-    /// <summary>
-    /// A cache must revalidate a read, because it does not know of writes. Some ignore <c>no-cache</c>, but for all of them
-    /// <c>max-age</c> overrides <c>Expires</c> (RFC 9111 §5.3).
-    /// </summary>
-    private static string CacheControlOf(bool isPrivate, bool hasExpires)
-    {
-        var directives = hasExpires ? "no-cache, max-age=0" : "no-cache";
-        return isPrivate ? $"{directives}, private" : directives;
-    }
-
-    /// <summary>Prefixes the paths in the response, even a forwarded one, with the path under which a proxy publishes this node.</summary>
-    private static void AddPrefix(IHeaderDictionary headers, string prefix)
-    {
-        if (headers.Location is [['/', ..] location])
-        {
-            headers.Location = prefix + location;
-        }
-
-        if (headers.Link is [{ } link])
-        {
-            headers.Link = link.Replace("</", $"<{prefix}/", StringComparison.Ordinal);
-        }
-
-        headers.SetCookie = headers.SetCookie.Select(cookie => cookie!.Replace("path=/", $"path={prefix}/", StringComparison.Ordinal))
-            .ToArray();
     }
 
     /// <summary>Formats a bound in seconds, rounded up to the millisecond so that it stays valid.</summary>
     private static string Seconds(TimeSpan bound)
     {
-        var milliseconds = RoundUp(bound, TimeSpan.TicksPerMillisecond);
+        var milliseconds = (bound.Ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond;
         return string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000}.{milliseconds % 1000:D3}");
     }
-
-    private static long RoundUp(TimeSpan time, long unit) => (time.Ticks + unit - 1) / unit;
 }
