@@ -43,7 +43,7 @@ public static class ApiRegistration
             .AddSingleton<HttpForwarder>()
             .AddSingleton<LeaderChanges>()
             .AddSingleton<ForwardedPorts>()
-            .AddSingleton<LeaderRedirect>()
+            .AddSingleton<RedirectPolicy>()
             .AddSingleton<LeaderPortWatch>()
             .AddSingleton<LeaderRouter>()
             .AddSingleton<SessionCookie>()

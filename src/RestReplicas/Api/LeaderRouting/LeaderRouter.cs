@@ -10,7 +10,7 @@ namespace RestReplicas.Api.LeaderRouting;
 
 /// <summary>Routes requests that this node cannot answer to the leader: redirects the client, or forwards the request.</summary>
 public sealed class LeaderRouter(
-    INodeView node, LeaderRedirect redirect, HttpForwarder forwarder, LeaderChanges changes, LeaderPortWatch port)
+    INodeView node, RedirectPolicy policy, HttpForwarder forwarder, LeaderChanges changes, LeaderPortWatch port)
 {
     /// <summary>The wait before the same leader is asked again.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -38,7 +38,7 @@ public sealed class LeaderRouter(
             return null;
         }
 
-        var redirects = redirect.Applies(request, status);
+        var redirects = policy.Allows(request, status);
         if (status.LeaderElsewhere is not { } leader || HttpForwarder.IsMarked(request) || (attempts.IsEndless && !redirects))
         {
             attempts.AreOver = true;

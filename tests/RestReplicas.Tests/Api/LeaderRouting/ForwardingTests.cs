@@ -127,7 +127,7 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
     [InlineData("n5", false)]
     public void Clients_are_redirected_only_to_a_leader_that_is_a_known_or_configured_voter(string leader, bool isMember)
     {
-        Assert.Equal(isMember, LeaderRedirect.IsMember(Views.Following(1, 1) with { Leader = new(leader) }, [new("n4")]));
+        Assert.Equal(isMember, RedirectPolicy.IsMember(Views.Following(1, 1) with { Leader = new(leader) }, [new("n4")]));
     }
 
     [Theory]
@@ -139,9 +139,9 @@ public sealed class ForwardingTests(ForwardingTests.TrustedProxyCluster fixture)
         var view = Views.Following(1, 1) with { Leader = new("n2"), LeaderHeard = true, LeaderAddress = known.Address with { PublicUrl = url } };
         var request = new DefaultHttpContext { Request = { IsHttps = true } }.Request;
 
-        var redirect = new LeaderRedirect(new(), new(), new(new() { PublicUrl = known.Address.PublicUrl }));
+        var redirect = new RedirectPolicy(new(), new(), new(new() { PublicUrl = known.Address.PublicUrl }));
 
-        Assert.Equal(isRedirected, redirect.Applies(request, known with { View = view }));
+        Assert.Equal(isRedirected, redirect.Allows(request, known with { View = view }));
     }
 
     /// <summary>By the leader itself, and by a follower that has its answer from the leader.</summary>
