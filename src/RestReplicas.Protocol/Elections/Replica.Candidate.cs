@@ -3,32 +3,12 @@ namespace RestReplicas.Protocol;
 /// <summary>Campaigns: acquire the lease, collect pre-votes, then votes, and become leader (PROTOCOL.md, Becoming leader).</summary>
 public sealed partial class Replica
 {
-    /// <summary>The maximum length of a campaign, as a multiple of <see cref="ReplicaOptions.CampaignLimit"/>.</summary>
-    public const int MaxCampaignFactor = 8;
-
-    /// <summary>The last term in which this node obeyed an order to campaign.</summary>
-    private Term _orderObeyedIn;
-
-    private IReadOnlyList<NodeName> BootstrapVoters => field ??= [.. Options.Voters.OrderBy(v => v.Value, StringComparer.Ordinal)];
-
-    /// <summary>Starts a campaign if one is due, or first requests the lease if one is needed.</summary>
-    private void TryStartCampaign()
+    // Step 2 of PROTOCOL.md, The life of a failover: the voters contend for the lease, and its holder campaigns.
+    private void ContendForLease()
     {
-        RetryFailedSave();
-        GiveUpEntriesWithoutSpace();
-        if (!WantsToCampaign || DefersToOthers())
-        {
-            return;
-        }
-
-        // Step 2 of PROTOCOL.md, The life of a failover: the voters contend for the lease, and its holder campaigns.
         if (!_lease.IsNeeded)
         {
-            _lease.Acquire(); // Redis may respond again during the random delay
-            if (_candidacy.IsDueWithoutLease())
-            {
-                StartCampaign(leaseToReplace: null);
-            }
+            CampaignWithoutLease();
         }
         else if (_lease.Token is null)
         {
@@ -81,24 +61,13 @@ public sealed partial class Replica
         _local.RaiseTerm(_local.Term.Next, _local.Disk);
     }
 
-    /// <summary>Campaigns without a lease and without pre-votes, if the order is recent and comes from this node's leader.</summary>
-    private void OnTransferRequest(long correlation, TransferRequest order)
+    /// <summary>Without Redis, or while it is down, a random delay picks the candidate.</summary>
+    private void CampaignWithoutLease()
     {
-        var obeys = order.Header.Term == _local.Term
-            && KnownLeader?.Name == order.Header.From
-            && KnownLeader.Disk == order.Header.Disk
-            && _orderObeyedIn != _local.Term
-            && Log.Last >= order.Last
-            && order.Stamp.Nonce == _local.Nonce
-            && Clock - order.Stamp.At.Clock <= order.Within
-            && CanCampaign
-            && !_local.Integrity.IsDamaged;
-        Emit(new Reply(correlation, new TransferResponse(Header, Wall, obeys)));
-        if (obeys)
+        _lease.Acquire(); // Redis may respond again during the delay
+        if (_candidacy.IsDueWithoutLease())
         {
-            _orderObeyedIn = _local.Term;
-            _lease.Inherit();
-            VoteForSelf(BecomeCandidate(leaseToReplace: null, ordered: true));
+            StartCampaign(leaseToReplace: null);
         }
     }
 

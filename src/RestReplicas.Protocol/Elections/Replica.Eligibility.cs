@@ -3,8 +3,13 @@ namespace RestReplicas.Protocol;
 /// <summary>Whether and when this node may campaign (PROTOCOL.md, Becoming leader).</summary>
 public sealed partial class Replica
 {
+    /// <summary>The maximum length of a campaign, as a multiple of <see cref="ReplicaOptions.CampaignLimit"/>.</summary>
+    public const int MaxCampaignFactor = 8;
+
     /// <summary>Why this node must neither lead nor campaign; null if it may.</summary>
     private string? _yieldReason;
+
+    private IReadOnlyList<NodeName> BootstrapVoters => field ??= [.. Options.Voters.OrderBy(v => v.Value, StringComparer.Ordinal)];
 
     /// <summary>
     /// Whether this node may campaign. Its disk must be in the configuration. If there is none yet, this node must be a configured
@@ -22,6 +27,17 @@ public sealed partial class Replica
 
     /// <summary>Whether it is time for this follower to campaign: it has no leader, and has waited long enough after a failure.</summary>
     private bool WantsToCampaign => Role == Role.Follower && !HasRecentLeader && _candidacy.IsDue && CanCampaign;
+
+    /// <summary>Starts a campaign if one is due. It first tries to remove what a failed or full disk has put in the way.</summary>
+    private void TryStartCampaign()
+    {
+        RetryFailedSave();
+        GiveUpEntriesWithoutSpace();
+        if (WantsToCampaign && !DefersToOthers())
+        {
+            ContendForLease();
+        }
+    }
 
     /// <summary>Whether others campaign first, because this node's state is damaged or its machine was slow.</summary>
     private bool DefersToOthers()
