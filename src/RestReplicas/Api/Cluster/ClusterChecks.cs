@@ -114,7 +114,7 @@ internal static class ClusterChecks
             yield break;
         }
 
-        if (IsStorageFull(cluster))
+        if (cluster.Nodes.Any(node => node.Name == cluster.Leader && node.StorageFull == true))
         {
             const string Advice = "Other writes get 507 until a majority of the voters responds and has space. Enlarge the disks.";
             yield return Result(Topics.StorageFull, new("Disks are full: only deletes are accepted.", Advice, Severity.Critical));
@@ -135,12 +135,6 @@ internal static class ClusterChecks
             yield return Result(Topics.FirstBackup, new("No node knows of a backup yet.", "A new cluster makes its first one now."));
         }
     }
-
-    /// <summary>The leader's rule: a disk is low, and no majority of the voters responds and has space.</summary>
-    private static bool IsStorageFull(ClusterBody cluster) =>
-        cluster.Leader is not null
-        && cluster.Nodes.Any(node => node is { Voter: true, StorageLow: true })
-        && cluster.Nodes.Count(node => node is { Voter: true, Reachable: true, StorageLow: not true }) <= cluster.Voters / 2;
 
     private static IEnumerable<CheckResult> OfNode(ClusterBody cluster, ClusterNode node)
     {

@@ -63,6 +63,7 @@ public static class NodeStatusExtensions
             LogFrom = view.Base + 1,
             Damage = status.Damage,
             StorageLow = status.StorageLow,
+            StorageFull = view.StorageFull ? true : null,
             Lease = view.Lease.State.Word(),
             Draining = status.Draining,
             LastError = status.LastError,

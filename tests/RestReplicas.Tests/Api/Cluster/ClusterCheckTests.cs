@@ -78,19 +78,13 @@ public sealed class ClusterCheckTests
         Assert.Contains("restreplicas cluster remove n3", Print([.. FolderCheck.Run(views, description)]));
     }
 
-    /// <param name="voters">A letter for each voter: it has space, is low on space, or is down.</param>
     [Theory]
-    [InlineData("ssl", false)]
-    [InlineData("ssd", false)]
-    [InlineData("sll", true)]
-    [InlineData("sld", true)]
-    public void Full_disks_are_critical_if_no_majority_responds_and_has_space(string voters, bool isCritical)
+    [InlineData("n1", true)]
+    [InlineData("n2", false)] // a former leader
+    [InlineData(null, false)]
+    public void Full_disks_are_critical_if_the_leader_reports_them(string? reporter, bool isCritical)
     {
-        var cluster = ClusterOf(node => voters[Array.IndexOf(Names, node.Name)] switch
-        {
-            'd' => Silent(node),
-            var letter => node with { StorageLow = letter == 'l' },
-        });
+        var cluster = ClusterOf(node => node with { StorageLow = true, StorageFull = node.Name == reporter ? true : null });
 
         var critical = ClusterChecks.Run(cluster).Where(check => check.Critical == true).Select(check => (check.Name, check.Topic));
 

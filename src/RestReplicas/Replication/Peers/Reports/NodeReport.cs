@@ -51,6 +51,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     /// <summary>Whether the node's disk has less free space than its <c>Storage:Reserve</c>.</summary>
     public bool? StorageLow { get; init; }
 
+    /// <summary>True on a leader that accepts only deletes, because no majority responds and has space; otherwise left out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? StorageFull { get; init; }
+
     /// <summary>
     /// <c>not-configured</c>, <c>none</c>, <c>held</c> or <c>failsafe</c> (it leads although the lease is unknown or lost).
     /// </summary>
