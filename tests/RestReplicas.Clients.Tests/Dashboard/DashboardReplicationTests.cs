@@ -67,7 +67,7 @@ public sealed class DashboardReplicationTests : BrowserTest
 
         await Expect(Headline).ToHaveTextAsync(Full);
         await Expect(FindingWith(Full)).ToHaveAttributeAsync("data-state", "critical");
-        await Expect(Page.Locator("#summary")).ToContainTextAsync("leads, but disks are full");
+        await Expect(Page.Locator("#summary")).ToHaveTextAsync(Full);
         Assert.Contains($"- {Full}", await ClusterStatus(node), StringComparison.Ordinal);
         foreach (var json in (string[])[(await node.Http.Get("/cluster")).Text, await ClusterStatus(node, "--json")])
         {

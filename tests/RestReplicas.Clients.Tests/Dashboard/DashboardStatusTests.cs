@@ -55,7 +55,7 @@ public sealed class DashboardStatusTests(ServedCluster served) : BrowserTest
 
         await Button("Save").ClickAsync();
 
-        await Expect(Page.GetByText("Saving … No majority answers: nothing can be written.")).ToBeVisibleAsync();
+        await Expect(Page.GetByText("Saving … The cluster has no leader with a majority, so it takes no writes.")).ToBeVisibleAsync();
         await Browser.SaveScreenshot(Page, "saving");
     }
 

@@ -60,7 +60,7 @@ public sealed class DashboardWordingTests(ServedCluster served) : BrowserTest
 
         await Expect(Headline).ToHaveTextAsync(headline);
         await Expect(Page.Locator("#findings strong")).ToHaveTextAsync(others.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        await Expect(Page.Locator("#summary")).ToHaveTextAsync(headline == Full ? new Regex("disks are full") : new Regex(@"^n1 leads\.$"));
+        await Expect(Page.Locator("#summary")).ToHaveTextAsync(headline == Full ? Full : "n1 leads.");
         await Expect(CardOf("n1")).ToContainTextAsync(new Regex(@"Lease\s*leads without it"));
     }
 

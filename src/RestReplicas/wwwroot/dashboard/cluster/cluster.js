@@ -58,7 +58,7 @@ function show(found, changes) {
   last = { ...found, leader: status.leader ?? last?.leader };
   const { checks } = status;
   const findings = findingsOf(checks);
-  const { takesWrites, text } = availability(status, checks);
+  const { takesWrites, text } = availability(status);
   const isServing = status.quorum && status.nodes.some(node => node.name === status.leader && node.serving);
   const hasClosedPort = checks.some(({ name, state }) => name === 'public-ports' && state === 'warning'); // writes may not reach the leader
   showFindings(findings, isServing && !hasClosedPort);

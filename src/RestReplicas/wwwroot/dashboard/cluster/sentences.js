@@ -15,22 +15,13 @@ const troubles = [
   [node => node.lease === 'failsafe', WITHOUT_LEASE, node => node.lease === 'held' ? 'took the lease' : `no longer ${WITHOUT_LEASE}`],
 ];
 
-/** Says in a few words whether the cluster takes writes, for the header of every page. */
-export function availability({ cluster, leader, quorum, nodes }, checks) {
-  if (!leader && nodes.some(node => node.refusesSecret)) {
-    return { takesWrites: false, text: 'Other nodes refuse the secret of this one: it takes no writes.' };
-  }
+/** The topics of the findings with which a node says that the cluster takes no writes. */
+const WRITE_STOPS = ['leader', 'majority', 'storage-full'];
 
-  if (!cluster) {
-    return { takesWrites: false, text: 'The cluster does not exist yet.' };
-  }
-
-  if (!quorum || !leader) {
-    return { takesWrites: false, text: quorum ? 'No leader: writes wait.' : 'No majority answers: nothing can be written.' };
-  }
-
-  const isFull = checks.some(check => check.topic === 'storage-full');
-  return { takesWrites: !isFull, text: isFull ? `${leader} leads, but disks are full: only deletes are accepted.` : `${leader} leads.` };
+/** Says whether the cluster takes writes, for the header of every page. */
+export function availability({ leader, checks }) {
+  const stop = checks.find(check => WRITE_STOPS.includes(check.topic));
+  return { takesWrites: !stop, text: stop?.problem ?? `${leader} leads.` };
 }
 
 const LEASES = new Map([['held', 'held'], ['none', 'not held'], ['failsafe', 'leads without it'], ['not-configured', 'not configured']]);
