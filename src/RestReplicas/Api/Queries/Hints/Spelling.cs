@@ -1,3 +1,5 @@
+using RestReplicas.Configuration.Loading;
+
 namespace RestReplicas.Api.Queries.Hints;
 
 /// <summary>Compares texts as people do, who see no difference between <c>Malmö</c>, <c>malmö</c> and a decomposed <c>Malmö</c>.</summary>
@@ -10,20 +12,8 @@ internal static class Spelling
     public static bool DiffersInCase(string one, string other) => ValueKey.Comparer.Equals(WithoutCase(one), WithoutCase(other));
 
     /// <summary>Whether one letter is wrong, missing or too many, or two neighbours are swapped.</summary>
-    public static bool DiffersByOneSlip(ReadOnlySpan<char> typed, ReadOnlySpan<char> meant)
-    {
-        var start = typed.CommonPrefixLength(meant);
-        typed = typed[start..];
-        meant = meant[start..];
-        while (!typed.IsEmpty && !meant.IsEmpty && typed[^1] == meant[^1])
-        {
-            typed = typed[..^1];
-            meant = meant[..^1];
-        }
-
-        var isSwap = typed is [var first, var second] && meant.SequenceEqual([second, first]);
-        return isSwap || Math.Max(typed.Length, meant.Length) == 1;
-    }
+    public static bool DiffersByOneSlip(string typed, string meant) =>
+        Math.Abs(typed.Length - meant.Length) <= 1 && EditDistance.Between(typed, meant) == 1;
 
     /// <summary>Makes naming styles equal: <c>firstName</c>, <c>first_name</c>, <c>First Name</c>.</summary>
     public static string PlainName(string name) => string.Concat(Plain(name).Where(c => c is not ('_' or '-' or ' ' or '\\')));
