@@ -90,7 +90,7 @@ internal sealed record BackupArguments(JsonObject Settings, string? S3Secret)
         }
 
         var secret = secretPath is null
-            ? SecretPrompt.Ask("The secret access key (not shown)")
+            ? SecretPrompt.Ask("The secret access key (not shown)", CancellationToken.None).GetAwaiter().GetResult()
             : SecretFile.Read("--s3-secret-file", secretPath);
         settings["S3Endpoint"] = endpoint;
         settings["S3Region"] = region ?? defaultRegion;

@@ -1,25 +1,19 @@
+using Spectre.Console;
+
 namespace RestReplicas.Operations.Common;
 
-/// <summary>Reads a secret from the terminal without showing it.</summary>
+/// <summary>Reads a secret from the terminal without showing it. The question goes to the standard error.</summary>
 internal static class SecretPrompt
 {
-    public static string Ask(string question)
+    public static Task<string> Ask(string question, CancellationToken stop)
     {
-        Console.Error.Write($"{question}: ");
-        var secret = new StringBuilder();
-        while (Console.ReadKey(intercept: true) is { Key: not ConsoleKey.Enter } pressed)
+        // By default, Spectre.Console refuses to ask if the standard output is redirected, or if a variable names a CI system.
+        var console = AnsiConsole.Create(new AnsiConsoleSettings
         {
-            if (pressed.Key == ConsoleKey.Backspace)
-            {
-                secret.Length = Math.Max(0, secret.Length - 1);
-            }
-            else if (!char.IsControl(pressed.KeyChar))
-            {
-                secret.Append(pressed.KeyChar);
-            }
-        }
-
-        Console.Error.WriteLine();
-        return secret.ToString();
+            Out = new AnsiConsoleOutput(Console.Error),
+            Interactive = InteractionSupport.Yes,
+            Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
+        });
+        return new TextPrompt<string>($"{Markup.Escape(question)}:").Secret(mask: null).AllowEmpty().ShowAsync(console, stop);
     }
 }

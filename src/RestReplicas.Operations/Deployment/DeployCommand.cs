@@ -76,7 +76,7 @@ internal static class DeployCommand
     private static Task<string> AskPassword(string name, CancellationToken stop) => Console.IsInputRedirected
         ? throw new UserErrorException(
             $"On {name}, sudo asks for a password. Nothing was changed. Run this in a terminal, or as a user who needs none for sudo.")
-        : Task.Run(() => SecretPrompt.Ask($"Your password for sudo on {name}"), stop).WaitAsync(stop);
+        : SecretPrompt.Ask($"Your password for sudo on {name}", stop);
 
     private static async Task<int> Run(ParseResult parsed, CancellationToken stop)
     {
