@@ -73,8 +73,8 @@ public static class BulkChangeDocs
         "patchDocuments",
         "Patch matching documents",
         "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. "
-        + "Documents that the patch does not fit stay unchanged. A filter that selects all documents because none has its field is "
-        + "refused, unless the patch sets that field or `all=true` is also given.")
+        + "Documents that the patch does not fit stay unchanged. A filter that seems mistaken is refused, "
+        + "unless `all=true` confirms it.")
     {
         Scope = SharedDocs.ReadAndWrite,
         Parameters =

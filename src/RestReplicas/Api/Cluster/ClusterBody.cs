@@ -36,7 +36,7 @@ public sealed record ClusterBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NeighbourCluster>? Neighbours { get; init; }
 
-    /// <summary>The cluster's level, which decides what its nodes may write. Releases of different levels can form one cluster.</summary>
+    /// <summary>The cluster's level, which decides what its nodes may write.</summary>
     public int Level { get; init; }
 
     /// <summary>
@@ -106,7 +106,7 @@ public sealed record ClusterNode : NodeReport
     /// <summary>The node's staleness bound in milliseconds; null if it has none or did not answer.</summary>
     public double? LagMs { get; init; }
 
-    /// <summary>The node's release; null if it did not answer, or if its release is too old to report this.</summary>
+    /// <summary>The node's release; null if it did not answer.</summary>
     [JsonPropertyOrder(1)]
     public string? Version { get; init; }
 

@@ -93,7 +93,7 @@ public static class ClusterDocs
     public static readonly RouteDocs AddVoter = ChangeVoters(
         "addVoter",
         "Make a learner a voter",
-        "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner. "
+        "Start the node first, with the settings of the other nodes and a new name. It catches up as a learner (a read replica). "
             + "While the setting `Cluster:Voters` of a voter names only that voter, the status is 409. "
             + "For a node that votes already, nothing is changed, and the status is 200.");
 

@@ -47,7 +47,7 @@ internal static class PageDocument
     /// <summary>Swagger UI takes the parameters with free names only as one JSON object.</summary>
     private static void ExplainFilters(JsonNode operation)
     {
-        const string Help = """On this page, write the filters as a JSON object: `{"pages[gte]":"100"}` sends `pages[gte]=100`.""";
+        const string Help = """In Swagger UI, write the filters as a JSON object: `{"pages[gte]":"100"}` sends `pages[gte]=100`.""";
         foreach (var parameter in (operation["parameters"]?.AsArray() ?? []).Where(each => (string?)each!["name"] == "filters"))
         {
             parameter!["description"] = $"{Help}\n\n{parameter["description"]}";
