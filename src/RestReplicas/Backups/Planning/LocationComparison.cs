@@ -46,8 +46,8 @@ internal static class LocationComparison
         var later = FindLaterWrites(catalog, compared.Path, plan, request);
         if (source is FileSource)
         {
-            var others = catalog.Clusters.Where(other => other.Id != plan.Cluster && other.LastWrite > plan.Reached.At);
-            var newer = others.MaxBy(other => other.LastWrite);
+            var others = catalog.Clusters.Where(other => other.Id != plan.Cluster && !BeganEmpty(other));
+            var newer = others.Where(other => other.LastWrite > plan.Reached.At).MaxBy(other => other.LastWrite);
             return plan.WithNotes(later, newer is null ? null : LaterWrites(compared.Path, newer, request));
         }
 

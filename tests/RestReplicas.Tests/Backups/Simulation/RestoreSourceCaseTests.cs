@@ -126,6 +126,23 @@ public sealed class RestoreSourceCaseTests
     }
 
     [Fact]
+    public async Task Restoring_a_single_backup_file_does_not_suggest_a_later_cluster_that_is_empty()
+    {
+        var cluster = await Written(_site.Create(), 5);
+        var backup = Location.Backups.Single();
+        cluster.Kill();
+        await _site.PassDays(1);
+        _site.Create();
+        await _site.Settle();
+
+        var restore = await Operator.FromFile(backup);
+
+        Assert.Equal(2, Location.Backups.Count());
+        AssertResult(0, 5, restore);
+        Assert.Empty(restore.Notes);
+    }
+
+    [Fact]
     public async Task A_forced_restore_prefers_an_intact_backup_and_uses_a_damaged_backup_only_as_a_last_resort()
     {
         var cluster = await Written(_site.Create(), 1);
