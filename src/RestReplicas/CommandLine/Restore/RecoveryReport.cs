@@ -43,11 +43,19 @@ internal static class RecoveryReport
             + $"--Node:PublicUrl=http://127.0.0.1:8181 --Node:PeerUrl={PeerUrl} --Cluster:Voters:{arguments.Name}={PeerUrl}";
     }
 
-    private static string HowToAddVoters(RestoreArguments arguments, IReadOnlyList<NodeName> others)
+    /// <param name="expected">The other voters of the recovered data. The settings may name different ones.</param>
+    internal static string HowToAddVoters(RestoreArguments arguments, IReadOnlyList<NodeName> expected)
     {
-        var votes = arguments.Cluster.ReplaceDisks == DiskReplacement.Automatic
-            ? "Each gets its vote when it has caught up."
-            : $"Then give each its vote: PUT /cluster/voters/{others[0]}.";
+        var configured = arguments.Cluster.VoterNames.Where(name => name != arguments.Name).ToList();
+        var added = configured.Except(expected).ToList();
+        var others = added.Count > 0 ? configured : expected;
+        var withoutVote = arguments.Cluster.ReplaceDisks == DiskReplacement.Automatic ? added : others;
+        var votes = withoutVote switch
+        {
+            [] => "Each gets its vote when it has caught up.",
+            _ when withoutVote.Count == others.Count => $"Then give each its vote: PUT /cluster/voters/{withoutVote[0]}.",
+            _ => $"Then give a vote to {string.Join(" and ", withoutVote)}: PUT /cluster/voters/{withoutVote[0]}.",
+        };
         var exception = arguments.Backups.IsGuarded ? " if they still have the old cluster" : "";
         return $"Next, move the data directories of {string.Join(" and ", others)} aside{exception}, and start all nodes. {votes}";
     }
