@@ -6,7 +6,7 @@
 #   installed                                                          # the command restreplicas, as docs/start/installation.md has it
 #   step "what the page promises"
 #   page docs/start/installation.md 'Single file'                      # runs the first block under that heading
-#   page docs/operate/manual-setup.md 'One node as a service' 3 &      # the third, which goes on
+#   page docs/operate/restore.md 'Read an earlier state' 1 &           # a block by its number, here one that goes on
 #
 # and check what the page says, so that the script fails if it is not so. It starts in a fresh clone, may write wherever a page does, and
 # leaves nothing behind. The addresses and names of the pages (10.0.0.1, n1, n1.example.org) lead to this machine. `tests/release NAME`
@@ -124,19 +124,6 @@ redis() {
 
 # stop PROCESS...: and waits for their end.
 stop() { kill "$@" && { wait "$@" || true; }; }
-
-# as_node N: turns what a page does on the first machine into what it does on the Nth, as a filter.
-as_node() { sed "s/=n1\b/=n$1/; s/Url=\(https\?\):\/\/10\.0\.0\.1:/Url=\1:\/\/10.0.0.$1:/g"; }
-
-# nodes: three, as docs/operate/manual-setup.md starts them, with "secret" and "keys.json" of this folder. Their logs are /tmp/n1/log and so on.
-nodes() {
-    local i
-    for i in 1 2 3; do
-        mkdir "/tmp/n$i" && cp -p secret keys.json "/tmp/n$i"
-        (cd "/tmp/n$i" && here() { as_node "$i"; } && page docs/operate/manual-setup.md 'Without a folder' 2 >log 2>&1) &
-    done
-    until_true 180 curl -sfo /dev/null http://10.0.0.1:8081/health/ready
-}
 
 # systemctl start|stop|enable … SERVICE: there is no systemd here. This runs the unit's command as its user, in its folders and with its environment.
 declare -A services

@@ -7,20 +7,21 @@ source tests/e2e/lib.bash
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 source tests/e2e/hosts.bash
 source tests/e2e/ssh.bash
+source tests/e2e/hand-installed.bash
 PATH=$clone/artifacts/linux-x64:$PATH
 request() { curl -sSfL --max-time 60 --cacert authority.pem -H "X-Api-Key: $key" "$@"; }
 
 # edit FILE STATEMENTS: changes a JSON file, whose content is 'c' for these statements in Python.
 edit() { python3 -c "import json; c = json.load(open('$1')); $2; json.dump(c, open('$1', 'w'))"; }
 
-# install_by_hand N: as docs/operate/manual-setup.md does.
+# install_by_hand N: a service without a cluster's folder, on that machine.
 install_by_hand() {
     mkdir -p "$hosts/$1"/root/{artifacts/linux-x64,compose}
     cp "$clone/artifacts/linux-x64/restreplicas" "$hosts/$1/root/artifacts/linux-x64/"
     cp "$clone/compose/restreplicas.service" "$hosts/$1/root/compose/"
     cp secret keys.json "$hosts/$1/root/"
-    block docs/operate/manual-setup.md 'One node as a service' | run_on "$1"
-    block docs/operate/manual-setup.md 'One node as a service' 2 >"$hosts/$1/etc/restreplicas/appsettings.json"
+    service_commands | run_on "$1"
+    service_settings >"$hosts/$1/etc/restreplicas/appsettings.json"
     printf 'Node__%s\n' "Name=n$1" "PublicUrl=http://10.0.0.$1:8081" "PeerUrl=http://10.0.0.$1:9081" >"$hosts/$1/etc/restreplicas/environment"
     on "$1" systemctl enable --now restreplicas
 }

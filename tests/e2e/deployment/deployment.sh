@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 source tests/e2e/lib.bash
+source tests/e2e/hand-installed.bash
 installed
 redis
 
-step "The page's three nodes take a write at any of them, with the key"
-page docs/operate/manual-setup.md 'Without a folder' 1 >key
+step "Three nodes without a folder take a write at any of them, with the key"
+create_credentials >key
 nodes
-here() { sed "s/rr_operator_…/$(<key)/; s/^curl/curl -sf/"; }
-page docs/operate/manual-setup.md 'Without a folder' 3
+curl -sf -L -X PUT http://10.0.0.2:8081/v1/books/edda -H "Authorization: Bearer $(<key)" -H 'Content-Type: application/json' -d '{"title":"Edda"}'
 [[ $(curl -sf -H "X-Api-Key: $(<key)" http://10.0.0.1:8081/cluster) == *'"leader":'* ]]
 
 step "Only their owner can read the secret and the data"
@@ -22,8 +22,8 @@ mkdir /tmp/n4 && cp secret keys.json /tmp/n4
 (
     cd /tmp/n4
     export Cluster__Name=other Cluster__Voters__n4=http://10.0.0.4:9081
-    here() { as_node 4 | sed 's/6379$/6379,user=lease,password=pw/; s/Cluster__Voters__n[123]=[^ ]*//g; s/^export *$//'; }
-    page docs/operate/manual-setup.md 'Without a folder' 2 >log 2>&1
+    commands=$(serve_commands | as_node 4 | sed 's/6379$/6379,user=lease,password=pw/; s/Cluster__Voters__n[123]=[^ ]*//g; s/^export *$//')
+    eval "$commands" >log 2>&1
 ) &
 until_true 180 curl -sfo /dev/null http://10.0.0.4:8081/health/leader
 sleep 3 # a node that has a leader warms up, with a lease of its own

@@ -29,9 +29,9 @@ is_refused() {
 
 step "Three machines become a cluster, which takes a write with a key over TLS"
 for i in 1 2 3; do boot $i; done
-page docs/operate/manual-setup.md 'With a folder' 1
+page docs/operate/manual-setup.md 'Install the nodes' 1
 fails_with "Name a node's folder" on 1 ./restreplicas service install
-for i in 1 2 3; do block docs/operate/manual-setup.md 'With a folder' 2 | there $i; done
+for i in 1 2 3; do block docs/operate/manual-setup.md 'Install the nodes' 2 | there $i; done
 (cd shop && until_true 60 is_well)
 page docs/operate/deploy.md 'Deploy a new cluster' 3
 key=none fails_with 401 request https://10.0.0.1:8081/v1/books/edda
@@ -141,7 +141,7 @@ load=$!
 for i in 1 2 3; do
     scp -r "$clone/artifacts/newer" "10.0.0.$i:"
     on $i ln -sf newer/RestReplicas.Local restreplicas
-    block docs/operate/manual-setup.md Upgrade | there $i
+    block docs/operate/manual-setup.md 'Install a new release' | there $i
     ((i == 3)) || fails_with 'Install the same release' restreplicas cluster finish-upgrade
 done
 page docs/operate/upgrade.md 'Upgrade the cluster' 7
@@ -182,7 +182,7 @@ fails_with 'has no backups of' install_on 3
 fails_with 'The cluster has not started' restreplicas cluster status
 
 step "One node restores the backups, and the others join it. The key in the safe's copy stays revoked"
-block docs/operate/manual-setup.md "From a node's folder" 1 | there 1
+block docs/operate/manual-setup.md 'Recover a node' 1 | there 1
 until_true 60 has_all_writes
 request https://10.0.0.1:8081/v1/books/edda
 has_three_voters() { [[ $(request https://10.0.0.1:8081/cluster) == *'"voters":3'* ]]; }

@@ -2,22 +2,23 @@
 # TIER Extended
 # LIMIT 1500
 source tests/e2e/lib.bash
+source tests/e2e/hand-installed.bash
 # A node as a systemd service, and what its operators do (docs/operate/manual-setup.md).
 
 installed
 [[ -e artifacts/linux-x64/restreplicas ]] || eval "$(block docs/start/installation.md 'Single file' | grep ^dotnet)"
 redis
 
-step "docs/operate/manual-setup.md: the unit's command starts a node, as the service's user"
-page docs/operate/manual-setup.md 'Without a folder' 1 >key
+step "The unit's command starts a node, as the service's user"
+create_credentials >key
 RESTREPLICAS_API_KEY=$(<key) && export RESTREPLICAS_API_KEY
 leaver=$(restreplicas key create leaver --scopes read --file keys.json)
-page docs/operate/manual-setup.md 'One node as a service' 1
+eval "$(service_commands)"
 [[ $(id -u restreplicas):$(id -g restreplicas) == 1654:1654 ]]
 systemd-analyze verify /etc/systemd/system/restreplicas.service
-block docs/operate/manual-setup.md 'One node as a service' 2 >/etc/restreplicas/appsettings.json
-block docs/operate/manual-setup.md 'One node as a service' 3 >/etc/restreplicas/environment
-page docs/operate/manual-setup.md 'One node as a service' 4
+service_settings >/etc/restreplicas/appsettings.json
+service_environment >/etc/restreplicas/environment
+systemctl enable --now restreplicas
 others=()
 for i in 2 3; do
     (
@@ -76,13 +77,13 @@ page docs/operate/manual-setup.md "The user's number"
 until_true 180 document
 [[ $(stat -c %u:%g /var/backups/restreplicas/log /etc/restreplicas/secret) == 1654:1654$'\n'0:1654 ]]
 
-step "docs/operate/manual-setup.md: the same unit as a template runs a node of a second cluster, which names the first"
+step "The same unit as a template runs a node of a second cluster, which names the first"
 cd "$clone"
-page docs/operate/manual-setup.md 'Multiple clusters' 1
+eval "$(second_service_commands)"
 systemd-analyze verify /etc/systemd/system/restreplicas@restreplicas-2.service
-block docs/operate/manual-setup.md 'Multiple clusters' 2 >/etc/restreplicas/restreplicas-2/appsettings.json
-block docs/operate/manual-setup.md 'Multiple clusters' 3 >/etc/restreplicas/restreplicas-2/environment
-page docs/operate/manual-setup.md 'Multiple clusters' 4
+second_service_settings >/etc/restreplicas/restreplicas-2/appsettings.json
+second_service_environment >/etc/restreplicas/restreplicas-2/environment
+systemctl enable --now restreplicas@restreplicas-2
 for i in 2 3; do
     (
         cd /etc/restreplicas/restreplicas-2

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 source tests/e2e/lib.bash
+source tests/e2e/hand-installed.bash
 installed
 redis
 
