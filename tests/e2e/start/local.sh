@@ -79,6 +79,7 @@ step "docs/start/tutorial.md: the leader is killed, and comes back"
 choose() { tutorial 'Write at a follower' 1 && killed=$(leader_of "$follower") && [[ $follower != *"${killed#n}" ]]; }
 until_true 60 choose
 process=$(process_of "$killed")
+# shellcheck disable=SC2317,SC2329 # page calls it.
 here() { sed "s/12345/$process/; s/start n1/start $killed/; s/^dotnet run/& --no-build/"; }
 tutorial 'Kill the leader' 1
 until_true 60 grep 'was ended by signal 9' /tmp/replicas
@@ -100,7 +101,7 @@ grep -F '{"deleted":2,"next":null}' /tmp/deleted
 [[ $(tutorial Undo 1) == *'"id":"ann"'*'"id":"bob"'* ]]
 [[ $(tutorial Undo 2) == *'"restored":2'*'"id":"ann"'*'"id":"bob"'*'"id":"eve"'* ]]
 
-step "docs/start/tutorial.md: the balancer sends writes to the leader and reads to all nodes, and finds the next leader"
+step "docs/start/tutorial.md: the balancer sends writes to the leader and reads to all nodes"
 tutorial 'Add a load balancer' 1 &
 is_balanced() {
     tutorial 'Add a load balancer' 2 >/tmp/balanced
@@ -109,7 +110,42 @@ is_balanced() {
     [[ -n $killed && $(sed -n '2,$s/.* 200 .*: //p' /tmp/balanced | sort | xargs) == 'n1 n2 n3' ]]
 }
 until_true 60 is_balanced
-process=$(ss -Hltnp "sport = :808${killed#n}" | grep -oP 'pid=\K\d+') # the table lacks the process of the restarted node
-tutorial 'Add a load balancer' 4
+listener_of() { ss -Hltnp "sport = :808${1#n}" | grep -oP 'pid=\K\d+'; } # the table lacks the process of the restarted node
+
+step "docs/start/tutorial.md: a plain read may miss the write before it, and neither remedy does"
+paused=$(listener_of "n$((${killed#n} % 3 + 1))")
+# shellcheck disable=SC2317,SC2329 # page calls it.
+here() { sed "s/12346/$paused/"; }
+tutorial 'Read your own write' 1
+read_plainly() { tutorial 'Read your own write' 2; }
+read_at_position() { tutorial 'Read your own write' 4; }
+read_linearizably() { tutorial 'Read your own write' 6; }
+# is_answered COMMAND: the write and all three reads. On a busy machine, the balancer can refuse any of them.
+is_answered() {
+    "$1" >/tmp/own
+    cat /tmp/own
+    grep -qE 'at position [0-9]+\.[0-9]+$' /tmp/own && [[ $(grep -c '{"room":' /tmp/own) == 3 ]]
+}
+# has_room_by_position ROOM: each read at or after the write's position has the new room. Whether a read is before it depends on timing.
+has_room_by_position() {
+    local written line
+    written=$(grep -oP 'at position \d+\.\K\d+' /tmp/own)
+    while read -r line; do
+        [[ $line =~ position:\ [0-9]+\.([0-9]+) ]]
+        ((BASH_REMATCH[1] < written)) || [[ $line == *"{\"room\":$1}" ]]
+    done < <(grep '{"room":' /tmp/own)
+}
+until_true 60 is_answered read_plainly
+has_room_by_position 21
+until_true 60 is_answered read_at_position
+[[ $(grep -c '{"room":22}' /tmp/own) == 3 ]]
+until_true 60 is_answered read_linearizably
+[[ $(grep -c '{"room":23}' /tmp/own) == 3 ]]
+
+step "docs/start/tutorial.md: the balancer finds the next leader"
+until_true 60 is_balanced
+process=$(listener_of "$killed")
+here() { sed "s/12345/$process/"; }
+tutorial 'Fail over behind the balancer' 1
 is_written() { ask -X PUT -H 'Content-Type: application/json' -d '{}' | grep " 200 .*: n[^${killed#n}]"; }
 until_true 60 is_written
