@@ -43,6 +43,7 @@ internal static class StartCommand
             if (replica.Ended)
             {
                 replica.Start();
+                Console.WriteLine($"{replica.Member.Title} runs again, with the process id {replica.ProcessId}.");
             }
 
             File.Delete(RequestFor(replica.Member.Directory));

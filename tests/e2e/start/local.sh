@@ -110,7 +110,7 @@ is_balanced() {
     [[ -n $killed && $(sed -n '2,$s/.* 200 .*: //p' /tmp/balanced | sort | xargs) == 'n1 n2 n3' ]]
 }
 until_true 60 is_balanced
-listener_of() { ss -Hltnp "sport = :808${1#n}" | grep -oP 'pid=\K\d+'; } # the table lacks the process of the restarted node
+listener_of() { ss -Hltnp "sport = :808${1#n}" | grep -oP 'pid=\K\d+'; }
 
 step "docs/start/tutorial.md: a plain read may miss the write before it, and neither remedy does"
 paused=$(listener_of "n$((${killed#n} % 3 + 1))")
