@@ -22,7 +22,7 @@ internal sealed class AddressKeeper(Node node, PeerClient peers) : BackgroundSer
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         node.MembersChanged += Wake;
-        peers.AddressLearned = Wake;
+        peers.AddressLearned += Wake;
         Save();
         while (!stoppingToken.IsCancellationRequested)
         {

@@ -23,7 +23,7 @@ public sealed partial class Node
     private readonly List<TaskCompletionSource> _drainWaiters = [];
     private Replica? _replica;
     private ReplicaView? _lastView;
-    private ClockReading _now = NodeClock.Now;
+    private ClockReading _now;
     private TimeSpan _tickAt;
     private Position _applied;
     private StateDigest _digest;

@@ -60,6 +60,7 @@ public sealed partial class Node : INodeView, IHostedService, IDisposable
         _name = new NodeName(node.Name);
         _mode = mode;
         _time = time;
+        _now = Now;
         _cluster = cluster;
         _options = replication;
         _storageOptions = storage;
@@ -91,12 +92,12 @@ public sealed partial class Node : INodeView, IHostedService, IDisposable
         _repair = new EntryRepair(peers, _log);
         _leaderFinder = new LeaderFinder(() => AskPeers(_options.ElectionSilence, CancellationToken.None), Post);
 
-        _peers.ErrorReported = ReportError;
-        _peers.WarningChanged = Warnings.Set;
-        _peers.OtherClusterReported = _identity.Related.ReportOtherCluster;
-        _snapshots.EntryDamaged = RepairEntry;
-        _snapshots.ErrorReported = ReportError;
-        _fetcher.ErrorReported = ReportError;
+        _peers.ErrorReported += ReportError;
+        _peers.WarningChanged += Warnings.Set;
+        _peers.OtherClusterReported += _identity.Related.ReportOtherCluster;
+        _snapshots.EntryDamaged += RepairEntry;
+        _snapshots.ErrorReported += ReportError;
+        _fetcher.ErrorReported += ReportError;
         _thread = new Thread(Run) { Name = "replica", IsBackground = true };
     }
 

@@ -7,6 +7,4 @@ namespace RestReplicas.Replication;
 public static class NodeClock
 {
     public static TimeSpan Elapsed => SystemClock.Elapsed;
-
-    public static ClockReading Now => new(Elapsed, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 }

@@ -5,8 +5,8 @@ namespace RestReplicas.Replication.Peers;
 /// <summary>Keeps the URLs of the peers. <c>PeerAddresses</c> decides which ones to believe.</summary>
 public sealed partial class PeerClient
 {
-    /// <summary>Called after a new report or hint. Must not block.</summary>
-    internal Action? AddressLearned { get; set; }
+    /// <summary>Raised after a new report or hint. Must not block.</summary>
+    internal event Action? AddressLearned;
 
     /// <summary>The most credible URL of each peer, sorted by name.</summary>
     internal IEnumerable<PeerAddress> KnownAddresses => AddressesWhere(urls => urls.Best is not null);

@@ -74,14 +74,14 @@ public sealed partial class PeerClient : IDisposable
         }
     }
 
-    /// <summary>Called with a sentence for operators, for example if a peer refuses the secret.</summary>
-    public Action<string>? ErrorReported { get; set; }
+    /// <summary>Raised with a sentence for operators, for example if a peer refuses the secret.</summary>
+    internal event Action<string>? ErrorReported;
 
-    /// <summary>Called with a topic and a sentence for operators, or with null when the problem has ended.</summary>
-    public Action<Topic, Diagnostic?>? WarningChanged { get; set; }
+    /// <summary>Raised with a topic and a sentence for operators, or with null when the problem has ended.</summary>
+    internal event Action<Topic, Diagnostic?>? WarningChanged;
 
-    /// <summary>Called whenever a peer replies that it belongs to another cluster.</summary>
-    public Action<NodeName>? OtherClusterReported { get; set; }
+    /// <summary>Raised whenever a peer replies that it belongs to another cluster.</summary>
+    internal event Action<NodeName>? OtherClusterReported;
 
     /// <summary>The clusters that this node's cluster was restored from, sent with every request. Null if there are none.</summary>
     public string? RestoredFrom { get; set; }

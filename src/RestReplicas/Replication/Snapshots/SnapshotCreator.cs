@@ -17,11 +17,11 @@ public sealed partial class SnapshotCreator(DataDirectory directory, StorageOpti
     private Thread? _thread;
     private Guid? _current;
 
-    /// <summary>Called with the index of a damaged entry that prevents snapshots.</summary>
-    public Action<long>? EntryDamaged { get; set; }
+    /// <summary>Raised with the index of a damaged entry that prevents snapshots.</summary>
+    internal event Action<long>? EntryDamaged;
 
-    /// <summary>Called with a sentence for operators after a failure.</summary>
-    public Action<string>? ErrorReported { get; set; }
+    /// <summary>Raised with a sentence for operators after a failure.</summary>
+    internal event Action<string>? ErrorReported;
 
     /// <summary>
     /// Starts to create a snapshot, without waiting. <paramref name="answer"/> is called on another thread with

@@ -20,8 +20,8 @@ public sealed class SnapshotFetcher(
     private bool _lacksSpace;
     private volatile CopyRun? _lastRun;
 
-    /// <summary>Called with a sentence for operators after a failed download.</summary>
-    public Action<string>? ErrorReported { get; set; }
+    /// <summary>Raised with a sentence for operators after a failed download.</summary>
+    internal event Action<string>? ErrorReported;
 
     /// <summary>See <see cref="SnapshotReceipt.Progress"/>.</summary>
     public long Progress => _lastRun?.Progress.Bytes ?? 0;

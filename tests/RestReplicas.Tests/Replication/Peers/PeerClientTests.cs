@@ -53,7 +53,7 @@ public sealed partial class PeerClientTests : IDisposable
     public void A_batch_that_is_refused_as_too_large_causes_a_warning_until_a_batch_passes()
     {
         var warnings = new NodeWarnings(NullLogger.Instance);
-        _client.WarningChanged = warnings.Set;
+        _client.WarningChanged += warnings.Set;
         _wire.Answer = attempt => attempt == 1 ? new(HttpStatusCode.RequestEntityTooLarge) : Ok(Messages.Responses["matched"]);
 
         Assert.IsType<RequestFailed>(SendBatch());
@@ -207,16 +207,18 @@ public sealed partial class PeerClientTests : IDisposable
     private static HttpResponseMessage Ok(Response response) =>
         new(HttpStatusCode.OK) { Content = new ReadOnlyMemoryContent(WireFormat.Encode(response)) };
 
-    private PeerClient Client(TimeSpan limit) => new(
-        new() { Name = "n1" },
-        new() { Voters = { ["n1"] = "http://n1:1", ["n2"] = "http://n2:2" }, Secret = "a secret of this cluster", MinLevel = 1 },
-        new() { QuorumTimeout = limit, BatchLimit = limit },
-        new StoppedClock(), // a breaker that is open stays open until it is closed, however slow the machine is
-        new LoggerFactory([_log]).CreateLogger<PeerClient>(),
-        () => _wire)
+    private PeerClient Client(TimeSpan limit)
     {
-        ErrorReported = _diagnostic.Enqueue,
-    };
+        var client = new PeerClient(
+            new() { Name = "n1" },
+            new() { Voters = { ["n1"] = "http://n1:1", ["n2"] = "http://n2:2" }, Secret = "a secret of this cluster", MinLevel = 1 },
+            new() { QuorumTimeout = limit, BatchLimit = limit },
+            new StoppedClock(), // a breaker that is open stays open until it is closed, however slow the machine is
+            new LoggerFactory([_log]).CreateLogger<PeerClient>(),
+            () => _wire);
+        client.ErrorReported += _diagnostic.Enqueue;
+        return client;
+    }
 
     private Input Send(Request request)
     {
