@@ -80,6 +80,17 @@ public sealed class RecoverCommandTests() : RestoreTest(ceph: null!)
     }
 
     [Fact]
+    public async Task Recovering_the_data_of_a_single_node_says_how_the_other_configured_voters_get_their_votes()
+    {
+        var settings = await LocationWithLog();
+        var voters = WebNode.Voters(2).Select(voter => $"--Cluster:Voters:{voter.Key}={voter.Value}");
+
+        var output = await Cli.Output([.. Server, "recover", .. Arguments(settings, [.. voters])]);
+
+        Assert.Contains("Then give each its vote: PUT /cluster/voters/n2.", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_dry_run_prints_the_plan_has_the_exit_code_of_the_restore_and_creates_nothing()
     {
         var settings = await LocationWithLog();

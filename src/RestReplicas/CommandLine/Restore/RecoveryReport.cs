@@ -27,7 +27,7 @@ internal static class RecoveryReport
         {
             yield return HowToServeCopy(arguments, invocation);
         }
-        else if (recovered.Expected.Count > 0)
+        else if (recovered.Expected.Count > 0 || arguments.Cluster.VoterNames.Any(name => name != arguments.Name))
         {
             yield return HowToAddVoters(arguments, recovered.Expected);
         }
