@@ -60,14 +60,15 @@ internal sealed class VoterCheck(RestoreArguments arguments, Invocation invocati
         }
 
         var names = string.Join(" and ", unknown);
-        var runElsewhere = invocation.SettingsFile is { } file
+        var runElsewhere = arguments.Cluster.Voters.Count == 0 && invocation.SettingsFile is { } file
             ? $"run this where the node's appsettings.json is (not in {Path.GetDirectoryName(file)}), or "
             : "";
         var settings = string.Join(' ', unknown.Select(name => $"--Cluster:Voters:{name}=URL"));
         var theyAre = unknown.Count == 1 ? "it is" : "they are";
         throw new StartupException(
             $"The voters in force include {names}, and Cluster:Voters does not say where they are: "
-            + $"{runElsewhere}add {settings}, or --force if {theyAre} gone. Nothing was changed.");
+            + $"{runElsewhere}add {settings}, or --force if {theyAre} gone, or if you copy the data to other machines. "
+            + "Nothing was changed.");
     }
 
     private async Task<bool> MayHaveCluster(string name, string address)
