@@ -46,7 +46,8 @@ internal static class LocationComparison
         var later = FindLaterWrites(catalog, compared.Path, plan, request);
         if (source is FileSource)
         {
-            var others = catalog.Clusters.Where(other => other.Id != plan.Cluster && !BeganEmpty(other));
+            // A cluster that was set up to receive the file has a log of its elections, but no documents.
+            var others = catalog.Clusters.Where(other => other.Id != plan.Cluster && (other.HasBackupWithData || other.IsRestored));
             var newer = others.Where(other => other.LastWrite > plan.Reached.At).MaxBy(other => other.LastWrite);
             return plan.WithNotes(later, newer is null ? null : LaterWrites(compared.Path, newer, request));
         }
