@@ -50,7 +50,8 @@ page docs/operate/manual-setup.md 'Change the encryption key'
 put $real egil
 until_true 90 is_restorable "$(now)"
 mapfile -t made < <(backups)
-decrypts backup-old.key "${made[0]}"
+old_key=$(echo backup-until-*.key)
+decrypts "$old_key" "${made[0]}"
 decrypts backup.key "${made[-1]}"
 
 step "docs/operate/manual-setup.md: the list has both backups"
@@ -61,7 +62,7 @@ restores 'edda egil'
 if restreplicas recover --from $place --at "$earlier" --data ~/refused --name n1; then
     echo "The new key alone has restored a time before the change." && exit 1
 fi
-restores edda --at "$earlier" --Backups:KeyFile=backup-old.key
+restores edda --at "$earlier" --Backups:KeyFile="$old_key"
 
 step "docs/operate/manual-setup.md: a drill has the backup and the log, and its writes stay in it"
 put $real njal
