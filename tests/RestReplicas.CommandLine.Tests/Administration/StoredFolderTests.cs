@@ -15,6 +15,7 @@ public sealed class StoredFolderTests : ClusterFolderTest
     [InlineData("1.0.1785")]
     [InlineData("1.0.1931")]
     [InlineData("1.0.2555")]
+    [InlineData("1.0.2776")]
     public async Task A_folder_of_a_release_is_renewed_and_its_node_runs_with_the_same_authority_and_keys(string release)
     {
         await Extract(release);

@@ -2,6 +2,7 @@ using Dapper;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Storage;
 using RestReplicas.Storage.DataDirectories;
+using RestReplicas.Tests.Api.History;
 
 namespace RestReplicas.Tests.Storage.Formats;
 
@@ -30,6 +31,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1785", 6)]
     [InlineData("1.0.1931", 7)]
     [InlineData("1.0.2216", 8)]
+    [InlineData("1.0.2776", 8)]
     public async Task A_data_directory_of_an_earlier_release_keeps_all_its_data_when_its_node_raises_the_level(string version, int level)
     {
         await Extract(version);
@@ -47,6 +49,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1785")]
     [InlineData("1.0.1931")]
     [InlineData("1.0.2216")]
+    [InlineData("1.0.2776")]
     public async Task History_indexes_and_metadata_are_read_as_the_earlier_release_read_them(string version)
     {
         await Extract(version);
@@ -67,6 +70,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1785")]
     [InlineData("1.0.1931")]
     [InlineData("1.0.2216")]
+    [InlineData("1.0.2776")]
     public async Task Idempotency_keys_of_an_earlier_release_are_read_from_saved_rows_and_from_the_log(string version)
     {
         await Extract(version);
@@ -93,6 +97,7 @@ public sealed class FormatTests : FolderTest
     [InlineData("1.0.1785")]
     [InlineData("1.0.1931")]
     [InlineData("1.0.2216")]
+    [InlineData("1.0.2776")]
     public async Task The_unique_index_and_the_schema_of_an_earlier_release_are_still_enforced(string version)
     {
         await Extract(version);
@@ -119,10 +124,12 @@ public sealed class FormatTests : FolderTest
         Assert.Equal([HashOf(revoked)], stored.EnumerateArray().Select(hash => hash.GetString()));
     }
 
-    [Fact]
-    public async Task A_bulk_change_of_an_earlier_release_can_be_undone_by_its_name()
+    [Theory]
+    [InlineData("1.0.2216")]
+    [InlineData("1.0.2776")]
+    public async Task A_bulk_change_of_an_earlier_release_can_be_undone_by_its_name(string version)
     {
-        await Extract("1.0.2216");
+        await Extract(version);
         using var expected = ReadExpected();
         var request = Uri.EscapeDataString(expected.RootElement.GetProperty("bulkRequest").GetString()!);
         await using var node = await Start();
@@ -130,6 +137,34 @@ public sealed class FormatTests : FolderTest
         (await node.Send("POST", $"/v1/prices/_restore?.request={request}")).Is(200);
 
         Assert.Equal("""{"shop":1,"cents":90}""", (await node.Get("/v1/prices/tea")).Text);
+    }
+
+    [Fact]
+    public async Task An_unfinished_bulk_change_of_an_earlier_release_continues_by_its_cursor()
+    {
+        await Extract("1.0.2776");
+        var change = ReadUnfinishedChange();
+        var body = JsonNode.Parse(change.Body)!;
+        body["cursor"] = change.Next;
+        await using var node = await Start();
+
+        var rest = await node.Post("/v1/counters/_patch?timeout=50000", body.ToJsonString(), ("Idempotency-Key", change.Key));
+
+        Assert.Equal(1000 - change.Patched, rest.Is(200).Json.GetProperty("patched").GetInt32());
+        Assert.Equal("", (await node.Get("/v1/counters?n[ne]=1")).Is(200).JoinItemField("id"));
+    }
+
+    [Fact]
+    public async Task An_unfinished_bulk_change_of_an_earlier_release_changes_no_document_twice_when_it_is_repeated()
+    {
+        await Extract("1.0.2776");
+        var change = ReadUnfinishedChange();
+        await using var node = await Start();
+
+        var again = await node.Post("/v1/counters/_patch?timeout=50000", change.Body, ("Idempotency-Key", change.Key));
+
+        again.Is(200);
+        Assert.Equal("", (await node.Get("/v1/counters?n[gt]=1")).Is(200).JoinItemField("id"));
     }
 
     /// <summary>The file is the snapshot that a learner of that version was sent: a backup is made in the same way.</summary>
@@ -199,6 +234,12 @@ public sealed class FormatTests : FolderTest
 
     private JsonDocument ReadExpected() => JsonDocument.Parse(File.ReadAllText(Path.Combine(Node, "expected.json")));
 
+    private UnfinishedChange ReadUnfinishedChange()
+    {
+        using var expected = ReadExpected();
+        return expected.RootElement.GetProperty("unfinishedChange").Deserialize<UnfinishedChange>(JsonSerializerOptions.Web)!;
+    }
+
     private async Task<WebNode> Start(params (string, string)[] settings)
     {
         // As soon after its last write as today's keys still live.
@@ -264,6 +305,9 @@ public sealed class FormatTests : FolderTest
         connection.Open();
         return connection;
     }
+
+    /// <summary>An increment of 1,000 counters that ran out of time.</summary>
+    private sealed record UnfinishedChange(string Key, string Body, int Patched, string Next);
 
     private sealed record UsedKey(string Key, string Position)
     {

@@ -15,7 +15,7 @@ public sealed class StoredClusterTests : IAsyncDisposable
     private JsonElement _expected;
 
     public static TheoryData<string> Releases =>
-        ["1.0.297", "1.0.629", "1.0.802", "1.0.1210", "1.0.1517", "1.0.1785", "1.0.1931", "1.0.2555"];
+        ["1.0.297", "1.0.629", "1.0.802", "1.0.1210", "1.0.1517", "1.0.1785", "1.0.1931", "1.0.2555", "1.0.2776"];
 
     private string FormerLeader => _expected.GetProperty("leader").GetString()!;
 

@@ -15,6 +15,7 @@ DOCUMENTS = {
     "books/wake": "{}",
 }
 API_KEYS = {name: f"rr_{name}_{'a' * 43}" for name in ("admin", "leaked")}
+SHORT_STEPS = "--Documents:MaxScan=100"
 
 
 class Target:
@@ -157,10 +158,23 @@ def use_level_8() -> tuple[list[str], str]:
     call("PUT", "/v1/members/ann@example.org", '{"name":"Ann"}')
     call("PUT", "/v1/visits/erased", '{"guest":"eve"}')
     call("PUT", "/v1/visits/erased", '{"guest":"nobody"}')
-    call("POST", "/v1/visits/_erase", '{"where":{"guest":"eve"}}')
+    call("POST", "/v1/visits/_erase", '{"where":{"guest":"eve"}}', {"Prefer": "partial"})  # a node may be down
     call("PUT", "/v1/prices/tea", '{"shop":1,"cents":90}')
     request = send("PATCH", "/v1/prices?shop=1", '{"cents":0}').getheader("Replica-Request")
     return ["/v1/members", "/v1/members/ann@example.org", "/v1/visits/erased/_versions", "/v1/prices/tea"], request
+
+
+def interrupt_bulk_change() -> dict:
+    """Lets a bulk change with a key run out of time between two steps. The node needs SHORT_STEPS. Returns how to continue it."""
+    puts = [{"op": "put", "collection": "counters", "id": f"c{number:03}", "document": {"n": 0}} for number in range(1000)]
+    call("POST", "/v1/_batch", json.dumps({"operations": puts}))
+    key, body = "count-1", '{"all":true,"update":{"$inc":{"n":1}}}'
+    for milliseconds in range(5, 1000, 5):
+        response = json.loads(send("POST", f"/v1/counters/_patch?timeout={milliseconds}", body, {"Idempotency-Key": key}).text)
+        if response.get("patched"):
+            assert response["next"], "the change was not interrupted"
+            return {"key": key, "body": body, "patched": response["patched"], "next": response["next"]}
+    raise TimeoutError
 
 
 def lasting_part(response):

@@ -14,8 +14,8 @@ import tarfile
 import tempfile
 
 from features import (
-    DOCUMENTS, Target, call, create_index, free_port, key_settings, lasting_part, send, sql, use_keys, use_level_4, use_level_5, use_level_6,
-    use_level_7, use_level_8, wait_until,
+    DOCUMENTS, SHORT_STEPS, Target, call, create_index, free_port, interrupt_bulk_change, key_settings, lasting_part, send, sql, use_keys,
+    use_level_4, use_level_5, use_level_6, use_level_7, use_level_8, wait_until,
 )
 
 SHORT_LOG = ("--Storage:LogWindowBytes=65536", "--Storage:LogBytes=65536")
@@ -44,6 +44,9 @@ def write(directory):
     """Returns the content of expected.json."""
     with node(directory, *SHORT_LOG):
         status = call("GET", "/cluster")
+
+    # A node whose setting names only itself promotes no other node.
+    with node(directory, *SHORT_LOG, f"--Cluster:Voters:n2=http://127.0.0.1:{PORTS['n2'][1]}"):
         with node(directory.with_name("n2")):
             wait_until(lambda: send("PUT", "/cluster/voters/n2").status == 200)
             wait_until(lambda: send("DELETE", "/cluster/voters/n2").status == 200)
@@ -68,6 +71,10 @@ def write(directory):
         wait_until(lambda: send("GET", "/v1/payments/_changes?since=" + saved_keys[-1]["position"]).status == 410)
 
     # With the default window, the node trims no more entries, and so saves no more keys.
+    unfinished_change = None
+    if tuple(map(int, status["nodes"][0]["version"].split("."))) >= (1, 0, 2776):
+        with node(directory, SHORT_STEPS):
+            unfinished_change = interrupt_bulk_change()
     with node(directory):
         order = call("POST", "/v1/orders", '{"item":"hat"}', {"Idempotency-Key": "order-1"})
         documents = {path: send("GET", f"/v1/{path}") for path in DOCUMENTS}
@@ -75,6 +82,7 @@ def write(directory):
             "replay": {"key": "order-1", "position": order["version"]},
             "revokedKey": revoked_key,
             "bulkRequest": bulk_request,
+            "unfinishedChange": unfinished_change,
             "savedKeys": saved_keys,
             "loggedKeys": use_keys("logged"),
             "documents": {path: {"etag": response.getheader("ETag"), "body": response.text} for path, response in documents.items()},
