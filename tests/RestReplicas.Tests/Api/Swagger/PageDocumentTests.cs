@@ -2,7 +2,7 @@ using RestReplicas.Tests.Manual;
 
 namespace RestReplicas.Tests.Api.Swagger;
 
-/// <summary>The document that Swagger UI shows, and the released documents from which it is derived.</summary>
+/// <summary>The document that Swagger UI shows, and the published documents from which it is derived.</summary>
 [Tier(Tier.Full)]
 public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
@@ -10,14 +10,14 @@ public class PageDocumentTests(WebNodeFixture fixture) : IClassFixture<WebNodeFi
     [Theory]
     [InlineData("swagger.json")]
     [InlineData("generators.json")]
-    public async Task Released_documents_keep_their_tags_operation_ids_and_responses(string name)
+    public async Task Operations_keep_the_tags_ids_and_responses_of_the_contract(string name)
     {
         await Page();
         var description = await Description.Of(fixture.Node, name);
-        var released = File.ReadLines(ManualPage.InRepository("tests/RestReplicas.Tests/Api/Swagger/released-operations.txt")).ToList();
+        var contract = File.ReadLines(ManualPage.InRepository("tests/RestReplicas.Tests/Api/Swagger/operation-contract.txt")).ToList();
 
-        Assert.NotEmpty(released);
-        Assert.All(released.Select(line => line.Split(' ')), words =>
+        Assert.NotEmpty(contract);
+        Assert.All(contract.Select(line => line.Split(' ')), words =>
         {
             var operation = description.Operations[$"{words[0]} {words[1]}"];
             Assert.Equal((words[2], words[3]), (TagOf(operation), operation.GetProperty("operationId").GetString()));

@@ -1,7 +1,7 @@
 namespace RestReplicas.Tests.Api.Documents;
 
-/// <summary>Requests with the answers that the first releases gave. Programs rely on them: an answer may get members, and lose none.</summary>
-public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
+/// <summary>Requests and responses on which programs rely. A response may gain fields, and must lose none.</summary>
+public class DocumentContractTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
     private static readonly (string Id, string Document)[] Documents =
     [
@@ -35,11 +35,11 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     [InlineData("limit[eq]=5", "a")]
     [InlineData("price=%229.5%22", "")]
     [InlineData("page[eq]=2", "")]
-    public async Task List_queries_return_the_same_documents_and_fields_as_in_the_first_releases(string query, string ids)
+    public async Task List_queries_keep_their_documents_and_fields(string query, string ids)
     {
         await Store();
 
-        var page = (await Node.Get($"/v1/earlier?{query}")).Is(200);
+        var page = (await Node.Get($"/v1/contract?{query}")).Is(200);
 
         var items = page.Json.GetProperty("items").EnumerateArray().ToList();
         Assert.Equal(ids, string.Join(' ', items.Select(item => item.GetProperty("id").GetString())));
@@ -49,16 +49,16 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     }
 
     [Theory]
-    [InlineData("GET", "/v1/earlier?limit=0", 400, "invalid-request", "limit")]
-    [InlineData("GET", "/v1/earlier?sort=", 400, "invalid-request", "sort")]
-    [InlineData("GET", "/v1/earlier?title[matches]=x", 400, "invalid-request", "title[matches]")]
-    [InlineData("GET", "/v1/earlier?pretty", 400, "invalid-request", "pretty")]
-    [InlineData("GET", "/v1/earlier?consistency=strong", 400, "invalid-request", "consistency")]
-    [InlineData("GET", "/v1/earlier/a?x=1", 400, "invalid-request", "x")]
-    [InlineData("GET", "/v1/earlier/_x", 400, "invalid-request", "id")]
-    [InlineData("GET", "/v1/earlier/none", 404, "not-found", null)]
-    [InlineData("DELETE", "/v1/earlier/none", 404, "not-found", null)]
-    public async Task Errors_have_the_same_status_type_and_parameter_as_in_the_first_releases(
+    [InlineData("GET", "/v1/contract?limit=0", 400, "invalid-request", "limit")]
+    [InlineData("GET", "/v1/contract?sort=", 400, "invalid-request", "sort")]
+    [InlineData("GET", "/v1/contract?title[matches]=x", 400, "invalid-request", "title[matches]")]
+    [InlineData("GET", "/v1/contract?pretty", 400, "invalid-request", "pretty")]
+    [InlineData("GET", "/v1/contract?consistency=strong", 400, "invalid-request", "consistency")]
+    [InlineData("GET", "/v1/contract/a?x=1", 400, "invalid-request", "x")]
+    [InlineData("GET", "/v1/contract/_x", 400, "invalid-request", "id")]
+    [InlineData("GET", "/v1/contract/none", 404, "not-found", null)]
+    [InlineData("DELETE", "/v1/contract/none", 404, "not-found", null)]
+    public async Task Errors_keep_their_status_type_and_parameter(
         string method, string url, int status, string type, string? parameter)
     {
         var problem = (await Node.Send(method, url)).IsProblem(status, type);
@@ -71,13 +71,13 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     {
         foreach (var condition in new[] { ("If-Match", "*"), ("If-Match", "\"1.1\", \"1.2\""), ("If-Unmodified-Since", "Thu, 01 Jan 2026 00:00:00 GMT"), ("If-None-Match", "*") })
         {
-            (await Node.Get("/v1/earlier/none", condition)).IsProblem(404, "not-found");
-            (await Node.Send("HEAD", "/v1/earlier/none", condition)).Is(404);
+            (await Node.Get("/v1/contract/none", condition)).IsProblem(404, "not-found");
+            (await Node.Send("HEAD", "/v1/contract/none", condition)).Is(404);
         }
     }
 
     [Fact]
-    public async Task A_POST_response_has_the_same_fields_as_in_the_first_releases()
+    public async Task A_POST_response_keeps_its_fields()
     {
         var posted = (await Node.Post("/v1/written", """{"n":1}""")).Is(201);
         Assert.Equal(["id", "version"], JsonNode.Parse(posted.Text)!.AsObject().Select(member => member.Key));
@@ -91,7 +91,7 @@ public class CompatibilityTests(WebNodeFixture fixture) : IClassFixture<WebNodeF
     {
         foreach (var (id, document) in Documents)
         {
-            await Node.Put($"/v1/earlier/{id}", document);
+            await Node.Put($"/v1/contract/{id}", document);
         }
     }
 }
