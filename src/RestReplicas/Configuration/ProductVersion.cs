@@ -6,7 +6,7 @@ namespace RestReplicas.Configuration;
 public static class ProductVersion
 {
     /// <summary>The only other release with which this one forms a cluster.</summary>
-    public const string Previous = "1.0.2555";
+    public const string Previous = "1.0.2776";
 
     public static string Version { get; } =
         typeof(ProductVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;

@@ -199,7 +199,7 @@ public sealed class OutdatedSettingsTests : ClusterTest
         await KillAsLeader(_cluster[1]);
         await _cluster.AssertWorks();
 
-        // The release ignores the file with the addresses.
+        // The release must start with the addresses that this build has saved.
         _cluster[1].Program = release;
         await Start(_cluster[1]);
         await _cluster.AssertWorks();

@@ -11,15 +11,10 @@ public sealed class ReleasedReplayTests : ClusterTest
 {
     private static string Earlier => Needs.EarlierRelease();
 
-    /// <summary>The first release that has all features of <see cref="WriteVariedLog"/>.</summary>
-    private static readonly Version ReleaseOfLevel7 = new(1, 0, 1931);
-
     /// <summary>These tables have the ids and the term that <c>recover</c> chooses at random.</summary>
     private static readonly string[] TablesOfNewCluster = ["node", "base", "log", "terms"];
 
-    /// <summary>
-    /// Each node builds its own indexes. This build stores an index that is not built yet as cleared, and without a shape.
-    /// </summary>
+    /// <summary>Each node builds its own indexes.</summary>
     private static readonly string[] TablesOfIndexBuilds = ["index_contents", "index_shapes"];
 
     private string Location => Path.Combine(Folder, "backups");
@@ -30,8 +25,6 @@ public sealed class ReleasedReplayTests : ClusterTest
     public async Task This_build_and_the_release_replay_an_archived_log_to_the_same_digest_schema_and_rows(bool isWrittenByRelease)
     {
         Needs.EarlierRelease();
-        var version = Version.Parse(FileVersionInfo.GetVersionInfo(Earlier).ProductVersion!.Split('+')[0]);
-        Assert.SkipWhen(version < ReleaseOfLevel7, $"Release {version} lacks some features of this log.");
         var (first, last) = await ArchiveLog(isWrittenByRelease ? Earlier : Programs.Replica);
 
         await using var expected = await Recover(Earlier, "release");
@@ -73,7 +66,7 @@ public sealed class ReleasedReplayTests : ClusterTest
         await Send("DELETE", "/v1/books/njal");
 
         await Send("PUT", "/v1/sessions/long?expires=24h", "{}");
-        await SendNewerUpdates(http);
+        await SendUpdates(http);
         await Send("PUT", "/v1/tokens/short?expires=1s", "{}");
         await Send("PUT", "/v1/drafts/a", "{}");
         await Send("PUT", "/v1/drafts/b", "{}");
@@ -104,8 +97,7 @@ public sealed class ReleasedReplayTests : ClusterTest
         }
     }
 
-    /// <summary>Release 1.0.1931 refuses these requests, but must apply what a later leader logs for them.</summary>
-    private static async Task SendNewerUpdates(HttpClient http)
+    private static async Task SendUpdates(HttpClient http)
     {
         string[] bodies =
         [
@@ -119,7 +111,7 @@ public sealed class ReleasedReplayTests : ClusterTest
             statuses.Add((int)(await http.Ask("POST", "/v1/sessions/_update", body, ("Idempotency-Key", $"u{statuses.Count}"))).Status);
         }
 
-        Assert.True(statuses is [201, 200, 409] or [400, 400, 400], string.Join(' ', statuses));
+        Assert.Equal([201, 200, 409], statuses);
     }
 
     private static long IndexOf(Reply write) => long.Parse(write.Header("Replica-Position").Split('.')[1], CultureInfo.InvariantCulture);

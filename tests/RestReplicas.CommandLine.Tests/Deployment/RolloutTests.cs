@@ -142,7 +142,7 @@ public sealed class RolloutTests : ClusterFolderTest
     }
 
     [Theory]
-    [InlineData("1.0.2424", 8, "n1 runs release 1.0.2424")]
+    [InlineData("1.0.2555", 8, "n1 runs release 1.0.2555")]
     [InlineData(ProductVersion.Previous, 7, "The cluster is at level 7")]
     public async Task A_cluster_that_is_too_old_gets_the_new_program_only_while_it_is_stopped(string release, int level, string reason)
     {

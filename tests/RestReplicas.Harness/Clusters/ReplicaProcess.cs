@@ -32,9 +32,6 @@ internal sealed class ReplicaProcess : IAsyncDisposable
     /// <summary>Another build may be started next, on the same data.</summary>
     public string Program { get; set; } = Programs.Replica;
 
-    /// <summary>The <c>dotnet</c> that runs the program, and so decides its runtime.</summary>
-    public string DotNet { get; set; } = Programs.DotNet;
-
     /// <summary>The words before its command that put it where it belongs.</summary>
     public IReadOnlyList<string> CommandPrefix { get; init; } = [];
 
@@ -56,7 +53,7 @@ internal sealed class ReplicaProcess : IAsyncDisposable
             throw new InvalidOperationException($"{Name} runs already.");
         }
 
-        string[] command = [.. CommandPrefix, DotNet, Program];
+        string[] command = [.. CommandPrefix, Programs.DotNet, Program];
         _process = new ChildProcess(command[0], command[1..], Settings, Log);
         _started.Add(_process);
     }

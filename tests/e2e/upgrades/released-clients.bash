@@ -7,9 +7,6 @@ validate_package() {
     step "The client has all that programs were compiled against in the release $1, but for the listed breaks"
     mkdir "$release"
     git archive "$1" Directory.* global.json docs src | tar -xC "$release"
-    # Only builds for the same .NET are compared.
-    sed -i 's|<TargetFrameworks>.*<|<TargetFrameworks>net11.0<|' "$release/src/RestReplicas.Client/RestReplicas.Client.csproj"
-    cp Directory.Packages.props "$release"
     dotnet pack "$release/src/RestReplicas.Client" --nologo --verbosity quiet
     package=$(echo "$release"/artifacts/packages/*.nupkg)
     rm -f src/RestReplicas.Client/obj/Release/net11.0/*.semaphore # or a package that exists already is not validated

@@ -41,25 +41,7 @@ step "The tests of $released pass with today's clients and nodes"
 git restore --source "$released" --worktree $project ":!$project/"{Program,AssemblyRules}.cs # which only choose the tiers and the order
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
-# The steps of the upgrade notes.
-sed -i -E 's/(Restored: [0-9], )Changed:/\1Skipped:/; s/result\.Changed/result.Skipped/' $project/DotNet/*.cs
-sed -i -E 's/(skipped: [0-9]), changed: [0-9]/\1/; s/, changed: 0 \};/, skipped: 0 };/; s/(import \{ |type \{)SubscriptionError/\1SubscriptionFailure/' \
-    $project/javascript/*/*.mjs $project/javascript/types.mts
-sed -i 's/const indexing: Promise<void> =/const indexing =/' $project/javascript/types.mts
-sed -i "s/fetch: stub, /&consistency: 'session', /" $project/javascript/support/stubs.mjs
-sed -i 's/new() { ApiKey = "rr_key", /&Consistency = ReadConsistency.Session, /' $project/DotNet/ScriptedNodes.cs
-sed -i "s/{ ttl: LONG_TTL, /&allowReplay: true, /" $project/javascript/support/journal.mjs
-sed -i 's/SubscriptionOptions Options = new() { /&AllowReplay = true, /' $project/DotNet/Subscriptions/SubscriptionTest.cs
-sed -i -E "s/list\(\{ limit:/list({ pageSize:/; s/(list\(\{ sort: 'n'), limit:/\1 }, { pageSize:/" $project/javascript/cluster/*.mjs
-sed -i 's/third = sales.Subscribe("invoices", Invoicer.Handle/&, new() { AllowReplay = true }/' $project/DotNet/Recipes/InvoicerTests.cs
-sed -i 's/{string.Join(.,., "Smith", "Jones")}/{new[] { "Smith", "Jones" }}/' $project/DotNet/Queries/TypedListTests.cs
-# Imitated nodes must answer the check before a sort.
-sed -i 's|"/health/live" => |"/v1/counters/_find" => Task.FromResult(Answer(HttpStatusCode.OK, """{"items":[]}""")), &|' \
-    $project/DotNet/LongQueryTests.cs
-sed -i 's/b: undefined, c:/c:/' $project/javascript/stubbed/pages.test.mjs
-sed -i "/'n' is a bigint/d; s/ 10n,//" $project/javascript/{stubbed/arguments.test,node/values}.mjs # a BigInt is no longer refused
-rm $project/javascript/{released,fakes}.mts # code for releases before that one
-sed -i '/body\.Earlier/d' $project/DotNet/Queries/TranslationTests.cs # an internal member, in a test that is left out
+# The steps of the upgrade notes go here, as edits of the files in $project.
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"

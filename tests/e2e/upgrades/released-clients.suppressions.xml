@@ -1,46 +1,4 @@
 ﻿<?xml version="1.0" encoding="utf-8"?>
 <!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
 <Suppressions xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xmlns:xsd="http://www.w3.org/2001/XMLSchema">
-  <Suppression>
-    <DiagnosticId>CP0001</DiagnosticId>
-    <Target>T:RestReplicas.Client.ReplicaBatchExtensions</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0001</DiagnosticId>
-    <Target>T:RestReplicas.Client.ReplicaListExtensions</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0002</DiagnosticId>
-    <Target>M:RestReplicas.Client.RestoreResult.get_Changed</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0002</DiagnosticId>
-    <Target>M:RestReplicas.Client.RestoreResult.set_Changed(System.Int64)</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0017</DiagnosticId>
-    <Target>M:RestReplicas.Client.RestoreResult.#ctor(System.Int64,System.Int64)$1</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0017</DiagnosticId>
-    <Target>M:RestReplicas.Client.RestoreResult.Deconstruct(System.Int64@,System.Int64@)$1</Target>
-    <Left>lib/net11.0/RestReplicas.Client.dll</Left>
-    <Right>lib/net11.0/RestReplicas.Client.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
 </Suppressions>

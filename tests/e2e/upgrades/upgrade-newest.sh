@@ -4,9 +4,8 @@ source tests/e2e/lib.bash
 source tests/e2e/upgrades/upgrade.bash
 # docs/operate/upgrade.md, from the newest release.
 
-released=c4245fe1
+released=b28b3497
 upgrade_from $released
-mix_runtimes_with $released
 grow_with $released
 replay_with $released
 send_snapshots_with $released

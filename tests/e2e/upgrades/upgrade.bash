@@ -22,14 +22,6 @@ build_release() {
     (cd "/tmp/$1" && dotnet build src/RestReplicas --configuration Release --nologo --verbosity quiet -p:RollForward=Major)
 }
 
-# mix_runtimes_with RELEASE: call upgrade_from first, which builds the release.
-mix_runtimes_with() {
-    step "$1 on its own runtime and today's build reach equal digests"
-    nsenter --net=/proc/1/ns/net tests/tools/released-runtime /tmp/runtime
-    RESTREPLICAS_EARLIER=$(program "$1") RESTREPLICAS_OTHER_DOTNET=/tmp/runtime/dotnet \
-        tests_pass command dotnet $tests/bin/Release/net11.0/RestReplicas.Cluster.Tests.dll -class '*.MixedRuntimeTests'
-}
-
 # upgrade_from RELEASE: builds that commit, and runs UpgradeTests with it.
 upgrade_from() {
     step "from $1, node by node under load: there, back, and to the newest level"

@@ -10,7 +10,7 @@ internal static class PeerLevel
     public const string TooOld = "its release is too old to form a cluster with this one";
 
     public const string UpgradeStep =
-        $"Upgrade all nodes to {ProductVersion.Previous} and finish that upgrade first, or stop all nodes and replace them together. "
+        $"Upgrade all nodes to {ProductVersion.Previous} first, release by release, or stop all nodes and replace them together. "
         + "See docs/reference/upgrade-notes.md (Older data).";
 
     public static string Text(int level) => level.ToString(CultureInfo.InvariantCulture);
