@@ -60,7 +60,7 @@ internal sealed class OtherClusterMonitor(Node node, PeerClient peers, ClusterOp
         var own = node.Report;
         return other.Cluster is not null
             && other.Cluster != own.Cluster
-            && (other.ClusterName ?? options.Name) == options.Name
+            && other.ClusterName == options.Name
             && own.RestoredFrom.Count == 0
             && other.RestoredFrom.All(id => id.ToString() != own.Cluster);
     }

@@ -29,7 +29,6 @@ internal sealed class StreamUpgradeHandler(PeerClient peers, TimeProvider time)
             return;
         }
 
-        context.Response.Headers[StreamProtocol.DiskLoadHeader] = "true";
         var connection = context.Features.GetRequiredFeature<OpenConnection>();
         var stream = new LeaderStream(await upgrade.UpgradeAsync(), connection.Abort);
         var stopping = context.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;

@@ -153,7 +153,7 @@ internal sealed class RelatedClusters(DataDirectory directory, PeerClient peers,
             if (Guid.TryParseExact(reply?.Cluster, "N", out var id) && new ClusterId(id) != configuration.Cluster)
             {
                 _otherClusterPeers.TryAdd(name, true);
-                if (reply!.ClusterName is null || reply.ClusterName == options.Name)
+                if (reply!.ClusterName == options.Name)
                 {
                     related.Add(new RelatedNode(name, new ClusterId(id), reply));
                 }

@@ -16,7 +16,6 @@ public sealed partial class PeerClient
         request.Headers.Connection.Add("Upgrade");
         request.Headers.Upgrade.ParseAdd(StreamProtocol.Name);
         request.Headers.Add(StreamProtocol.InvitationHeader, invitation);
-        request.Headers.Add(StreamProtocol.PipeliningHeader, "true");
         request.Headers.Add(StreamProtocol.EmptyBatchesHeader, "true");
         return request;
     }

@@ -139,7 +139,7 @@ public sealed partial record AggregationRequest(
     }
 
     /// <summary>
-    /// Returns the parameters that all pages share. Some count only if they are given, as in 1.0.2555, so that cursors stay valid
+    /// Returns the parameters that all pages share. A new parameter must count only if it is given, so that cursors stay valid
     /// during an upgrade.
     /// </summary>
     private static IEnumerable<string> SharedByPages(QueryStringReader query) =>

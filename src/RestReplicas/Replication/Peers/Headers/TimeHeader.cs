@@ -1,6 +1,6 @@
 namespace RestReplicas.Replication.Peers.Headers;
 
-/// <summary>The header of a heartbeat with <see cref="AppendRequest.Time"/>. Release 1.0.2555 ignores it, and sends none.</summary>
+/// <summary>The header of a heartbeat with <see cref="AppendRequest.Time"/>.</summary>
 internal static class TimeHeader
 {
     public const string Name = "Replica-Time";

@@ -27,14 +27,14 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     /// <summary>The followers, according to the leader; empty on other nodes.</summary>
     public IReadOnlyList<FollowerStatus> Followers { get; init; } = [];
 
-    /// <summary>Null for a node of an earlier version, and in the first moment after a start.</summary>
+    /// <summary>Null in the first moment after a start.</summary>
     public SharedSettings? Settings { get; init; }
 
-    /// <summary><c>Cluster:Name</c>; null for a node of an earlier version.</summary>
+    /// <summary>Its <c>Cluster:Name</c>.</summary>
     [JsonIgnore]
     public string? ClusterName { get; init; }
 
-    /// <summary>Its release; null for a node of an earlier version.</summary>
+    /// <summary>Its release.</summary>
     [JsonIgnore]
     public string? Version { get; init; }
 
@@ -69,7 +69,7 @@ public sealed record PeerStatus(string Name) : NodeReport(Name)
     [JsonIgnore]
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The addresses of the other nodes, as far as it knows them; empty for a node of an earlier version.</summary>
+    /// <summary>The addresses of the other nodes, as far as it knows them.</summary>
     [JsonIgnore]
     public IReadOnlyList<PeerAddress> KnownPeers { get; init; } = [];
 

@@ -14,14 +14,8 @@ internal static class StreamProtocol
     /// <summary>The header with which a leader invites a follower to open a stream, and with which the follower accepts.</summary>
     public const string InvitationHeader = "Replica-Stream";
 
-    /// <summary>Only release 1.0.2555 reads this header of an upgrade. Without it, its leader sends one batch at a time.</summary>
-    public const string PipeliningHeader = "Replica-Pipelining";
-
     /// <summary>The header of an upgrade with which a follower offers to take batches that only bring a commit index.</summary>
     public const string EmptyBatchesHeader = "Replica-Empty-Batches";
-
-    /// <summary>Only release 1.0.2555 reads this header of a response. Without it, its follower sends no <see cref="IoLoad"/>.</summary>
-    public const string DiskLoadHeader = "Replica-Disk-Load";
 
     /// <summary>The time after which a leader closes an unused stream, before a firewall silently drops its connection.</summary>
     public static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(60);
