@@ -1,3 +1,5 @@
+using RestReplicas.Client.Json;
+
 namespace RestReplicas.Client;
 
 /// <summary>The result of a patch by query.</summary>
@@ -7,6 +9,11 @@ namespace RestReplicas.Client;
 /// </param>
 public sealed record PatchResult(long Patched, long Unfit)
 {
+    private const int MaxNamed = 10;
+
+    /// <summary>Up to ten of the documents that <see cref="Unfit"/> counts, with the reasons. A repeated call may name fewer.</summary>
+    public IReadOnlyList<SkippedDocument> UnfitDocuments { get; init; } = [];
+
     /// <summary>
     /// The name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null if nothing was changed.
     /// </summary>
@@ -18,4 +25,10 @@ public sealed record PatchResult(long Patched, long Unfit)
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Patched, Unfit);
+
+    /// <summary>Returns the result after one more request of the same patch.</summary>
+    internal PatchResult Add(PatchResponse step) => new(Patched + step.Patched, Unfit + step.Unfit)
+    {
+        UnfitDocuments = [.. UnfitDocuments.Concat(step.UnfitDocuments ?? []).Take(MaxNamed)],
+    };
 }

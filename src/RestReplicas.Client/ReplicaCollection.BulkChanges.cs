@@ -8,16 +8,32 @@ namespace RestReplicas.Client;
 // Deletes and patches the documents that a query selects.
 public sealed partial class ReplicaCollection<T>
 {
+    private bool AllowsIncomplete { get; init; }
+
+    /// <summary>
+    /// Returns the same collection, whose patches and updates by query, restores and undos return their result even if they leave out
+    /// documents. Otherwise they throw an <see cref="IncompletePatchException"/> or an <see cref="IncompleteRestoreException"/>.
+    /// </summary>
+    /// <example><c>var (patched, unfit) = await accounts.AllowIncomplete().Where(a =&gt; a.IsActive).ModifyAsync(fee);</c></example>
+    public ReplicaCollection<T> AllowIncomplete() => new(_store, Name, Format) { AllowsIncomplete = true };
+
     internal async Task<UndoableDeletion> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
-        var request = new Request(HttpMethod.Delete, _path) { IdempotencyKey = idempotencyKey };
         if (!await MayChange(query, all, written: [], cancelled).ConfigureAwait(false))
         {
             return new(Deleted: 0, Request: null);
         }
 
-        var result = await ChangeAll(request, query with { IsConfirmed = all }, cancelled).ConfigureAwait(false);
-        return new(result.Deleted, result.Request);
+        var request = WithSelection(new Request(HttpMethod.Delete, _path), query with { IsConfirmed = all });
+        var change = new BulkChange(idempotencyKey);
+        var parts = change.SendParts(request, part => SendQuery(part, cancelled), WireFormat.Default.DeletionResponse);
+        var deleted = 0L;
+        await foreach (var part in parts.ConfigureAwait(false))
+        {
+            deleted += part.Deleted;
+        }
+
+        return new(deleted, change.RequestName);
     }
 
     internal async Task<PatchResult> Patch(
@@ -28,9 +44,9 @@ public sealed partial class ReplicaCollection<T>
             return new(Patched: 0, Unfit: 0);
         }
 
-        var request = new Request(HttpMethod.Patch, _path) { Body = Encoding.UTF8.GetBytes(patch.Json), IdempotencyKey = idempotencyKey };
-        var result = await ChangeAll(request, query with { IsConfirmed = all }, cancelled).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit) { Request = result.Request };
+        var request = new Request(HttpMethod.Patch, _path) { Body = Encoding.UTF8.GetBytes(patch.Json) };
+        var selecting = WithSelection(request, query with { IsConfirmed = all });
+        return await PatchAll(selecting, idempotencyKey, part => SendQuery(part, cancelled)).ConfigureAwait(false);
     }
 
     /// <summary>Throws if the query may select more than is meant. Returns false if it is known to select nothing.</summary>
@@ -81,22 +97,18 @@ public sealed partial class ReplicaCollection<T>
         return staysGuarded ? change : change with { Query = change.Query.Append(QueryParameter.All) };
     }
 
-    private Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, CancellationToken cancelled) =>
-        ChangeAll(change, query, step => SendQuery(step, cancelled));
+    private Request WithSelection(Request change, QueryParts query) =>
+        Confirmed(change with { Query = query.FiltersOfChange.Where(Format.StrictTypeFilter) }, query);
 
-    private async Task<BulkChangeResponse> ChangeAll(Request change, QueryParts query, Func<Request, Task<Response>> send)
+    private async Task<PatchResult> PatchAll(Request request, string? idempotencyKey, Func<Request, Task<Response>> send)
     {
-        var filters = query.FiltersOfChange.Where(Format.StrictTypeFilter);
-        var keyed = change with { Query = filters, IdempotencyKey = change.IdempotencyKey ?? Names.Create() };
-        var request = Confirmed(keyed, query);
-        var total = new BulkChangeResponse(Deleted: 0, Patched: 0, Unfit: 0, Next: null);
-        for (var next = request; next is not null; next = request.After(total.Next))
+        var change = new BulkChange(idempotencyKey);
+        var result = new PatchResult(Patched: 0, Unfit: 0);
+        await foreach (var part in change.SendParts(request, send, WireFormat.Default.PatchResponse).ConfigureAwait(false))
         {
-            var answer = await send(next with { AcceptsPart = true }).ConfigureAwait(false);
-            total = total.Add(answer.Read(WireFormat.Default.BulkChangeResponse));
-            total.Request = answer.RequestName;
+            result = result.Add(part) with { Request = change.RequestName };
         }
 
-        return total;
+        return result.Unfit == 0 || AllowsIncomplete ? result : throw new IncompletePatchException(result, change.IdempotencyKey);
     }
 }

@@ -16,12 +16,13 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="query">Filters that select documents by their content before the request. By default all.</param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="IncompleteRestoreException">Documents were left out. The others stay restored.</exception>
     public Task<RestoreResult> UndoAsync(
         string request, ListQuery query = default, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         Restore(RestoreRequest(query, Named(request)), idempotencyKey, cancellationToken);
 
     /// <summary>Returns the documents that <see cref="UndoAsync"/> would restore, with their earlier content. Changes nothing.</summary>
-    /// <inheritdoc cref="UndoAsync"/>
+    /// <inheritdoc cref="UndoAsync" path="/param"/>
     public IAsyncEnumerable<Document<T>> PreviewUndoAsync(
         string request, ListQuery query = default, CancellationToken cancellationToken = default) =>
         Preview(query, Named(request), cancellationToken);
@@ -40,6 +41,7 @@ public sealed partial class ReplicaCollection<T>
     /// </param>
     /// <param name="idempotencyKey">With the same key, the cluster does this only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="IncompleteRestoreException">Documents were left out. The others stay restored.</exception>
     public async Task<RestoreResult> RestoreAsync(
         DateTimeOffset time,
         ListQuery query = default,
@@ -58,7 +60,7 @@ public sealed partial class ReplicaCollection<T>
         Preview(query, Period(time, until), cancellationToken);
 
     /// <summary>Returns all documents that <see cref="UndoAsync"/> would skip, with the reasons. Changes nothing.</summary>
-    /// <inheritdoc cref="UndoAsync"/>
+    /// <inheritdoc cref="UndoAsync" path="/param"/>
     public IAsyncEnumerable<SkippedDocument> PreviewSkippedAsync(
         string request, ListQuery query = default, CancellationToken cancellationToken = default) =>
         ListSkipped(PreviewRequest(query, Named(request)), cancellationToken);
@@ -91,9 +93,7 @@ public sealed partial class ReplicaCollection<T>
         {
             var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
             var page = answer.Read(WireFormat.Default.RestoreResponse);
-            var skipped = page.SkippedDocuments // release 1.0.2555 has none
-                ?? throw new ReplicaStoreException("The leader lists no skipped documents. Upgrade all nodes.", WriteOutcome.NotApplied);
-            foreach (var document in skipped)
+            foreach (var document in page.SkippedDocuments ?? [])
             {
                 yield return document;
             }
@@ -105,17 +105,15 @@ public sealed partial class ReplicaCollection<T>
     private async Task<RestoreResult> Restore(Request request, string? idempotencyKey, CancellationToken cancelled)
     {
         await RefuseUntyped(request, cancelled).ConfigureAwait(false);
-        var first = request with { IdempotencyKey = idempotencyKey ?? Names.Create() };
+        var change = new BulkChange(idempotencyKey);
+        var parts = change.SendParts(request, part => SendQuery(part, cancelled), WireFormat.Default.RestoreResponse);
         var result = new RestoreResult(Restored: 0, Skipped: 0);
-        for (var next = first; next is not null;)
+        await foreach (var part in parts.ConfigureAwait(false))
         {
-            var answer = await SendForPart(next, cancelled).ConfigureAwait(false);
-            var step = answer.Read(WireFormat.Default.RestoreResponse);
-            result = result.Add(step) with { Request = answer.RequestName };
-            next = first.After(step.Next);
+            result = result.Add(part) with { Request = change.RequestName };
         }
 
-        return result;
+        return !result.IsIncomplete || AllowsIncomplete ? result : throw new IncompleteRestoreException(result, change.IdempotencyKey);
     }
 
     /// <summary>Throws if a restore through a derived type would change a document that may have another type.</summary>

@@ -74,10 +74,8 @@ public sealed partial class ReplicaCollection<T>
             return new(Patched: 0, Unfit: 0);
         }
 
-        var request = new Request(HttpMethod.Patch, _path) { IdempotencyKey = key };
-        var confirmed = query with { IsConfirmed = all };
-        var result = await ChangeAll(request, confirmed, step => SendUpdate(step, update, cancelled)).ConfigureAwait(false);
-        return new(result.Patched, result.Unfit) { Request = result.Request };
+        var request = WithSelection(new Request(HttpMethod.Patch, _path), query with { IsConfirmed = all });
+        return await PatchAll(request, key, part => SendUpdate(part, update, cancelled)).ConfigureAwait(false);
     }
 
     private static bool IsNoMatch(ReplicaStoreException refusal) => refusal is { Problem: "not-found", Outcome: WriteOutcome.NotApplied };

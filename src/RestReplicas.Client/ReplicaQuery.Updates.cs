@@ -10,6 +10,7 @@ public sealed partial class ReplicaQuery<T>
     /// <param name="all">As for <see cref="DeleteAsync"/>, but a query may select by a new field that the update sets.</param>
     /// <param name="idempotencyKey">With the same key, each document is updated only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="IncompletePatchException">Matching documents were left unchanged. The others stay changed.</exception>
     public Task<PatchResult> ModifyAsync(
         Action<UpdateBuilder<T>> update, bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.ModifyAll(_parts, UpdateBuilder<T>.Build(update, _collection.Format), all, idempotencyKey, cancellationToken);

@@ -143,6 +143,7 @@ public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
     /// <param name="all">As for <see cref="DeleteAsync"/>, but a query may select by a new field that the patch sets.</param>
     /// <param name="idempotencyKey">With the same key, each document is patched only once. Null to generate one.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="IncompletePatchException">Matching documents were left unchanged. The others stay changed.</exception>
     public Task<PatchResult> PatchAsync(
         Action<PatchBuilder<T>> patch, bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.Patch(_parts, PatchBuilder<T>.Build(patch, _collection.Format), all, idempotencyKey, cancellationToken);

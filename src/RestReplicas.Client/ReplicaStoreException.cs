@@ -8,6 +8,12 @@ public enum WriteOutcome
 
     /// <summary>It may have been applied, or may still be.</summary>
     Unknown,
+
+    /// <summary>
+    /// It was applied, but has not achieved all that was asked, as with an <see cref="IncompletePatchException"/>. With a new idempotency
+    /// key, it would be applied again.
+    /// </summary>
+    Applied,
 }
 
 /// <summary>A place where a document does not fit its schema, or where a schema is wrong.</summary>
@@ -18,7 +24,7 @@ public sealed record SchemaViolation(string Path, string Detail);
 /// <summary>
 /// The cluster refused a request, or did not answer in time. <see cref="Outcome"/> says whether a write was applied.
 /// </summary>
-public sealed class ReplicaStoreException : Exception
+public class ReplicaStoreException : Exception
 {
     internal ReplicaStoreException(string message, WriteOutcome outcome, Exception? inner = null)
         : base(message, inner) => Outcome = outcome;
@@ -48,6 +54,12 @@ public sealed class ReplicaStoreException : Exception
     /// once.
     /// </summary>
     public string? IdempotencyKey { get; internal init; }
+
+    /// <summary>
+    /// For a bulk change or a restore that may have changed documents, the name for <see cref="ReplicaCollection{T}.UndoAsync"/>. Null if
+    /// no node has sent one.
+    /// </summary>
+    public string? Request { get; internal init; }
 
     /// <summary>The write's position in the log, if it is known: <c>GET /v1/_positions/{position}</c> says what became of it.</summary>
     public string? Position { get; internal init; }

@@ -9,6 +9,12 @@ public sealed record RestoreResult(long Restored, long Skipped)
 {
     private const int MaxNamed = 100;
 
+    /// <summary>
+    /// Whether documents were left out that the call should have restored. Without <see cref="ReplicaCollection{T}.AllowIncomplete"/>, the
+    /// call then throws an <see cref="IncompleteRestoreException"/>.
+    /// </summary>
+    public bool IsIncomplete { get; init; }
+
     /// <summary>The first 100 skipped documents. <c>PreviewSkippedAsync</c> lists all.</summary>
     public IReadOnlyList<SkippedDocument> SkippedDocuments { get; init; } = [];
 
@@ -39,6 +45,7 @@ public sealed record RestoreResult(long Restored, long Skipped)
     internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + step.Skipped)
     {
         SkippedDocuments = [.. SkippedDocuments.Concat(step.SkippedDocuments ?? []).Take(MaxNamed)],
+        IsIncomplete = IsIncomplete || step.Incomplete,
         MayBeIncomplete = MayBeIncomplete || step.MayBeIncomplete,
         Conflicts = Conflicts + step.Conflicts,
         Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxNamed)],
@@ -46,7 +53,7 @@ public sealed record RestoreResult(long Restored, long Skipped)
     };
 }
 
-/// <summary>A document that a restore leaves as it is.</summary>
+/// <summary>A document that a restore or a patch by query leaves as it is.</summary>
 /// <param name="Id">The document's id.</param>
 /// <param name="Reason">A sentence for people. Its wording may change.</param>
 public sealed record SkippedDocument(string Id, string Reason);

@@ -46,15 +46,25 @@ internal sealed record IndexDefinition(string Path);
 /// <summary>The answer to the definition of an index or a schema.</summary>
 internal sealed record ConstraintResponse(string? Hint);
 
-/// <param name="Next">The cursor with which the deletion or the patch continues; null if it is complete.</param>
-internal sealed record BulkChangeResponse(long Deleted, long Patched, long Unfit, string? Next)
+/// <summary>The response to one request of a deletion, a patch or a restore. Its counts begin at the request's cursor.</summary>
+internal interface IBulkChangePart
 {
-    /// <inheritdoc cref="Sending.Response.RequestName"/>
-    [JsonIgnore]
-    public string? Request { get; set; }
+    /// <summary>The number of changed documents.</summary>
+    long Changed { get; }
 
-    public BulkChangeResponse Add(BulkChangeResponse step) =>
-        new(Deleted + step.Deleted, Patched + step.Patched, Unfit + step.Unfit, step.Next);
+    /// <summary>The cursor with which the change continues; null if it has finished.</summary>
+    string? Next { get; }
+}
+
+internal sealed record DeletionResponse(long Deleted, string? Next) : IBulkChangePart
+{
+    long IBulkChangePart.Changed => Deleted;
+}
+
+internal sealed record PatchResponse(long Patched, long Unfit, IReadOnlyList<SkippedDocument>? UnfitDocuments, string? Next)
+    : IBulkChangePart
+{
+    long IBulkChangePart.Changed => Patched;
 }
 
 internal sealed record BatchResponse(string Position);
@@ -82,8 +92,12 @@ internal sealed record RestoreResponse(
     long Conflicts,
     IReadOnlyList<RestoreConflict>? Conflicting,
     long Invalid,
+    bool Incomplete,
     bool MayBeIncomplete,
-    string? Next);
+    string? Next) : IBulkChangePart
+{
+    long IBulkChangePart.Changed => Restored;
+}
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>
 internal sealed record SummaryPage(IReadOnlyList<DocumentGroup> Items, string? Next, string? Hint = null);
@@ -120,7 +134,8 @@ internal sealed record DocumentChange(
 [JsonSerializable(typeof(WriteResponse))]
 [JsonSerializable(typeof(IndexDefinition))]
 [JsonSerializable(typeof(ConstraintResponse))]
-[JsonSerializable(typeof(BulkChangeResponse))]
+[JsonSerializable(typeof(DeletionResponse))]
+[JsonSerializable(typeof(PatchResponse))]
 [JsonSerializable(typeof(Guid))] // for the values of typed ids
 [JsonSerializable(typeof(ListPage))]
 [JsonSerializable(typeof(RestoreResponse))]

@@ -22,6 +22,7 @@ internal sealed class Failures(Request request)
     private int _internalErrors;
     private bool _mayHaveHappened;
     private string? _position;
+    private string? _requestName;
     private string? _problem;
     private Exception? _error;
 
@@ -75,6 +76,7 @@ internal sealed class Failures(Request request)
         {
             _mayHaveHappened = true;
             _position = problem.Position ?? _position;
+            _requestName = answer.RequestName ?? _requestName;
         }
 
         var detail = problem.Detail ?? "the response is not from a node of RestReplicas, but perhaps from a proxy in front of one";
@@ -107,7 +109,13 @@ internal sealed class Failures(Request request)
             message += " An earlier attempt may have happened.";
         }
 
-        return new(message, isInDoubt ? WriteOutcome.Unknown : WriteOutcome.NotApplied)
+        var outcome = problem.Outcome switch
+        {
+            "committed" when request.IsWrite => WriteOutcome.Applied,
+            "unknown" when request.IsWrite => WriteOutcome.Unknown,
+            _ => isInDoubt ? WriteOutcome.Unknown : WriteOutcome.NotApplied,
+        };
+        return new(message, outcome)
         {
             StatusCode = answer.Status,
             Problem = problem.Type,
@@ -115,6 +123,7 @@ internal sealed class Failures(Request request)
             CurrentVersion = problem.Current,
             Operation = problem.OperationAtFault,
             Position = problem.Position ?? answer.Position,
+            Request = answer.RequestName ?? _requestName,
             IdempotencyKey = request.IdempotencyKey,
         };
     }
@@ -124,7 +133,12 @@ internal sealed class Failures(Request request)
     {
         var reasons = _reasons.Select(known => $"{known.Reason.TrimEnd('.')}.");
         var message = $"{request.Method} {request.Path} failed: {string.Join(' ', reasons)}";
-        if (request.IsWrite)
+        if (_requestName is not null)
+        {
+            // The node's detail says whether a repeat can finish the change.
+            message += $" It may have changed documents. The request's name, for an undo, is {_requestName}.";
+        }
+        else if (request.IsWrite)
         {
             message += _mayHaveHappened
                 ? " It may have happened: repeat it with the same idempotency key to find out."
@@ -136,6 +150,7 @@ internal sealed class Failures(Request request)
             Problem = _problem,
             IdempotencyKey = request.IdempotencyKey,
             Position = _position,
+            Request = _requestName,
         };
         return cancelled.IsCancellationRequested ? new OperationCanceledException(failure.Message, failure, cancelled) : failure;
     }

@@ -25,9 +25,9 @@ public sealed class ConstraintTests
     {
         using var nodes = new ScriptedNodes(got => Answer(
             HttpStatusCode.OK,
-            $$"""{"restored":5,"changed":0,"conflicts":{{got.Number}},"next":{{(got.Number == 1 ? "\"x\"" : "null")}}}"""));
+            $$"""{"restored":5,"conflicts":{{got.Number}},"incomplete":true,"next":{{(got.Number == 1 ? "\"x\"" : "null")}}}"""));
 
-        var result = await nodes.Counters().RestoreAsync(DateTimeOffset.UnixEpoch, cancellationToken: Cancelled);
+        var result = await nodes.Counters().AllowIncomplete().RestoreAsync(DateTimeOffset.UnixEpoch, cancellationToken: Cancelled);
 
         Assert.Equal(new RestoreResult(10, 0) { Conflicts = 3 }, result);
     }

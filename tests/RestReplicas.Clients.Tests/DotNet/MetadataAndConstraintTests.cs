@@ -141,8 +141,9 @@ public sealed class MetadataAndConstraintTests(KeyedNode node) : IDisposable
         await counters.PutAsync("c", One, cancellationToken: Cancelled);
         await Define("restores/_schema", SmallCount);
 
-        var result = await counters.RestoreAsync(before, cancellationToken: Cancelled);
+        var error = await Assert.ThrowsAsync<IncompleteRestoreException>(() => counters.RestoreAsync(before, cancellationToken: Cancelled));
 
+        var result = error.Result;
         Assert.Equal(new RestoreResult(Restored: 1, Skipped: 0) { Conflicts = 1 }, result);
         Assert.Equal(1, result.Invalid);
         Assert.Equal([new RestoreConflict("a", "owner", "c")], result.Conflicting);

@@ -65,7 +65,9 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
             Assert.Equal(("patch-conflict", 1, Name + id), (refusal.Problem, refusal.Operation, refusal.IdempotencyKey));
         }
 
-        Assert.Equal(new(Patched: 1, Unfit: 2), await accounts.Query().PatchAsync(Change, all: true, null, Cancelled));
+        var error = await Assert.ThrowsAsync<IncompletePatchException>(() => accounts.Query().PatchAsync(Change, true, null, Cancelled));
+        Assert.Equal(new(Patched: 1, Unfit: 2), error.Result);
+        Assert.Equal(["0", "1"], error.Result.UnfitDocuments.Select(document => document.Id));
         Assert.Equal("{}", (await Stored())[0]);
     }
 

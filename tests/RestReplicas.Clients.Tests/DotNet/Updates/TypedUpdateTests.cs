@@ -118,7 +118,8 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
         await AssertRefused(Modify(accounts, change));
         await AssertRefused(accounts.Query().ModifyFirstAsync(change, cancellationToken: Cancelled));
         await AssertRefused(Store.CreateBatch().Modify(accounts, "0", change).ExecuteAsync(cancellationToken: Cancelled));
-        Assert.Equal(new(Patched: 0, Unfit: 1), await accounts.Query().ModifyAsync(change, all: true, cancellationToken: Cancelled));
+        var all = accounts.AllowIncomplete().Query();
+        Assert.Equal(new(Patched: 0, Unfit: 1), await all.ModifyAsync(change, all: true, cancellationToken: Cancelled));
         Assert.Equal([json], await Stored());
 
         async Task AssertRefused(Task call)
